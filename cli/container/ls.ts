@@ -56,6 +56,7 @@ export const command = define({
         format: quiet ? "" : format,
         quiet,
         errorPrefixes,
+        isTerminal: cli.isTerminal,
       }),
     )
   },

@@ -30,7 +30,8 @@ export type Column = string | { readonly header: string; readonly cell: (row: Ro
 export interface ListStyle {
   readonly format: string
   readonly quiet: boolean
-  /** Whether the default table has the full names of shipped images. */
+  /** In a terminal, the default table shortens the names of shipped images, unless `no-trunc` is set. */
+  readonly isTerminal?: boolean
   readonly "no-trunc"?: boolean
   /** Prefixes of template errors; docker parses and runs those of containers separately. */
   readonly errorPrefixes?: { readonly parse: string; readonly run: string }
@@ -76,7 +77,7 @@ function table(listing: Listing, rows: ReadonlyArray<Row>, style: ListStyle): st
     ),
   )
   const text = lines([header, ...cells].map((line) => line.join("\t")))
-  return alignColumns(style["no-trunc"] ? text : withShortImages(text), layout)
+  return alignColumns(style.isTerminal && !style["no-trunc"] ? withShortImages(text) : text, layout)
 }
 
 async function renderTemplate(

@@ -4,3 +4,7 @@
  */
 export const withShortImages = (text: string): string =>
   text.replace(/\bdrydock\.invalid\/([\w./-]+):([0-9a-f]{12})[0-9a-f]{52}\b/g, "$1@$2")
+
+/** A pipe gets the full names, which a script can pass to another command. */
+export const withShortImagesIf = (isTerminal: boolean, text: string): string =>
+  isTerminal ? withShortImages(text) : text

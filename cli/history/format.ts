@@ -1,7 +1,6 @@
 import { formatDuration } from "../../core/go/duration.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
 import { type SpecChange, type Statement, sentence } from "../../nodes/protocol/history.ts"
-import { withShortImages } from "../format/short-images.ts"
 
 const twoDigits = (number: number): string => String(number).padStart(2, "0")
 
@@ -20,7 +19,7 @@ export const shortTime = (at: string, now: number): string =>
 
 /** A statement as a line for a terminal. It can quote what a container has printed. */
 export const statementLine = (statement: Statement, now: number): string =>
-  shownLine(withShortImages(sentence(statement, (at) => shortTime(at, now))))
+  shownLine(sentence(statement, (at) => shortTime(at, now)))
 
 /** JSON.stringify leaves C1 control characters and changes of writing direction as they are. Escaped, they parse the same. */
 export const jsonText = (value: unknown): string => `${shownText(JSON.stringify(value, null, 2))}\n`
@@ -31,7 +30,7 @@ const durations = /\.(Delay|Monitor|Window|Interval|Timeout|StartPeriod|StartInt
 export function changeLine({ Path, Before, After }: SpecChange): string {
   const shown = (value: unknown): string => {
     if (typeof value === "number" && durations.test(Path)) return formatDuration(BigInt(Math.round(value)))
-    return withShortImages(typeof value === "string" ? value : JSON.stringify(value))
+    return typeof value === "string" ? value : JSON.stringify(value)
   }
   if (Before === undefined) return shownLine(`${Path}: added ${shown(After)}`)
   if (After === undefined) return shownLine(`${Path}: removed ${shown(Before)}`)

@@ -5,6 +5,7 @@ import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
 import { bool, text, uint } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import { command as define } from "../command.ts"
+import { withShortImagesIf } from "../format/short-images.ts"
 import { changeLine, fullTime, jsonText, statementLine } from "./format.ts"
 import { needingHistory } from "./supported.ts"
 
@@ -27,7 +28,8 @@ export const command = define({
     if (flags.json) return cli.out(jsonText(history))
     if (history.Omitted > 0) cli.err(`${history.Omitted} earlier events are not shown; use --limit to see more\n`)
     if (history.Events.length === 0) cli.err("no events\n")
-    cli.out(history.Events.flatMap((event) => eventLines(event, cli.now())).join(""))
+    const lines = history.Events.flatMap((event) => eventLines(event, cli.now()))
+    cli.out(withShortImagesIf(cli.isTerminal, lines.join("")))
     if (service !== undefined) cli.err(rollbackHint(service, history))
   },
 })

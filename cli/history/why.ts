@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
+import { withShortImagesIf } from "../format/short-images.ts"
 import { jsonText, statementLine } from "./format.ts"
 import { withLastLine } from "./last-lines.ts"
 import { needingHistory } from "./supported.ts"
@@ -19,6 +20,7 @@ export const command = define({
     const { Statements } = await needingHistory(api.explainState(cli.engine, name))
     const why = { Statements: (await Promise.all(Statements.map((one) => withLastLine(cli, one)))).flat() }
     if (flags.json) return cli.out(jsonText(why))
-    cli.out(why.Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, cli.now())}\n`).join(""))
+    const lines = why.Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, cli.now())}\n`)
+    cli.out(withShortImagesIf(cli.isTerminal, lines.join("")))
   },
 })

@@ -16,6 +16,6 @@ export const command = define({
   async run(cli, { flags }) {
     const query = flags.quiet ? {} : { status: true }
     const services = await api.listServices(cli.engine, { query, filters: flags.filter })
-    cli.out(await renderList(serviceListing, serviceRows(services), flags))
+    cli.out(await renderList(serviceListing, serviceRows(services), { ...flags, isTerminal: cli.isTerminal }))
   },
 })

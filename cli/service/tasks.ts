@@ -75,7 +75,7 @@ export async function printTasks(cli: Cli, tasks: ReadonlyArray<Task>, style: Ta
     const shown = named[i - 1]?.name === name ? indent + name : name
     return taskRow(task, shown, node, truncate, engineNow(cli))
   })
-  cli.out(await renderList(listing, rows, style))
+  cli.out(await renderList(listing, rows, { ...style, isTerminal: cli.isTerminal }))
   for (const wait of waits) cli.err(`${shownLine(wait)}\n`)
 }
 

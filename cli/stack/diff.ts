@@ -11,7 +11,7 @@ import { bool, commaList, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
-import { withShortImages } from "../format/short-images.ts"
+import { withShortImagesIf } from "../format/short-images.ts"
 import { withParts } from "../written.ts"
 import { convertForCluster } from "./convert.ts"
 import { Deadline } from "./deadline.ts"
@@ -56,12 +56,12 @@ export const command = define({
     const plan = await Deadline.within(cli, 0, (deadline) => submitStack(deadline, specs, options))
     const lines: Array<string> = []
     for (const step of plan.Steps.filter(changesStack))
-      lines.push(...previewLines(step).map(withShortImages), ...manualLines(step), ...(await restartLines(cli, step)))
+      lines.push(...previewLines(step), ...manualLines(step), ...(await restartLines(cli, step)))
     lines.push(...plan.Unapplied.map((difference) => `! ${difference}`))
     lines.push(...plan.Refusals.flatMap(({ Message }) => `! a deploy is refused: ${Message}`.split("\n")))
     cli.err(linesOf([...plan.Warnings, ...plan.Steps.filter((step) => !changesStack(step)).flatMap(previewLines)]))
     if (lines.length === 0) return cli.out(`stack ${namespace}: no changes\n`)
-    cli.out(linesOf(lines))
+    cli.out(withShortImagesIf(cli.isTerminal, linesOf(lines)))
     throw new CliError("")
   },
 })

@@ -7,7 +7,7 @@ import { bool, format } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { type Column, isTable, type Listing, renderList } from "../format/listing.ts"
-import { withShortImages } from "../format/short-images.ts"
+import { withShortImages, withShortImagesIf } from "../format/short-images.ts"
 import { fullTime, jsonText } from "../history/format.ts"
 import { checkStackName } from "./namespace.ts"
 import { linesOf } from "./output.ts"
@@ -35,6 +35,12 @@ const listing: Listing = {
     By: "BY",
     Changes: "CHANGES",
   },
+  columns: ["Release", "Time", "Action", "Outcome", "Commit", "User", "Changes"],
+}
+
+/** A terminal has little room. A pipe gets whole cells, because scripts search them. */
+const narrowListing: Listing = {
+  ...listing,
   columns: [
     "Release",
     "Time",
@@ -56,6 +62,7 @@ export const command = define({
     const history = await readHistory(cli, stack)
     if (flags.json) return cli.out(jsonText(history))
     const { Releases, ChangedSince } = history
+    const isNarrow = cli.isTerminal && isTable(flags.format)
     const rows = Releases.map((release, index) => ({
       Release: String(release.Number),
       Time: fullTime(release.At),
@@ -64,15 +71,15 @@ export const command = define({
       Commit: shownLine(shortCommit(release)),
       User: shownLine(userOf(release)),
       By: shownLine(release.By?.Name ?? release.By?.Address ?? release.By?.Via ?? ""),
-      Changes: shownLine(describeChanges(stack, release, Releases[index - 1], flags.format)),
+      Changes: shownLine(describeChanges(stack, release, Releases[index - 1], isNarrow)),
     }))
-    const text = await renderList(listing, rows, { ...flags, quiet: false })
+    const text = await renderList(isNarrow ? narrowListing : listing, rows, { ...flags, quiet: false })
     const width = Math.max(80, cli.columns)
     cli.out(cli.isTerminal && flags.format === "" ? text.replace(/.+/g, (line) => clip(line, width)) : text)
 
     const failed = Releases.slice(-2).findLast(({ Failed }) => Failed)
     if (failed?.Outcome?.Reason)
-      cli.err(linesOf([withShortImages(`Release ${failed.Number}: ${failed.Outcome.Reason}`)]))
+      cli.err(linesOf([withShortImagesIf(cli.isTerminal, `Release ${failed.Number}: ${failed.Outcome.Reason}`)]))
     if (Releases.length === 0) cli.err("This stack has no release yet. The next `drydock stack deploy` records one\n")
     else if (ChangedSince.length > 0) cli.err(`Changed since the last release: ${ChangedSince.join(", ")}\n`)
   },
@@ -89,18 +96,18 @@ export async function readHistory(cli: Cli, stack: string): Promise<StackHistory
   return history
 }
 
-/** The table names new images only if they fit. */
+/** A narrow table names new images only if they fit. */
 function describeChanges(
   stack: string,
   release: ShownRelease,
   before: ShownRelease | undefined,
-  format: string,
+  isNarrow: boolean,
 ): string {
   const full = changesOf(stack, release, (name) => {
     const image = release.Images[name]
     return image !== undefined && image !== before?.Images[name] ? ` (${displayName(image)})` : ""
   })
-  if (!isTable(format)) return full
+  if (!isNarrow) return full
   const short = withShortImages(full)
   return short.length <= changes_max ? short : changesOf(stack, release)
 }

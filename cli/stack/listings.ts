@@ -62,6 +62,6 @@ export const services = define({
       filters: [...flags.filter, stackFilter(stack)],
     })
     if (services.length === 0) cli.err(`Nothing found in stack: ${stack}\n`)
-    else cli.out(await renderList(serviceListing, serviceRows(services), flags))
+    else cli.out(await renderList(serviceListing, serviceRows(services), { ...flags, isTerminal: cli.isTerminal }))
   },
 })

@@ -119,7 +119,14 @@ export const ps = composeCommand({
     if (flags.services) return cli.out([...new Set(found.map(serviceOf))].map((name) => `${name}\n`).join(""))
     const rows = found.map((container) => rowOf(cli, container, !flags["no-trunc"]))
     const format = flags.format || dockerSettings(cli).psFormat || ""
-    cli.out(await renderList(deployed ? withNodes : listing, rows, { ...flags, format, quiet: false }))
+    cli.out(
+      await renderList(deployed ? withNodes : listing, rows, {
+        ...flags,
+        format,
+        quiet: false,
+        isTerminal: cli.isTerminal,
+      }),
+    )
   },
 })
 

@@ -2,6 +2,7 @@ import * as api from "../../../client/api/index.ts"
 import { type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
 import { frames } from "../../../client/stream.ts"
+import { withShortImages } from "../../format/short-images.ts"
 import { statementLine } from "../../history/format.ts"
 import { needingHistory } from "../../history/supported.ts"
 import { type Change, wordsFor } from "./changes.ts"
@@ -41,7 +42,9 @@ export class Performer {
     const answer = await needingHistory(api.explainState(engine, id)).then(
       ({ Statements }) => {
         const now = engineNow({ engine, now: Date.now })
-        return { lines: Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, now)}`) }
+        return {
+          lines: Statements.map((one) => `${"  ".repeat(one.Depth)}${withShortImages(statementLine(one, now))}`),
+        }
       },
       (error: unknown) => ({ error: firstLine(error) }),
     )

@@ -107,7 +107,7 @@ describe("the plan", () => {
     expect(await shop.deploys()).toContain("replicas 3 -> 1 (overwrites a manual change)")
   })
 
-  it("of a project with a build is also that of stack diff, and lists have the commit and short names", async () => {
+  it("of a project with a build is also that of stack diff, and lists have the commit and, in a terminal, short names", async () => {
     const shop = new Checkout()
     shop.parts = { env: { DOCKER_CONFIG: shop.folder, PATH: shop.folder, USER: "ada" } }
     shop.write("app/Dockerfile", "FROM nginx\n")
@@ -135,8 +135,12 @@ describe("the plan", () => {
       "compose ps",
       "history",
       "why shop_app",
-    ])
+    ]) {
+      shop.parts = { isTerminal: false }
+      expect((await shop.run(...command.split(" "))).text, command).not.toMatch(/shop\/app@/)
+      shop.parts = { isTerminal: true }
       expect((await shop.run(...command.split(" "))).text, command).not.toContain("drydock.invalid")
+    }
     for (const command of ["stack history --json shop", "service ls --format {{.Image}}", "stack ps --no-trunc shop"])
       expect((await shop.run(...command.split(" "))).text, command).toContain("drydock.invalid")
   })
