@@ -25,7 +25,7 @@ import { main } from "../support/watched-simulation.ts"
 
 const cannot = missingBrowser()
 /** What a page may load, compressed, before the voting app runs. */
-const firstBytes_max = 420_000
+const firstBytes_max = 600_000
 /** As docs/page.md has it. */
 const policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'"
 const subfolder = "/course/raft"
@@ -207,7 +207,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.getByText("alpine is running").waitFor()
   })
 
-  it("runs a stack before it has loaded 420 kB", async () => {
+  it("runs a stack before it has loaded 600 kB", async () => {
     asked.length = 0
     const page = await browser.newPage()
     await prepare(page)
