@@ -3,6 +3,7 @@
 import { imageOf } from "../../client/deploy/convert.ts"
 import { mountsOf } from "../../client/deploy/defaults.ts"
 import { isAnchor } from "../../client/deploy/host-folders.ts"
+import { hasUnignoredFiles } from "../../client/deploy/ignored.ts"
 import { ignoredKeysOf } from "../../client/deploy/ignored-keys.ts"
 import { mayBeWritten } from "../../client/deploy/mounts.ts"
 import { pathFlag, some } from "../../client/deploy/path-error.ts"
@@ -67,6 +68,7 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
     ...deployment.paths
       .filter((path) => isComplete || isNewPath(path) || shipsPartly(deployment, path))
       .flatMap((path) => pathRows(deployment, path, news)),
+    ...deployment.paths.flatMap(localFileRows),
     ...writableRows(deployment, news),
     ...volumeRows(deployment),
     ...unnamedRows(deployment, news),
@@ -87,16 +89,18 @@ function shipsPartly({ contents, shipped }: BuiltDeployment, { name, earlier, tr
   return hasChanged && leftOut.length + restricted.length > 0
 }
 
-function settingRows({ draft, namespace, held, leakedSecrets }: BuiltDeployment, news: News): ReadonlyArray<Row> {
+/** Files that git neither tracks nor ignores may be meant for the cluster, so each deploy names them until the user chooses. */
+function localFileRows({ name, source, kind, treatment, by }: ProjectPath): ReadonlyArray<Row> {
+  if (treatment !== "empty" || by !== "rule" || kind !== "folder" || !hasUnignoredFiles(source)) return []
+  const choices = `To ship them: ${pathFlag(name, "ship")}. To end this notice: ${pathFlag(name, "empty")}`
+  return [["files", `${name}: stays a volume, and your local files in it are not copied. ${choices}`]]
+}
+
+function settingRows({ draft, namespace, leakedSecrets }: BuiltDeployment, news: News): ReadonlyArray<Row> {
   const key = (name: string): string => descope(namespace, name)
   const templated = news.among((spec) => templatedVariables(spec).map((text) => `${text} of ${key(spec.Name)}`))
   return [
     ...rowFor("variables", templated, "filled in for each task"),
-    ...rowFor(
-      "image",
-      [...held.keys()].map(key).filter((name) => news.changes(name, /^TaskTemplate/)),
-      "the deployed version of the tag stays, as there may be data. To update it: --pull",
-    ),
     ...rowFor("skipped", (draft.skipped ?? []).map(key), "not changed"),
     ...rowFor(
       "warning",

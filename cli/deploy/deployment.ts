@@ -42,8 +42,9 @@ import { type SubmitOptions, submitStack } from "../stack/submit.ts"
 import { volumesIfKnown } from "../volume/cluster.ts"
 import { withParts } from "../written.ts"
 import { exchangedVolumes } from "./exchanged-volumes.ts"
-import { heldTags } from "./held-tags.ts"
+import { type HeldTags, heldTags } from "./held-tags.ts"
 import { type ImageSources, planImages } from "./images.ts"
+import { withoutOwnImages } from "./moved-tags.ts"
 import { answersIn, type PlannedPaths, planPaths } from "./paths.ts"
 import { Unanswered, withAnswers } from "./questions.ts"
 import { loadWith, selectedSpecs, selectionRefusals } from "./selection.ts"
@@ -69,8 +70,7 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   /** The services to deploy. */
   readonly selected: ReadonlyArray<string>
   readonly umasks: Umasks
-  /** See `heldTags`. */
-  readonly held: ReadonlyMap<string, ServiceSpec>
+  readonly held: HeldTags
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */
   readonly leakedSecrets: ReadonlyArray<string>
   /** With placeholders for what is not built yet. */
@@ -94,12 +94,13 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
   if (unknown !== undefined) throw new CliError(`no such service: ${unknown}`)
 
   // The time that the user takes to answer does not count.
-  return withAnswers(caller, answersIn(request.path, loaded.directory), (flagged) =>
+  const deployment = await withAnswers(caller, answersIn(request.path, loaded.directory), (flagged) =>
     Deadline.within(caller, request.timeout_ms, async (deadline) => {
       await checkFormerName(deadline.cli, input, loaded.project.name)
       return prepare(deadline, loaded, request, flagged)
     }),
   )
+  return { ...deployment, held: await withoutOwnImages(caller, deployment) }
 }
 
 async function prepare(
@@ -218,7 +219,7 @@ function convertSelected(options: Conversion, shipped: Shipments): ConvertedProj
   const files = new Map(shipped.files)
   for (const path of otherPaths) if (path.earlier?.image) files.set(path.name, shippedFiles(path, path.earlier.image))
 
-  const converted = convertProject(withKeptReplicas(loaded, deployed), {
+  const converted = convertProject(withKeptReplicas(loaded, deployed, selected), {
     ...options,
     paths: [...paths, ...otherPaths],
     shipped: { images, files },

@@ -15,23 +15,28 @@ import { descope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 
-/**
- * By the name of a service, the deployed spec whose version of the image it gets. Services with one tag stay together,
- * so that a migration is not newer than its application.
- */
+/** By the name of a service, the deployed spec whose version of the image it gets. */
+export type HeldTags = ReadonlyMap<string, ServiceSpec>
+
+export const tagOf = (deployed: ServiceSpec): string => imageOf(deployed).replace(/@.*/, "")
+
+/** The jobs of `pre_start` belong to their service. */
+export const serviceKeyOf = (key: string): string => key.replace(/-pre-start-\d+$/, "")
+
+/** Services with one tag stay together, so that a migration is not newer than its application. */
 export function heldTags(
   project: Project,
   { services, namespace }: StackSpecs,
   present: ReadonlyArray<PresentService>,
   volumes: ReadonlyArray<ShownVolume>,
-): ReadonlyMap<string, ServiceSpec> {
+): HeldTags {
   const held = new Map<string, ServiceSpec>()
   for (const wanted of services) {
     const tag = taggedImage(imageOf(wanted))
-    const key = descope(namespace, wanted.Name).replace(/-pre-start-\d+$/, "")
+    const key = serviceKeyOf(descope(namespace, wanted.Name))
     if (isShipped(tag) || project.services.get(key)?.pull_policy === "always") continue
 
-    const users = present.filter(({ spec }) => imageOf(spec).replace(/@.*/, "") === tag)
+    const users = present.filter(({ spec }) => tagOf(spec) === tag)
     const withData = users.find((service) => mayHaveData(service, volumes))
     if (withData) held.set(wanted.Name, (users.find(({ spec }) => spec.Name === wanted.Name) ?? withData).spec)
   }

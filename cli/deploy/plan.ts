@@ -1,7 +1,7 @@
 // The plan of `drydock deploy`: what changes, how it is rolled out, and advice that is new.
 
 import { whyStopFirst } from "../../client/deploy/defaults.ts"
-import { keptReplicas } from "../../client/deploy/replicas.ts"
+import { scaledServices } from "../../client/deploy/replicas.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { isDisposable } from "../../core/model/kept-volumes.ts"
@@ -35,10 +35,19 @@ export function projectPlanLines(built: BuiltDeployment, plan: Deployed, isCompl
 function replicaRows(built: BuiltDeployment, { Steps }: Deployed, isComplete: boolean): ReadonlyArray<Row> {
   const { loaded, deployed, namespace, selected } = built
   const updated = Steps.filter(({ Action }) => Action === "update").map(({ Name }) => descope(namespace, Name))
-  const kept = [...keptReplicas(loaded, deployed)]
-    .filter(([key, count]) => selected.includes(key) && (isComplete || count === 0 || updated.includes(key)))
-    .map(([key, count]) => `${key} stays at ${count}`)
-  return rowFor("replicas", kept, "the file names no number")
+  const scaled = scaledServices(loaded, deployed, selected)
+
+  const kept = scaled
+    .filter(({ key, neededFor }) => selected.includes(key) && neededFor === undefined)
+    .filter(({ key, replicas }) => isComplete || replicas === 0 || updated.includes(key))
+    .map(({ key, replicas }) => `${key} stays at ${replicas}`)
+  const needed = scaled.flatMap(({ key, neededFor }): ReadonlyArray<Row> => {
+    if (neededFor === undefined) return []
+    const reason = neededFor === key ? "it publishes a port" : `${neededFor} depends on it`
+    if (selected.includes(key)) return [["replicas", `${key} was scaled to 0, and starts because ${reason}`]]
+    return [["warning", `${key} stays at 0, although ${reason}. To start it, name it too`]]
+  })
+  return [...rowFor("replicas", kept, "the file names no number"), ...needed]
 }
 
 /** The services that this release interrupts although their file has not asked for that, each with the reason. */

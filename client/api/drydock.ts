@@ -3,6 +3,7 @@ import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Restored } from "../../nodes/node/backup/restore.ts"
 import type { History, Why } from "../../nodes/protocol/history.ts"
+import type { NodeImage } from "../../nodes/protocol/node-image.ts"
 import type { NodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
 import type { ClusterUsage, ContainerUsage } from "../../nodes/protocol/usage.ts"
@@ -102,6 +103,10 @@ export const createMachine = (engine: Engine, options?: RequestOptions): Promise
 
 export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<NodeVolume>> =>
   getList(engine, at("drydock/nodes", nodeId, "/volumes"))
+
+/** Fails if the node's engine does not have the image. */
+export const inspectNodeImage = (engine: Engine, nodeId: string, name: string): Promise<NodeImage> =>
+  getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name } })
 
 /** `body`: a tar archive. Query: `node`; `dryRun`, to choose the node only. The outcome is the volume's `LastImport`. */
 export const importVolume = (

@@ -4,7 +4,6 @@ import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, isAbsolute, relative } from "../../core/platform/path.ts"
 import { kindOf, type PathKind, trackedIn } from "./checkout.ts"
-import { hasUnignoredFiles } from "./ignored.ts"
 import { type Bind, type DeployableProject, refusalAt } from "./load.ts"
 import { type Answer, PathError, type PathRefusal, pathFlag, undecided } from "./path-error.ts"
 
@@ -153,14 +152,8 @@ function byRule(path: FoundPath, isWritable: boolean, directory: ClientPath): Tr
   const isOutside = (): boolean => below(realpathSync(directory), realpathSync(source)) === undefined
   if (earlier?.treatment === "empty") {
     if (kind === "file") throw undecided(name, "is a file, and was deployed as a folder", ["ship"])
-    if (kind !== "folder") return "empty"
-    if (trackedIn(source).length === 0) {
-      // An ignored data folder stays a volume, also after `docker compose up` has filled it on the user's machine.
-      if (!hasUnignoredFiles(source)) return "empty"
-      const reason =
-        "was empty, and now has files that git neither tracks nor ignores. Either answer keeps the cluster's data"
-      throw undecided(name, reason, ["ship", "empty"])
-    }
+    // A data folder stays a volume, also after tests or `docker compose up` have filled it on the user's machine.
+    if (kind !== "folder" || trackedIn(source).length === 0) return "empty"
   }
 
   if (kind === "missing" || kind === "empty") {

@@ -76,8 +76,8 @@ export class RegistryClient {
   }
 
   /** What its registry calls an image that can be pulled: "sha256:...". */
-  digest(image: string): string {
-    const remote = this.#manifest(image)
+  digest(image: string, auth?: string): string {
+    const remote = this.#manifest(image, auth)
     if (typeof remote === "object") return remote.digest
     const known = image.includes("@") ? image : this.#catalogue.image(image).Digests[0]
     return known?.replace(/^.*@/, "") ?? ""

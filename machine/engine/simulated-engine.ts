@@ -311,8 +311,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   }
 
   /** What its registry calls an image that can be pulled: "sha256:...". */
-  digest(image: string): string {
-    return this.#registries.digest(image)
+  digest(image: string, auth?: string): string {
+    return this.#registries.digest(image, auth)
   }
 
   /** A container's log: since a time, its tail, or after a number of lines. */

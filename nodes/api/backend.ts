@@ -15,6 +15,7 @@ import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
+import type { NodeImage } from "../protocol/node-image.ts"
 import type { NodeVolume } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
@@ -126,6 +127,8 @@ export interface NodeAccess {
    * nothing is measured while nobody calls this.
    */
   readonly usage: () => ClusterUsage
+  /** Fails if the node does not have the image. */
+  readonly image: (nodeId: string, name: string) => Effect.Effect<NodeImage, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
@@ -177,8 +180,8 @@ export class ClusterBackend extends Context.Service<
     /** Absent: this is a bare engine. */
     readonly nodes?: NodeAccess
     readonly uploads?: Uploads
-    /** The digest ("sha256:...") that a registry has for an image. Absent: no registry can be reached. */
-    readonly digest?: (image: string) => Effect.Effect<string, ApiError>
+    /** The digest ("sha256:...") that a registry has for an image. `auth`: X-Registry-Auth. Absent: no registry can be reached. */
+    readonly digest?: (image: string, auth?: string) => Effect.Effect<string, ApiError>
   }
 >()("drydock/nodes/api/ClusterBackend") {}
 

@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
 import type { Gateway, NodeAccess } from "./backend.ts"
 import { ask, noManager } from "./control-request.ts"
 import { objectAt } from "./json.ts"
@@ -25,6 +26,13 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
         if (serviceIds.length > services_max || !serviceIds.every((id) => /^\w{1,32}$/.test(id)))
           return Effect.fail(apiError(400, `services must be at most ${services_max} IDs with commas between them`))
         return nodes.taskStats(call.param("id"), serviceIds)
+      }),
+    ),
+    route("GET", "/drydock/nodes/:id/image", (call) =>
+      onManager(() => {
+        const name = call.query("name") ?? ""
+        const error = imageReferenceError(name)
+        return error ? Effect.fail(apiError(400, error)) : nodes.image(call.param("id"), name)
       }),
     ),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),

@@ -56,10 +56,12 @@ export class HostGateways {
       uploads: this.#requests.uploads(host),
       nodes: this.#nodes.accessFrom(host),
       linkTo: (nodeId) => this.#nodes.link(host, nodeId),
-      digest: (image) =>
+      digest: (image, auth) =>
         Effect.suspend(() => {
-          const refused = host.engine.pullError(image)
-          return refused === undefined ? Effect.succeed(host.engine.digest(image)) : Effect.fail(apiError(404, refused))
+          const refused = host.engine.pullError(image, auth)
+          return refused === undefined
+            ? Effect.succeed(host.engine.digest(image, auth))
+            : Effect.fail(apiError(404, refused))
         }),
     }
   }

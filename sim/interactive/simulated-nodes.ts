@@ -44,6 +44,13 @@ export class SimulatedNodes {
   accessFrom(manager: Host): NodeAccess {
     const linkTo = (nodeId: string) => Effect.suspend(() => fromAnswer(this.link(manager, nodeId)))
     return {
+      image: (nodeId, name) =>
+        Effect.flatMap(linkTo(nodeId), ({ engine }) => {
+          const image = engine.image(name)
+          return image
+            ? Effect.succeed({ Volumes: Object.keys(image.Settings.Volumes ?? {}), RepoDigests: image.Digests })
+            : Effect.fail(apiError(404, `No such image: ${name}`))
+        }),
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
       removeVolume: (nodeId, name) => Effect.flatMap(linkTo(nodeId), ({ engine }) => removeVolume(engine, name, true)),
       exportVolume: (nodeId, request) =>

@@ -9,6 +9,7 @@ import type { NodeUsage } from "../../protocol/usage.ts"
 import { releaseLabel } from "../../transport/releases/dialect.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
+import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { listVolumes } from "./engine-volumes.ts"
 import { NodeServer, type NodeServerOptions } from "./node-server.ts"
@@ -16,6 +17,7 @@ import {
   type AnswerFormat,
   awaitLink,
   clusterUsageAnswer,
+  imageAnswer,
   type NodeRequest,
   notAnswering,
   readAnswer,
@@ -58,6 +60,11 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? measureTasks(this.#options.runner.address, serviceIds)
       : this.#ask(nodeId, { op: "task-stats", serviceIds }, taskStatsAnswer)
+
+  readonly image: NodeAccess["image"] = (nodeId, name) =>
+    this.#isSelf(nodeId)
+      ? describeImage(this.#options.runner.address, name)
+      : this.#ask(nodeId, { op: "image", name }, imageAnswer)
 
   readonly volumes: NodeAccess["volumes"] = (nodeId) =>
     this.#isSelf(nodeId)

@@ -12,6 +12,7 @@ import type { Log } from "../log.ts"
 import type { NodeStreamOptions } from "../platform/node-streams.ts"
 import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
+import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { listVolumes, removeVolume } from "./engine-volumes.ts"
 import { HostUsage } from "./host-usage.ts"
@@ -86,6 +87,7 @@ export class NodeServer {
     else if (request.op === "export-volume" || request.op === "stage-volume") this.archive(request, stream)
     else if (request.op === "usage") sendAnswer(stream, this.usage)
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
+    else if (request.op === "image") sendAnswer(stream, describeImage(this.#options.runner.address, request.name))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))
     else if (request.op === "remove-volume") sendAnswer(stream, this.removeVolume(request.name))
     else sendAnswer(stream, measureTasks(this.#options.runner.address, request.serviceIds))

@@ -23,6 +23,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
   Schema.Struct({ op: Schema.Literal("task-stats"), serviceIds: Schema.Array(Id) }),
   Schema.Struct({ op: Schema.Literal("usage") }),
+  Schema.Struct({ op: Schema.Literal("image"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
   /** The stream then carries an archive: see archive-streams.ts. */
@@ -90,6 +91,14 @@ export const taskStatsAnswer = {
         PIDs: Amount,
       }),
     ),
+  ),
+  bytes_max: 2 ** 20,
+  timeout_ms: 30_000,
+}
+
+export const imageAnswer = {
+  decode: Schema.decodeUnknownResult(
+    Schema.Struct({ Volumes: Schema.Array(Schema.String), RepoDigests: Schema.Array(Schema.String) }),
   ),
   bytes_max: 2 ** 20,
   timeout_ms: 30_000,

@@ -125,14 +125,15 @@ it("ships a tracked file into a folder that was empty at first, unless the user 
   expect(shop.shell("app", "cat /guessed/upload /guessed/file; ls /chosen")).toBe("kept-guessed")
 })
 
-it("asks once about untracked files in a folder that was empty at first, and keeps its data either way", async () => {
+it("names untracked files in a folder that was empty at first until the user chooses, and keeps its data either way", async () => {
   const shop = mounting(["./files:/files", "./data:/data"])
   await shop.deploys()
   shop.shell("app", "printf kept- | tee /files/a /data/a")
   for (const name of ["files", "data"]) shop.write(`${name}/b`, name)
-  expect(await shop.deploys(1)).toContain("--path ./files=ship")
+  expect(await shop.deploys()).toMatch(/no changes\n.*--path .\/data=ship.*\n.*--path .\/files=ship/)
+  expect(shop.shell("app", "cat /data/* /files/*")).toBe("kept-kept-")
   await shop.deploys(0, "--path", "files=ship", "--path", "data=empty")
-  await shop.deploys()
+  expect(await shop.deploys()).not.toContain("--path")
   expect(shop.shell("app", "cat /data/* /files/*")).toBe("kept-kept-files")
 })
 

@@ -1,0 +1,131 @@
+// Finds out which held tags have moved. The user's own application follows its tag, and any other image is named.
+
+import * as api from "../../client/api/index.ts"
+import { imageOf } from "../../client/deploy/convert.ts"
+import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
+import { credentialsFor, registryAuth } from "../../client/registry-auth.ts"
+import type { Node } from "../../client/types.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { descope } from "../../core/model/stack.ts"
+import type { NodeImage } from "../../nodes/protocol/node-image.ts"
+import type { Cli } from "../cli.ts"
+import { Deadline } from "../stack/deadline.ts"
+import { linesOf } from "../stack/output.ts"
+import { listed } from "../watch/words.ts"
+import { type HeldTags, serviceKeyOf, tagOf } from "./held-tags.ts"
+
+/** An engine gives up on a silent registry after 15 s. These requests do not count towards `--timeout`. */
+const answer_ms_max = 20_000
+
+const nodesAskedAtOnce = 16
+
+interface Facts {
+  readonly namespace: string
+  readonly nodes: ReadonlyArray<Node>
+  readonly held: HeldTags
+}
+
+/** What a registry says of a tag, compared with what is deployed. */
+type Finding =
+  | { readonly state: "unchanged" | "unanswered" | "own" }
+  | { readonly state: "moved"; readonly images: ReadonlyArray<string>; readonly reason: string }
+
+/** Returns the services that still keep their version, and warns of those that miss a new one. */
+export async function withoutOwnImages(cli: Cli, { namespace, nodes, held }: Facts): Promise<HeldTags> {
+  const tags = [...new Set([...held.values()].map(tagOf))]
+  const usersOf = (tag: string) => [...held].filter(([, spec]) => tagOf(spec) === tag)
+  const findings = await Promise.all(
+    tags.map((tag) => examineTag(cli, tag, [...new Set(usersOf(tag).map(([, spec]) => imageOf(spec)))], nodes)),
+  )
+
+  const remaining = new Map<string, ServiceSpec>(held)
+  for (const [index, tag] of tags.entries()) {
+    const finding = findings[index]
+    const users = usersOf(tag)
+    if (finding?.state === "own") for (const [name] of users) remaining.delete(name)
+
+    // A tag that has never had a digest was named when it was first deployed.
+    if (finding?.state === "unanswered" && users.some(([, spec]) => imageOf(spec) !== tag))
+      cli.err(linesOf([`could not resolve the digest of ${tag}: the version that is deployed stays`]))
+
+    if (finding?.state === "moved") {
+      const behind = users.filter(([, spec]) => finding.images.includes(imageOf(spec)))
+      const keys = [...new Set(behind.map(([name]) => serviceKeyOf(descope(namespace, name))))].sort()
+      const kept = `the deployed version stays in ${listed(keys)}, ${finding.reason}`
+      cli.err(linesOf([`The tag ${tag} has moved, but ${kept}. To update it, deploy with: --pull ${keys.join(" ")}`]))
+    }
+  }
+  return remaining
+}
+
+/** `deployed`: the images that services have for this tag, as a rule with a digest. */
+async function examineTag(
+  cli: Cli,
+  tag: string,
+  deployed: ReadonlyArray<string>,
+  nodes: ReadonlyArray<Node>,
+): Promise<Finding> {
+  const headers = registryAuth(cli, tag)
+  const found = await ask(cli, (engine) => api.inspectDistribution(engine, tag, { headers }))
+  const digest = found?.Descriptor?.digest
+  if (!digest) return { state: "unanswered" }
+
+  const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)
+  const images: Array<string> = []
+  for (const image of deployed.filter((image) => !isPresent(image))) {
+    // Without a digest in the spec, only a node knows which version it has pulled.
+    const pulled = image === tag ? await findOnNodes(cli, image, nodes) : undefined
+    if (image !== tag || pulled?.RepoDigests.some(isPresent) === false) images.push(image)
+  }
+  if (images.length === 0) return { state: "unchanged" }
+
+  const mayHaveData: Finding = { state: "moved", images, reason: "which may have data" }
+  if (!(await needsLogin(cli, tag))) return mayHaveData
+
+  // A database in a private mirror needs a login too, but declares the folder of its data.
+  const described = await Promise.all(images.map((image) => findOnNodes(cli, image, nodes)))
+  const known = described.flatMap((image) => image ?? [])
+  if (known.length === 0) return { ...mayHaveData, reason: "as no node can tell whether that declares a volume" }
+  return known.some(({ Volumes }) => Volumes.length > 0) ? mayHaveData : { state: "own" }
+}
+
+/** For a tag that the registry has just served. A rate limit or an outage is no refusal. */
+async function needsLogin(cli: Cli, tag: string): Promise<boolean> {
+  if (credentialsFor(cli, tag) === undefined) return false
+  const isRefused = await ask(cli, (engine) =>
+    api.inspectDistribution(engine, tag).then(
+      () => false,
+      (error: unknown) => {
+        if (!(error instanceof CliError)) throw error
+        return error instanceof ResponseError && isRefusal(error)
+      },
+    ),
+  )
+  return isRefused === true
+}
+
+/** Some registries hide a private repository behind 404. For one that asks for a password, Docker answers 500. */
+const isRefusal = ({ status, message }: ResponseError): boolean =>
+  [401, 403, 404].includes(status) || message.includes("no basic auth credentials")
+
+/** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
+async function findOnNodes(cli: Cli, image: string, nodes: ReadonlyArray<Node>): Promise<NodeImage | undefined> {
+  const ready = nodes.filter(({ Status }) => Status.State === "ready")
+  for (let start = 0; start < ready.length; start += nodesAskedAtOnce) {
+    const batch = ready.slice(start, start + nodesAskedAtOnce)
+    const answers = await Promise.all(
+      batch.map(({ ID }) => ask(cli, (engine) => api.inspectNodeImage(engine, ID, image))),
+    )
+    const found = answers.find((answer) => answer !== undefined)
+    if (found) return found
+  }
+  return undefined
+}
+
+/** Undefined after an error or a long silence. Only ctrl-C ends the command. */
+const ask = <A>(cli: Cli, request: (engine: Cli["engine"]) => Promise<A>): Promise<A | undefined> =>
+  Deadline.within(cli, answer_ms_max, async (deadline) => {
+    const answer = await ifAnswered(request(deadline.cli.engine))
+    deadline.checkInterrupt()
+    return answer
+  })

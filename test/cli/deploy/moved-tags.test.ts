@@ -1,0 +1,121 @@
+import { hashSync } from "bcryptjs"
+import { describe, expect, it } from "vitest"
+import { Checkout } from "./project.ts"
+
+const tag = "manager1:5000/app:latest"
+const app = { image: tag, restart: "always", stop_signal: "SIGKILL" }
+const onWorker = { placement: { constraints: ["node.role==worker"] } }
+
+/** A project whose services `web` and `worker` share an image in a registry. Only `web` has a volume. */
+class Pushed extends Checkout {
+  async startRegistry(access: "public" | "private"): Promise<void> {
+    this.write("registry/users", `ci:${hashSync("secret", 4)}\n`)
+    const auth = "ENV REGISTRY_AUTH=htpasswd REGISTRY_AUTH_HTPASSWD_REALM=r REGISTRY_AUTH_HTPASSWD_PATH=/users"
+    this.write("registry/Dockerfile", `FROM registry:2\nCOPY users /users\n${access === "private" ? auth : ""}\n`)
+    await this.succeeds("build", "-t", "mine", `${this.folder}/registry`)
+    await this.succeeds("run", "-d", "--name", "registry", "-p", "5000:5000", "mine")
+    this.write("config.json", JSON.stringify({ auths: { "manager1:5000": { auth: btoa("ci:secret") } } }))
+  }
+
+  async push(version: string, instruction = ""): Promise<void> {
+    this.write("app/Dockerfile", `FROM alpine\nENV VERSION=${version}\n${instruction}\nCMD ["sleep", "1d"]\n`)
+    await this.succeeds("build", "-t", tag, `${this.folder}/app`)
+    await this.succeeds("push", tag)
+  }
+
+  async succeeds(...args: ReadonlyArray<string>): Promise<void> {
+    const { code, text } = await this.run(...args)
+    expect(code, text).toBe(0)
+  }
+
+  versions(): string {
+    return ["web", "worker"].map((service) => this.shell(service, "echo $VERSION")).join(" ")
+  }
+
+  /** Answers the manager's lookups of tags in the registry's place. */
+  answerLookups(status: number, message: string, which: "all" | "anonymous"): void {
+    this.intercept = async (request, send) => {
+      const isChosen = which === "all" || !request.headers.has("X-Registry-Auth")
+      return request.url.includes("/distribution/") && isChosen ? Response.json({ message }, { status }) : send()
+    }
+  }
+}
+
+/** Deploys version 1, and pushes version 2. */
+async function withMovedTag(access: "public" | "private", instruction = ""): Promise<Pushed> {
+  const shop = new Pushed()
+  await shop.startRegistry(access)
+  await shop.push("1", instruction)
+  const web = { ...app, volumes: ["data:/data"], deploy: onWorker }
+  shop.save({ web, worker: { ...app, deploy: onWorker } }, { volumes: { data: {} } })
+  await shop.deploys()
+  expect(await shop.deploys()).not.toContain("--pull")
+  await shop.push("2", instruction)
+  return shop
+}
+
+const diff = (shop: Pushed) => shop.run("stack", "diff", "-c", "compose.yaml", "shop")
+
+describe("a moved tag of a service with data", () => {
+  it("is deployed if it needs a login and declares no volume", async () => {
+    const shop = await withMovedTag("private")
+    shop.shell("web", "echo row >/data/rows")
+    expect(await diff(shop)).toMatchObject({ code: 1 })
+    expect(await shop.deploys()).not.toContain("--pull")
+    expect(shop.versions()).toBe("2 2")
+    expect(shop.shell("web", "cat /data/rows")).toBe("row")
+  })
+
+  it("is deployed also after its services were scaled to 0", async () => {
+    const shop = await withMovedTag("private")
+    await shop.succeeds("service", "scale", "shop_web=0", "shop_worker=0")
+    shop.cluster.run("1m")
+    await shop.deploys()
+    await shop.succeeds("service", "scale", "shop_web=1", "shop_worker=1")
+    expect(shop.versions()).toBe("2 2")
+  })
+
+  it.each([
+    ["is public", "public", ""],
+    ["declares the volume that the service mounts", "private", "VOLUME /data"],
+  ] as const)("is only named if its image %s", async (_, access, instruction) => {
+    const shop = await withMovedTag(access, instruction)
+    const notice = expect.stringMatching(/app:latest has moved.*--pull web worker\n/)
+    expect(await diff(shop)).toEqual({ code: 0, text: notice })
+    expect(await shop.deploys(0, "--quiet")).toEqual(notice)
+    expect(shop.versions()).toBe("1 1")
+
+    await shop.deploys(0, "--pull", "web", "worker")
+    expect(shop.versions()).toBe("2 2")
+    expect(await shop.deploys()).not.toContain("--pull")
+  })
+
+  it("is only named while no node that has the image answers", async () => {
+    const shop = await withMovedTag("private", "VOLUME /data")
+    await shop.succeeds("image", "prune", "--force")
+    shop.cluster.crash("worker1")
+    expect(await diff(shop)).toEqual({ code: 0, text: expect.stringMatching(/no node can tell.*--pull/) })
+  })
+
+  // What Docker 28.5 answers for such registries.
+  it.each([
+    [500, 'Head "http://r/v2/app/manifests/1": no basic auth credentials', "2 2"],
+    [401, 'Head "http://r/v2/app/manifests/1": unauthorized', "2 2"],
+    [403, "errors:\ndenied: requested access to the resource is denied\nunauthorized\n", "2 2"],
+    [429, "toomanyrequests: You have reached your unauthenticated pull rate limit", "1 1"],
+    [500, "received unexpected HTTP status: 503 Service Unavailable", "1 1"],
+  ])("counts as private only after a refusal: %i %j gives the versions %s", async (status, message, versions) => {
+    const shop = await withMovedTag("public")
+    shop.answerLookups(status, message, "anonymous")
+    await shop.deploys()
+    expect(shop.versions()).toBe(versions)
+  })
+
+  it("stays, and fails nothing, while its registry does not answer", async () => {
+    const shop = await withMovedTag("private")
+    shop.answerLookups(500, "dial tcp: connect: connection refused", "all")
+    expect(await diff(shop)).toMatchObject({ code: 0 })
+    expect(await shop.deploys()).toContain("the version that is deployed stays")
+    expect(shop.versions()).toBe("1 1")
+  })
+})
