@@ -11,7 +11,7 @@ import { readHistory } from "./history.ts"
 import { LiveLines } from "./live-lines.ts"
 import { checkStackName } from "./namespace.ts"
 import { checkPlan, linesOf, showEffects } from "./output.ts"
-import { checkUnchanged, rollbackLines, volumeWarnings } from "./plan/rollback.ts"
+import { checkUnchanged, rollbackLines, targetOf, volumeWarnings } from "./plan/rollback.ts"
 import { ProjectProgress } from "./progress.ts"
 import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
@@ -70,7 +70,7 @@ export const command = define({
     await Deadline.within(cli, timeout_ms, async (deadline) => {
       const send = (): Promise<Deployed> =>
         api.rollBackStack(deadline.cli.engine, stack, {
-          query: { ...query, to: plan.Restores, timeout: deadline.left_ms },
+          query: { ...query, to: targetOf(plan), timeout: deadline.left_ms },
         })
       const deployed = await commit(deadline, stack, send, false)
       await waitForRelease(deadline, deployed, {

@@ -115,6 +115,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly Replaces?: string
   /** The IDs of the tasks of migrations that must finish first (not shown by the Engine API). */
   readonly After?: ReadonlyArray<string>
+  /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
+  readonly RollbackRun?: Version
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>
 }

@@ -120,6 +120,8 @@ export interface Deployed extends StackPlan {
   /** The release that the stack is at. Absent in a preview, after a refusal, and where the cluster keeps none. */
   readonly Release?: number
   readonly Restores?: number
+  /** A rollback has nothing to do, because the leader has undone this release by itself. */
+  readonly AlreadyUndone?: number
   /** Only in the preview of a rollback: the specs that it would deploy, without logins. */
   readonly Restored?: ReadonlyArray<ServiceSpec>
   readonly Services: ReadonlyArray<ReleasedService>

@@ -19,7 +19,8 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
     const { Service, Condition, Optional } = dependency
     const earlier = service.Hold?.For.find((wait) => wait.Service === Service)
     const obstacle = yield* obstacleTo(reader, dependency, earlier?.SawUpdate === true)
-    if (obstacle === undefined || (Optional && (obstacle.HasFailed || obstacle.isInTrouble))) continue
+    if (obstacle === undefined) continue
+    if ((obstacle.HasFailed || obstacle.isInTrouble) && (Optional || isRunByRollback(reader, Service))) continue
     const { isInTrouble: _, ...known } = obstacle
     waits.push({ Service, Condition, ...known, ...(earlier?.SawUpdate && { SawUpdate: true }) })
   }
@@ -30,6 +31,12 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
   const { Name } = (reader.get("services", runner.ServiceID) ?? service).Spec
   const others = waits.filter(({ Service }) => Service !== Name)
   return [...others, { Service: Name, Condition: "earlier_run_stopped", ...problem }]
+}
+
+/** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
+function isRunByRollback(reader: Reader, name: string): boolean {
+  const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}
+  return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
 }
 
 interface Obstacle extends Pick<Wait, "Problem" | "HasFailed" | "SawUpdate"> {

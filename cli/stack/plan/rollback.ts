@@ -9,13 +9,24 @@ import { changesStack } from "../../../nodes/protocol/release.ts"
 import { changeRows, planLines } from "./rows.ts"
 import { volumeChangeOf } from "./volumes.ts"
 
-export const rollbackLines = (
+export function rollbackLines(
   stack: string,
-  plan: Pick<Deployed, "Steps" | "Restores" | "Restored">,
-): ReadonlyArray<string> => [
-  ...planLines(`Plan for rolling ${stack} back to release ${plan.Restores}`, changeRows(stack, plan, plan.Restored)),
-  "Data in volumes and migrations that have run are not undone.",
-]
+  plan: Pick<Deployed, "Steps" | "Restores" | "Restored" | "AlreadyUndone">,
+): ReadonlyArray<string> {
+  const { Restores, AlreadyUndone } = plan
+  if (AlreadyUndone !== undefined)
+    return [
+      `Release ${AlreadyUndone} has failed, and the managers have already rolled ${stack} back to release ${Restores}: no changes`,
+    ]
+  return [
+    ...planLines(`Plan for rolling ${stack} back to release ${Restores}`, changeRows(stack, plan, plan.Restored)),
+    "Data in volumes and migrations that have run are not undone.",
+  ]
+}
+
+/** The `to` that commits a previewed rollback. To name a release would also undo what the leader's rollback has kept. */
+export const targetOf = ({ Restores, AlreadyUndone }: Deployed): number | undefined =>
+  AlreadyUndone === undefined ? Restores : undefined
 
 /** A sentence for each place where a service would find other data than it has now. */
 export const volumeWarnings = (stack: string, { Steps }: Deployed): ReadonlyArray<string> =>

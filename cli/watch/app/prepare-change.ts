@@ -8,7 +8,7 @@ import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.t
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { prepareImage } from "../../service/distribution.ts"
-import { checkUnchanged, rollbackLines, volumeWarnings } from "../../stack/plan/rollback.ts"
+import { checkUnchanged, rollbackLines, targetOf, volumeWarnings } from "../../stack/plan/rollback.ts"
 import { planLines } from "../dry-run.ts"
 import { listed, withoutDigest } from "../words.ts"
 import type { Change } from "./changes.ts"
@@ -75,7 +75,7 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
     lines: [...volumeWarnings(stack, plan), ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
     async apply(current) {
       checkUnchanged(plan, await send(current, { preview: "steps" }))
-      await send(current, { to: plan.Restores, ...(await originOf(process.env)) })
+      await send(current, { to: targetOf(plan), ...(await originOf(process.env)) })
     },
   }
 }

@@ -7,7 +7,8 @@ import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
-import { awaitMigrations, type Migration, runningMigrations, skipRun } from "./migrations.ts"
+import { fillsVolumeForOthers } from "./job-outputs.ts"
+import { awaitMigrations, hasNewRun, type Migration, runningMigrations, skipRun } from "./migrations.ts"
 import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
@@ -117,10 +118,27 @@ export function* takeSteps(
 
     const service = serviceOf(step)
     if (service === undefined) continue
-    if (request.op === "stack.rollback" && !request.rerunJobs && skipRun(context, service))
-      Warnings.push(`job ${step.Name} does not run again. To run it: --rerun-jobs`)
     awaitMigrations(tx, service, before, running)
     if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)
   }
+
+  // After all steps, because the other services' mounts decide too.
+  for (const step of request.op === "stack.rollback" && !request.rerunJobs ? steps : []) {
+    const job = serviceOf(step)
+    if (job === undefined || !hasNewRun(tx, job)) continue
+    yield specWork + tx.count("services")
+    Warnings.push(settleRun(context, step, job))
+  }
   return { Warnings, Refusals: [] }
+}
+
+/** Decides whether a job runs in a rollback, and returns the sentence that says so. */
+function settleRun(context: ReleaseContext, { Action, Name }: Step, job: Service): string {
+  const isChanged = Action !== "keep" && Action !== "retry"
+  if (job.JobStatus && isChanged && fillsVolumeForOthers(context.tx, job)) {
+    context.tx.update("services", { ...job, RollbackRun: job.JobStatus.JobIteration })
+    return `job ${Name} runs again, because it writes to a volume that the other services only read`
+  }
+  skipRun(context, job)
+  return `job ${Name} does not run again. To run it: --rerun-jobs`
 }

@@ -1,4 +1,4 @@
-// A release lets a running migration finish, and a rollback runs no job again.
+// A release lets a running migration finish, and a rollback runs none again.
 
 import { isRunOnce, stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
@@ -55,14 +55,16 @@ export function awaitMigrations(
   if (getsTasks && After.length > 0) tx.update("services", { ...service, After })
 }
 
-/**
- * Completes a job's new run without a container, and returns whether there was one. With tasks that say so, every
- * manager and client takes the job for done, whatever its version.
- */
-export function skipRun(context: NewTaskContext, job: Service): boolean {
-  const { tx } = context
-  if (!job.JobStatus || tx.find("tasks", "service", job.ID).some((task) => isOfIteration(task, job))) return false
+/** Whether a service is a job whose latest run has no task yet. */
+export const hasNewRun = (reader: Reader, job: Service): boolean =>
+  job.JobStatus !== undefined && !reader.find("tasks", "service", job.ID).some((task) => isOfIteration(task, job))
 
+/**
+ * Completes a job's new run without a container. With tasks that say so, every manager and client takes the job for
+ * done, whatever its version.
+ */
+export function skipRun(context: NewTaskContext, job: Service): void {
+  const { tx } = context
   const places: ReadonlyArray<SlotOrNode> =
     modeOf(job.Spec) === "global-job"
       ? [...tx.all("nodes")].filter((node) => takesJobs(tx, node, job)).map(({ ID }) => ({ NodeID: ID }))
@@ -71,5 +73,4 @@ export function skipRun(context: NewTaskContext, job: Service): boolean {
     const task = newTask(context, job, place, job.Deploy?.Revision, "complete")
     tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message: "skipped by a rollback" } })
   }
-  return true
 }

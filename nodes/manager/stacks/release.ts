@@ -34,7 +34,7 @@ import type { ReleaseContext } from "./take-step.ts"
 import { undoTarget, withManualChanges } from "./undo.ts"
 import { withWrittenPaths } from "./written-paths.ts"
 
-type ReleasePlan = StackPlan<Step> & Pick<Deployed, "Restores" | "Restored">
+type ReleasePlan = StackPlan<Step> & Pick<Deployed, "Restores" | "Restored" | "AlreadyUndone">
 
 const emptyPlan: ReleasePlan = { Steps: [], Unapplied: [], Warnings: [], Refusals: [] }
 
@@ -59,7 +59,7 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   const start = tx.savepoint()
   const guarded = guardedServices(tx, stack)
   const { Commit = request.commit, ...planned } = yield* planFor(context, request)
-  const Refusals = [...conflicts(request, planned.Steps, unseen), ...planned.Refusals]
+  const Refusals = [...conflicts(request, planned, unseen), ...planned.Refusals]
   const origin = { guarded, ...(Commit && { Commit }), ...(digest && { Request: digest }) }
   const plan = yield* commit(context, request, { ...planned, Refusals }, origin)
   const shown = { ...plan, Steps: plan.Steps.map(preview ? previewedStep : shownStep), Services: [] }
@@ -108,7 +108,7 @@ function* commit(
   origin: Origin,
 ): Work<ReleasePlan> {
   const { Steps, Restores } = plan
-  if (plan.Refusals.length > 0) return plan
+  if (plan.Refusals.length > 0 || plan.AlreadyUndone !== undefined) return plan
   const mayWait = !context.isPreview && !request.stopMigrations
   const waits = mayWait ? removalRefusals(Steps, migrationsBefore(context, request)) : []
   if (waits.length > 0) return { ...plan, Refusals: waits }
@@ -152,6 +152,10 @@ function* planFor(
   const to = request.to ?? (request.stopMigrations && last?.Outcome?.State !== "good" ? last?.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
   if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback")
+  // A script that rolls back after a failed deploy already has what it wants.
+  const { Undoes, Restores: restored } = releasesOf(tx, stack).at(-1)?.Release ?? {}
+  if (to === undefined && Undoes && restored) return { ...emptyPlan, Restores: restored, AlreadyUndone: Undoes }
+
   const target = yield* rollbackTarget(tx, stack, to)
   if (Result.isFailure(target)) return { ...emptyPlan, Refusals: [{ Message: target.failure }] }
   if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
@@ -179,16 +183,15 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
 /** Two files may deploy different services of one stack at the same time. A rollback concerns them all. */
 function conflicts(
   { op }: ReleaseRequest,
-  steps: ReadonlyArray<Step>,
+  plan: ReleasePlan,
   unseen: ReadonlyArray<ReleaseRecord>,
 ): ReadonlyArray<Refusal> {
-  const changed = new Set(servicesWith(steps, "create", "update", "replace", "remove"))
-  // The fix for a release is often being built while the leader undoes that release.
-  const other = unseen.findLast(
-    ({ Release: { Created, Updated, Removed, Undoes } }) =>
-      op === "stack.rollback" ||
-      (Undoes === undefined && [...Created, ...Updated, ...Removed].some((name) => changed.has(name))),
-  )
+  const changed = new Set(servicesWith(plan.Steps, "create", "update", "replace", "remove"))
+  const other = unseen.findLast(({ Release: { Created, Updated, Removed, Undoes, Restores } }) => {
+    // A script's rollback may meet the leader's, and the fix for a release is often being built while that is undone.
+    if (Undoes !== undefined) return op === "stack.rollback" && Restores !== plan.Restores
+    return op === "stack.rollback" || [...Created, ...Updated, ...Removed].some((name) => changed.has(name))
+  })
   if (other === undefined) return []
   const what = `release ${other.Release.Number} of ${other.Stack} was committed after this command had begun`
   return [{ Message: `${what}. To replace it, run the command again` }]

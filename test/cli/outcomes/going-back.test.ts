@@ -63,6 +63,34 @@ describe("an automatic rollback", () => {
     expect([shop.shell("worker", "echo $V"), shop.started("worker").length]).toEqual(["1", 3])
   })
 
+  it("leaves nothing to do for a script's stack rollback, however often that runs", async () => {
+    const shop = await deployed({ app: version(0) }, { app: version(1) })
+    shop.save({ app: version(2, crashing) })
+    await shop.deploys(4)
+    await shop.run("service", "scale", "shop_app=2")
+    const before = shop.objects()
+    for (const flags of [["--dry-run"], [], []])
+      expect(await shop.run("stack", "rollback", ...flags, "shop")).toEqual({
+        code: 0,
+        text: expect.stringContaining("have already rolled shop back to release 2"),
+      })
+    expect(shop.objects()).toEqual(before)
+  })
+
+  it.each([1, 2])("may be committed just before request %i of a script's stack rollback", async (overtaken) => {
+    const shop = await deployed({ app: version(1) })
+    shop.save({ app: version(2, crashing) })
+    await shop.deploys(0, "--detach")
+    let requests = 0
+    shop.intercept = (request, send) => {
+      if (request.url.includes("/rollback") && ++requests === overtaken) shop.cluster.run("1m")
+      return send()
+    }
+    const { code, text } = await shop.run("stack", "rollback", "shop")
+    expect(code, text).toBe(0)
+    expect([shop.shell("app", "echo $V"), shop.objects().releases]).toEqual(["1", 3])
+  })
+
   it("does not go further back to another subpath of a volume", async () => {
     const shop = new Checkout({ workers: 0 })
     function save(app: object, volume: object): void {

@@ -116,7 +116,7 @@ export class Model {
   async #rollBack(): Promise<void> {
     const { code, text } = await this.#shop.run("stack", "rollback", ...timeout, "shop")
     const hasNoTarget = this.#last === undefined && text.includes("has no earlier release")
-    if (code === 1 && (hasNoTarget || /is itself a rollback|after this command had begun/.test(text))) return
+    if (code === 1 && (hasNoTarget || text.includes("is itself a rollback"))) return
 
     this.#last = undefined
     expect(code, `a rollback succeeds\n${text}`).toBe(0)

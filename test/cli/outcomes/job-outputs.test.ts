@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest"
+import { Checkout, sleeper } from "../deploy/project.ts"
+import { endOf, startOf } from "../stack/project.ts"
+
+interface Variant {
+  readonly source?: string
+  /** How `web` mounts what the job writes; undefined: not at all. */
+  readonly mode?: "ro" | "rw" | undefined
+  readonly isBroken?: boolean
+}
+
+/** A job copies each release's assets to where `web` reads them. It fails while they contain a file named "lock". */
+function projectOf(V: number, variant: Variant = {}): readonly [object, object] {
+  const { source, mode, isBroken } = { source: "static", mode: "ro", ...variant }
+  const copy = `test ! -e /out/lock && sleep 2 && echo ${V} >/out/version && { [ $$LOCK != ${V} ] || touch /out/lock; }`
+  const assets = { ...sleeper, command: ["sh", "-c", copy], environment: { LOCK: 3 }, volumes: [`${source}:/out`] }
+  const web = {
+    ...sleeper,
+    ...(isBroken && { command: "false" }),
+    restart: "always",
+    environment: { V },
+    volumes: mode ? [`${source}:/html:${mode}`] : [],
+    depends_on: { assets: { condition: "service_completed_successfully" } },
+  }
+  return [{ assets, web }, { volumes: { static: {} } }]
+}
+
+async function deployed(versions: ReadonlyArray<number>, variant?: Variant): Promise<Checkout> {
+  const shop = new Checkout()
+  shop.write("tracked/version", "0\n")
+  shop.track("tracked")
+  for (const version of versions) {
+    shop.save(...projectOf(version, variant))
+    await shop.deploys()
+  }
+  return shop
+}
+
+const served = (shop: Checkout): string => shop.shell("web", "echo app $V, assets $(cat /html/version)")
+
+describe("a job that writes to a volume which the others only read", () => {
+  it.each(["static", "./public", "./tracked", "/srv/static"])("runs in a rollback, with %s", async (source) => {
+    const shop = await deployed([1, 2], { source })
+    const { code, text } = await shop.run("stack", "rollback", "shop")
+    expect(code, text).toBe(0)
+    expect(text).toContain("job shop_assets runs again")
+    expect(served(shop)).toBe("app 1, assets 1")
+    expect(startOf(shop.started("web").at(-1))).toBeGreaterThan(endOf(shop.started("assets").at(-1)))
+  })
+
+  it("runs in an automatic rollback", async () => {
+    const shop = await deployed([1])
+    shop.save(...projectOf(2, { isBroken: true }))
+    await shop.deploys(4)
+    expect(served(shop)).toBe("app 1, assets 1")
+  })
+
+  it("fails the rollback with exit code 2, and holds back no service", async () => {
+    const shop = await deployed([1, 3])
+    const { code, text } = await shop.run("stack", "rollback", "shop")
+    expect(code, text).toBe(2)
+    expect(served(shop)).toBe("app 1, assets 3")
+
+    // In the next deploy, its failure holds them back again.
+    shop.save(...projectOf(4))
+    await shop.run("deploy")
+    expect(served(shop)).toBe("app 1, assets 3")
+  })
+})
+
+it.each([
+  ["another service writes there too", "rw"],
+  ["no other service mounts its volume", undefined],
+] as const)("a rollback runs no job if %s", async (_, mode) => {
+  const shop = await deployed([1, 2], { mode })
+  const runs = shop.started("assets").length
+  const { code, text } = await shop.run("stack", "rollback", "shop")
+  expect(code, text).toBe(0)
+  expect(text).toContain("job shop_assets does not run again")
+  expect(shop.started("assets")).toHaveLength(runs)
+})
