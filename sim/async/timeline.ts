@@ -78,8 +78,12 @@ export class Timeline implements ZoneClock {
     return () => this.#queue.cancel(event)
   }
 
+  allows(kind: Unrepeatable): boolean {
+    return this.#allow.includes(kind)
+  }
+
   report(kind: Unrepeatable, what: string): void {
-    if (this.#allow.includes(kind)) {
+    if (this.allows(kind)) {
       this.doubts.add(`a tool ${what}`)
       return
     }

@@ -5,28 +5,14 @@ import net from "node:net"
 import os from "node:os"
 import { socketError } from "../../async/errors.ts"
 import { refuse } from "../../async/sockets.ts"
-import { currentZone, wrap } from "../../async/zone.ts"
-import { NodeProcess } from "./process.ts"
+import { currentZone } from "../../async/zone.ts"
+import { type Call, NodeProcess, wrapInNodes } from "./process.ts"
+import { guardRealClients } from "./real-clients.ts"
+import { guardRealSockets, noteOwner } from "./real-sockets.ts"
 import { attachSocket, setIdleTimeout, storeAddress } from "./socket.ts"
-
-interface Call {
-  readonly node: NodeProcess
-  readonly self: unknown
-  readonly original: () => unknown
-}
 
 /** Listeners for these would outlive their node, and a signal's would keep the test from being interrupted. */
 const ownEvents = /^(SIG\w+|exit|beforeExit|uncaughtException|unhandledRejection)$/
-
-function wrapInNodes<Args extends Array<unknown>>(
-  owner: object,
-  name: string,
-  inNode: (call: Call, ...args: Args) => unknown,
-): void {
-  wrap(owner, name, ({ zone: { clock }, self, original }, ...args: Args) =>
-    clock instanceof NodeProcess ? inNode({ node: clock, self, original }, ...args) : original(),
-  )
-}
 
 function wrapProperty<Name extends "pid" | "env">(
   name: Name,
@@ -87,6 +73,8 @@ function wrapProcess(): void {
 function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   const socket = self as net.Socket
   const { store } = node.world
+  // One that is connected to a real server stays that server's.
+  if (socket.pending && !socket.connecting) noteOwner(socket)
   if (store === undefined) {
     node.report(
       "outside",
@@ -140,6 +128,7 @@ let isInstalled = false
 let ownExit: unknown
 
 export function isolateNodes(): void {
+  guardRealClients()
   if (process.exit === ownExit) return
   // vitest replaces it before each test file.
   wrapInNodes(process, "exit", ({ node }, code: unknown = 0) => node.exit(`exits with code ${code}`))
@@ -149,6 +138,7 @@ export function isolateNodes(): void {
     isInstalled = true
     wrapProcess()
     wrapNetwork()
+    guardRealSockets()
   }
   syncBuiltinESMExports()
 }

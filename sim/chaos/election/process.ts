@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
 import type { Timeline } from "../../async/timeline.ts"
-import { type Job, Zone, type ZoneClock } from "../../async/zone.ts"
+import { type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { StoreNews } from "./fencing.ts"
@@ -48,7 +48,7 @@ export interface Surroundings {
   /** Sends on behalf of a kernel. Steps that wait for a message do not see it. */
   post(from: string, to: string, envelope: Envelope): void
   exited(host: Host, how: string): void
-  notSimulated(what: string): void
+  notSimulated(what: string, advice?: string): Error
   countEvent(): void
   threw(id: string, error: unknown): void
 }
@@ -226,4 +226,21 @@ export class NodeProcess implements ZoneClock {
       },
     }
   }
+}
+
+export interface Call {
+  readonly node: NodeProcess
+  readonly self: unknown
+  readonly original: () => unknown
+}
+
+/** As `wrap`, but only for the code of nodes. */
+export function wrapInNodes<Args extends Array<unknown>>(
+  owner: object,
+  name: string,
+  inNode: (call: Call, ...args: Args) => unknown,
+): void {
+  wrap(owner, name, ({ zone: { clock }, self, original }, ...args: Args) =>
+    clock instanceof NodeProcess ? inNode({ node: clock, self, original }, ...args) : original(),
+  )
 }

@@ -126,11 +126,10 @@ export class ElectionWorld implements Surroundings {
   }
 
   /** Ends the test without a verdict. The client gets an error too, but may swallow it. */
-  notSimulated(what: string): void {
-    this.threw(
-      "store",
-      new CheckMisuse(`not simulated: ${what}\n(store: "${this.#spec.store}" cannot test this election)`),
-    )
+  notSimulated(what: string, advice = `store: "${this.#spec.store}" cannot test this election`): Error {
+    const error = new CheckMisuse(`not simulated: ${what}\n(${advice})`)
+    this.threw("store", error)
+    return error
   }
 
   /** A supervisor starts the process again after one timeout. */

@@ -1,0 +1,115 @@
+// Keeps nodes from writing to sockets that no node opened. These lead to real servers, perhaps those of production.
+import dgram from "node:dgram"
+import { EventEmitter } from "node:events"
+import http2 from "node:http2"
+import net from "node:net"
+import { Duplex, Readable } from "node:stream"
+import tls from "node:tls"
+import { type NodeProcess, wrapInNodes } from "./process.ts"
+
+const ownedByNodes = new WeakSet<object>()
+
+/** Notes that a node has created or connected it. */
+export const noteOwner = (resource: object): void => void ownedByNodes.add(resource)
+
+export const isOwnedByNode = (resource: unknown): boolean => ownedByNodes.has(Object(resource))
+
+/** Ends the test. The error is recorded before it is returned, so it does not help a node to catch it. */
+export function refuseUse({ world, id }: NodeProcess, what: string): Error {
+  const advice = `${id} sent nothing. Create the client in start, so that each node has its own, and reaches no real server`
+  return world.notSimulated(what, advice)
+}
+
+function describePeer(socket: unknown): string {
+  if (socket instanceof dgram.Socket) return "UDP"
+  if (!(socket instanceof net.Socket)) return "HTTP/2"
+  if (socket.connecting) return "still connecting"
+  if (socket.destroyed) return "closed"
+  return socket.remoteAddress === undefined ? "a Unix socket or a pipe" : `${socket.remoteAddress}:${socket.remotePort}`
+}
+
+const refuseWrite = (node: NodeProcess, socket: unknown): Error =>
+  refuseUse(node, `a write to a socket that no node opened (${describePeer(socket)})`)
+
+/** Standard output and standard error are sockets too, if they are terminals or pipes. */
+const isOutput = (socket: net.Socket): boolean =>
+  [1, 2].includes(Reflect.get(socket, "fd") ?? Reflect.get(socket, "_handle")?.fd)
+
+function isReal(stream: unknown): boolean {
+  if (isOwnedByNode(stream)) return false
+  if (stream instanceof net.Socket) return !isOutput(stream)
+  // The class of HTTP/2's streams is not exported.
+  return stream instanceof Duplex && "sentHeaders" in stream
+}
+
+/** The real socket that a stream is, or that it is piped into. */
+function realSocketBehind(start: unknown): unknown {
+  const streams = new Set([start])
+  for (const stream of streams) {
+    if (isReal(stream)) return stream
+    for (const next of Object(stream)._readableState?.pipes ?? []) streams.add(next)
+  }
+  return undefined
+}
+
+/**
+ * A refused write is dropped, and never completes. An error would make its client reconnect and send it again, from
+ * callbacks outside the node.
+ */
+function guardStreams(): void {
+  function refuses(node: NodeProcess, stream: unknown): boolean {
+    const socket = realSocketBehind(stream)
+    if (socket !== undefined) refuseWrite(node, socket)
+    return socket !== undefined
+  }
+
+  // Before the stream's buffer: what waits there for a connection or an uncork is flushed outside the node.
+  wrapInNodes(Duplex.prototype, "write", ({ node, self, original }) => (refuses(node, self) ? false : original()))
+  wrapInNodes(Duplex.prototype, "end", ({ node, self, original }) => (refuses(node, self) ? self : original()))
+  wrapInNodes(Readable.prototype, "pipe", ({ node, original }, target: unknown) =>
+    refuses(node, target) ? target : original(),
+  )
+  // For a module that has bound `write` before it was wrapped.
+  wrapInNodes(net.Socket.prototype, "_writeGeneric", ({ node, self, original }, ...args: Array<() => void>) => {
+    if (!isReal(self)) return original()
+    refuseWrite(node, self)
+    return args.at(-1)?.()
+  })
+}
+
+/** TLS and HTTP/2 write to the handle of a socket, and call none of its methods. */
+function guardProtocols(): void {
+  wrapInNodes(tls, "connect", ({ node, original }, ...args: Array<tls.ConnectionOptions | undefined>) => {
+    const socket = args.map((options) => realSocketBehind(options?.socket)).find(Boolean)
+    if (socket !== undefined) throw refuseWrite(node, socket)
+    return original()
+  })
+
+  // The class of sessions is not exported. This one never connects.
+  const createConnection = (): net.Socket => Object.assign(new net.Socket(), { connecting: true })
+  const session = http2.connect("http://drydock.invalid", { createConnection })
+  session.destroy()
+  wrapInNodes(Object.getPrototypeOf(session), "request", ({ node, self, original }) => {
+    if (!isOwnedByNode(self)) throw refuseWrite(node, self)
+    return original()
+  })
+}
+
+function guardDatagrams(): void {
+  wrapInNodes(dgram.Socket.prototype, "send", ({ node, self, original }) => {
+    if (!isOwnedByNode(self)) refuseWrite(node, self)
+    // Otherwise the node's own socket was reported when it was created.
+    else if (node.world.timeline.allows("outside")) original()
+  })
+}
+
+export function guardRealSockets(): void {
+  // The constructor of every socket and client calls this.
+  wrapInNodes(EventEmitter, "init", ({ self, original }) => {
+    noteOwner(Object(self))
+    return original()
+  })
+  guardStreams()
+  guardProtocols()
+  guardDatagrams()
+}
