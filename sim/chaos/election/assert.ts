@@ -38,6 +38,11 @@ const withRun = (counts: Counts, { steps }: ElectionSchedule, outcome: ElectionO
   runsWithLeaderInFault: counts.runsWithLeaderInFault + Number(outcome.hasMetLeader),
 })
 
+/** The faults of a few runs may all miss the leader by chance. Such a search draws on, up to the default length. */
+const shortSearch_runs_max = 100
+
+const hasMissedLeaders = ({ steps, runsWithLeaderInFault }: Counts): boolean => steps > 0 && runsWithLeaderInFault === 0
+
 const notRepeatable =
   "The failure did not repeat when its schedule was run again. Keep a node's state inside start(), and import " +
   "drydock/sim/async before modules that keep a reference to Date.now or Math.random."
@@ -87,10 +92,17 @@ export async function assertElection<Message>(
       return search.abort(error)
     }
   }
-  const details = await fc.check(fc.asyncProperty(electionSchedules(fc, spec), passes), {
-    ...parameters,
-    ignoreEqualValues: true,
-  })
+  const property = fc.asyncProperty(electionSchedules(fc, spec), passes)
+  let details = await fc.check(property, { ...parameters, ignoreEqualValues: true })
+  // A path in fast-check's global settings replays one run, and a time limit there ends the search.
+  const isReplay = Boolean(details.runConfiguration.path)
+  const mayDrawOn = (): boolean => !isReplay && !details.failed && !details.interrupted && !search.isAborted
+  while (hasMissedLeaders(counts) && details.numRuns < shortSearch_runs_max && mayDrawOn()) {
+    // The path skips the runs so far, so this is the run that a longer search with the same seed would make next.
+    const { seed, numRuns } = details
+    const next = await fc.check(property, { seed, path: String(numRuns), numRuns: 1, ignoreEqualValues: true })
+    details = { ...next, numRuns: numRuns + 1 }
+  }
   search.throwIfAborted()
   const [schedule] = details.counterexample ?? []
   const { failed } = search
@@ -103,7 +115,7 @@ export async function assertElection<Message>(
   }
   const reached = search.conclude(details)
   requireElections(counts.elections)
-  if (counts.steps > 0 && counts.runsWithLeaderInFault === 0) {
+  if (hasMissedLeaders(counts)) {
     const why = `${counts.skipped} of ${counts.steps} steps were skipped, and the others came while no node led`
     throw new ChaosError(
       `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,

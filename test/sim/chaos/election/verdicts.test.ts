@@ -56,6 +56,45 @@ describe("a search", () => {
     expect(await assertElection(fc, { ...spec, faults: [] }, { numRuns: 10 })).toMatchObject({ steps: 0 })
   })
 
+  describe("that is short", () => {
+    const spec = lateLeader(5_000)
+    const seeds = Array.from({ length: 10 }, (_, i) => i + 1)
+
+    it("draws on until a fault has met a leader, with the runs of a longer search", async () => {
+      const lengths: Array<number> = []
+      for (const seed of seeds) {
+        const result = await assertElection(fc, spec, { seed, numRuns: 1 })
+        expect(result.runsWithLeaderInFault).toBe(Math.min(result.steps, 1))
+        expect(await assertElection(fc, spec, { seed, numRuns: result.runs })).toEqual(result)
+        lengths.push(result.runs)
+      }
+      expect(Math.min(...lengths)).toBe(1)
+      expect(Math.max(...lengths)).toBeGreaterThan(1)
+    })
+
+    it("reports a failure in a further run as a longer search does", async () => {
+      const checks = [always("stays", (run) => run.elections.length === 0 || run.leaders.length > 0)]
+      const failure = (seed: number, numRuns: number) =>
+        assertElection(fc, { ...spec, faults: ["crash"], checks }, { seed, numRuns }).then(() => "", String)
+      for (const seed of seeds) {
+        const message = await failure(seed, 1)
+        if (/\(run [2-9] of/.test(message)) return expect(message).toBe(await failure(seed, 100))
+      }
+      expect.unreachable("no search drew on")
+    })
+
+    it("stops after a hundred runs if no node ever leads", async () => {
+      let runs = 0
+      const start: ElectionSpec["start"] = ({ id }) => {
+        if (id === "n1") runs++
+        return () => ({ leads: false })
+      }
+      const search = assertElection(fc, { ...spec, faults: ["freeze"], start }, { seed: 1, numRuns: 3 })
+      await expect(search).rejects.toThrow("no node ever led")
+      expect(runs).toBe(100)
+    })
+  })
+
   it("counts skipped steps, with which a given schedule still passes", async () => {
     const result = await play(lateLeader(1), { do: "crash", host: "sender", at_ms: 0, for_ms: 0 })
     expect(result).toMatchObject({ steps: 1, skipped: 1, runsWithLeaderInFault: 0 })
