@@ -22,7 +22,7 @@ const classes: ReadonlyArray<ClientClass> = [
   {
     name: "a node-redis client",
     file: /@redis[\\/]client[\\/]dist[\\/]lib[\\/]client[\\/](socket|commands-queue)\.js$/,
-    methods: ["connect", "addCommand", "addBatch", "subscribe", "unsubscribe", "monitor", "reset"],
+    methods: ["connect", "cork", "quit", "addCommand", "addBatch", "subscribe", "unsubscribe", "monitor", "reset"],
   },
   { name: "a pg client", file: /[\\/]pg[\\/]lib[\\/]client\.js$/, methods: ["connect", "query"] },
   { name: "a pg pool", file: /[\\/]pg-pool[\\/]index\.js$/, methods: ["connect", "query"] },
