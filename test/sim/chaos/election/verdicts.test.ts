@@ -73,7 +73,9 @@ describe("a search", () => {
     })
 
     it("reports a failure in a further run as a longer search does", async () => {
-      const checks = [always("stays", (run) => run.elections.length === 0 || run.leaders.length > 0)]
+      const checks: ElectionSpec["checks"] = [
+        always("stays", (run) => run.elections.length === 0 || run.leaders.length > 0),
+      ]
       const failure = (seed: number, numRuns: number) =>
         assertElection(fc, { ...spec, faults: ["crash"], checks }, { seed, numRuns }).then(() => "", String)
       for (const seed of seeds) {
