@@ -124,8 +124,12 @@ export const differences: Readonly<Record<string, Difference>> = {
   // Output
 
   "deploy-fails": {
-    holds: { "releases with (failed)": "2", "releases with the outcome failed": "2" },
-    why: "Scripts of 0.5.0 search for (failed), and those of 0.6.0 read the column OUTCOME. A piped table has both.",
+    holds: {
+      "releases with (failed)": "2",
+      "releases with the outcome failed": "2",
+      "fifth word of release 2": "(failed)",
+    },
+    why: "A piped table has both the (failed) of 0.5.0 and the OUTCOME of 0.6.0. Only one can follow the action, and the older does.",
   },
   "read-history": {
     holds: { header: "RELEASE TIME ACTION OUTCOME COMMIT USER CHANGES" },

@@ -22,7 +22,14 @@ beforeAll(async () => {
   return cluster.stop
 })
 
-describe.runIf(recordedCommand)("a release", () => {
+if (recordedCommand) {
+  describe("a release", recordRelease)
+} else {
+  describe("today's build", checkBuild)
+  describe("the recordings", checkRecordings)
+}
+
+function recordRelease(): void {
   // Up to 0.6.0, a simulated manager sent no login when it looked up a digest, which a real one does. The command decides
   // which version of a tag is deployed, so for a private registry the release's command runs against today's cluster.
   let todaysCluster: Cluster
@@ -45,9 +52,9 @@ describe.runIf(recordedCommand)("a release", () => {
     // An exit code does not tell whether a command failed for the reason that the script expects.
     console.log(`${script}:\n${log}`)
   })
-})
+}
 
-describe.skipIf(recordedCommand)("today's build", () => {
+function checkBuild(): void {
   it.concurrent.for(scripts)("gives the promised result for %s", async (script, { expect, signal }) => {
     const { holds = {}, overrules = {}, says = {} } = differences[script] ?? {}
 
@@ -56,9 +63,9 @@ describe.skipIf(recordedCommand)("today's build", () => {
     expect(facts, log).toEqual({ ...holds, ...compareReleases(script).agreed, ...overrules })
     for (const [step, text] of Object.entries(says)) expect(outputs[step], `the output of "${step}"`).toContain(text)
   })
-})
+}
 
-describe.skipIf(recordedCommand)("the recordings", () => {
+function checkRecordings(): void {
   it.each(releases)("of %s have every script, and no other", (release) => {
     expect(Object.keys(readRecording(release))).toEqual(scripts)
   })
@@ -76,4 +83,4 @@ describe.skipIf(recordedCommand)("the recordings", () => {
     const { agreed } = compareReleases(script)
     for (const [fact, value] of Object.entries(overrules)) expect([undefined, value]).not.toContain(agreed[fact])
   })
-})
+}
