@@ -10,7 +10,7 @@ import { mayRestart } from "../orchestrator/restart-policy.ts"
 import { isTaskDirty } from "../orchestrator/update/dirty.ts"
 import { isPaused, isUnderWay } from "../orchestrator/update/status.ts"
 import { isDesiredRunning, isOfIteration } from "../tasks.ts"
-import { earlierRunner, hasJobFailed } from "./run-once.ts"
+import { earlierRunner, hasJobFailed, isRunByRollback } from "./run-once.ts"
 
 /** What a held service still waits for. */
 export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<Wait>> {
@@ -31,12 +31,6 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
   const { Name } = (reader.get("services", runner.ServiceID) ?? service).Spec
   const others = waits.filter(({ Service }) => Service !== Name)
   return [...others, { Service: Name, Condition: "earlier_run_stopped", ...problem }]
-}
-
-/** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
-function isRunByRollback(reader: Reader, name: string): boolean {
-  const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}
-  return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
 }
 
 interface Obstacle extends Pick<Wait, "Problem" | "HasFailed" | "SawUpdate"> {

@@ -32,6 +32,12 @@ export function hasJobFailed(reader: Reader, job: Service): boolean {
   return tasks.some((task) => !hopeful.has(slotKey(task)) && !mayRestart(reader, task))
 }
 
+/** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
+export function isRunByRollback(reader: Reader, name: string): boolean {
+  const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}
+  return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
+}
+
 /**
  * Whether an update leaves a job's run as it is, under way or complete. In Swarm every update runs a job again, and a
  * deploy updates all services of its stack.

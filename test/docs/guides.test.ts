@@ -118,7 +118,9 @@ it.each([
   const commits = ["3f2a91c", "b7e04d5"]
   await expectOutput(name, (command, VERSION) => {
     if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
-    shop.parts = { env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
+    // A guide shows tables as a terminal does, and progress as a log does.
+    const isTerminal = /^drydock (stack history|service ps) /.test(command)
+    shop.parts = { isTerminal, env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
     return outputOf(shop, command)
   })
 })

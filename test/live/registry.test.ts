@@ -103,4 +103,41 @@ describe.skipIf(cannot !== undefined)("two hosts behind proxies, and a registry 
       expect(drydock(0, "length9", ...args)).toBe(spawnSync("docker", args, { env, encoding: "utf8" }).stdout)
     }
   })
+
+  it("a deploy follows a moved private tag, unless its image on the worker declares a volume", async () => {
+    login("length5")
+    const run = (...argv: ReadonlyArray<string>): string => drydock(0, "length5", ...argv)
+    const push = (version: number): void => {
+      for (const [name, instruction] of Object.entries({ app: "", db: "VOLUME /data" })) {
+        const folder = join(home("length5"), name)
+        mkdirSync(folder, { recursive: true })
+        writeFileSync(join(folder, "Dockerfile"), `FROM busybox\nENV VERSION=${version}\n${instruction}\n`)
+        run("build", "-t", `${registry}/moved/${name}`, folder)
+        run("push", `${registry}/moved/${name}`)
+        // The manager has to ask the worker.
+        run("rmi", `${registry}/moved/${name}`)
+      }
+    }
+    const service = (name: string) => ({
+      image: `${registry}/moved/${name}`,
+      command: "sleep 1d",
+      stop_signal: "SIGKILL",
+      volumes: [`${name}:/data`],
+      deploy: { placement: { constraints: ["node.role == worker"] }, update_config: { monitor: "1s" } },
+    })
+    const file = join(home("length5"), "moved.json")
+    const services = { app: service("app"), db: service("db") }
+    writeFileSync(file, JSON.stringify({ name: "moved", services, volumes: { app: {}, db: {} } }))
+    const versionOf = async (name: string): Promise<string | undefined> => {
+      const worker = fleet.engines[1]
+      const id = await worker?.docker("ps", "-q", "--filter", `name=moved_${name}`)
+      return worker?.docker("exec", id ?? "", "sh", "-c", "echo $VERSION")
+    }
+
+    for (const version of [1, 2]) {
+      push(version)
+      run("deploy", "--build-on", "manager", "-f", file)
+    }
+    expect([await versionOf("app"), await versionOf("db")]).toEqual(["2", "1"])
+  })
 })

@@ -14,6 +14,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import type { ReleaseOptions } from "../../protocol/release.ts"
 import { Examiner, type Findings } from "./examiner.ts"
 import {
@@ -42,6 +43,9 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   const broken = failures.filter(isBroken)
   if (broken.some(({ Name }) => UndoFor.includes(Name)))
     return setOutcome(tx, record, { ...outcomeWith("failed", broken), Undo: { State: "pending" } })
+
+  // The services behind a rollback's job go on if it fails, so the rollback is not over yet.
+  if (undecided.length > 0 && broken.length > 0 && broken.every(({ Name }) => isRunByRollback(tx, Name))) return record
 
   // One that waits for a broken service will never get its turn.
   const mayStillFail = undecided.filter(({ Name }) => UndoFor.includes(Name))

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { envOf } from "../../../machine/engine/container.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
 
@@ -63,7 +64,14 @@ describe("a job that writes to a volume which the others only read", () => {
 
     // In the next deploy, its failure holds them back again.
     shop.save(...projectOf(4))
-    await shop.run("deploy")
+    await shop.deploys(2)
+    expect(shop.started("web").map((container) => envOf(container).get("V"))).not.toContain("4")
+  })
+
+  it("ends a deploy with exit code 2 if it fails in the automatic rollback, once the others are back", async () => {
+    const shop = await deployed([1])
+    shop.save(...projectOf(3, { isBroken: true }))
+    await shop.deploys(2)
     expect(served(shop)).toBe("app 1, assets 3")
   })
 })
