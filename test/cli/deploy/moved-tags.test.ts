@@ -92,6 +92,7 @@ describe("a moved tag of a service with data", () => {
 
   it("is only named while no node that has the image answers", async () => {
     const shop = await withMovedTag("private", "VOLUME /data")
+    await shop.succeeds("image", "prune", "--all", "--force")
     shop.cluster.act({ do: "crash", host: "worker1" })
     expect(await diff(shop)).toEqual({ code: 0, text: expect.stringMatching(/no node can tell.*--pull/) })
   })
