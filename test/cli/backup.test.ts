@@ -8,7 +8,7 @@ import { httpEngine } from "../../client/http.ts"
 import { LiveWorld } from "../nodes/daemon/live-world.ts"
 import { eventually } from "../support/eventually.ts"
 
-const world = new LiveWorld(5)
+const world = new LiveWorld(6)
 const folder = mkdtempSync(join(tmpdir(), "drydock-backup-"))
 const inFolder = (name: string) => join(folder, name)
 
@@ -120,6 +120,7 @@ describe("drydock swarm restore", () => {
   it.each([
     ["0.4.0", 3],
     ["0.5.0", 4],
+    ["0.6.0", 5],
   ])(
     "restores the services, the history and the volumes' homes of a five-node cluster of %s",
     async (release, host) => {

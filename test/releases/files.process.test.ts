@@ -9,6 +9,9 @@ import { main, mustBeBuilt } from "../support/watched-simulation.ts"
 
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
+/** The releases that have `drydock deploy`. */
+const withProjects = ["0.5.0", "0.6.0"]
+
 interface Findings {
   readonly findings: ReadonlyArray<{
     readonly id: string
@@ -31,6 +34,8 @@ it.each([
   ["0.4.0", "compose.yaml", "baseline-project.json"],
   ["0.5.0", "voting-app.yml", "baseline.json"],
   ["0.5.0", "compose.yaml", "baseline-project.json"],
+  ["0.6.0", "voting-app.yml", "baseline.json"],
+  ["0.6.0", "compose.yaml", "baseline-project.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
   const folder = keptFolder(release)
   const baseline: Findings = JSON.parse(readFileSync(join(folder, name), "utf8"))
@@ -43,8 +48,8 @@ it.each([
   expect(foundAgain.filter(({ isKnown }) => !isKnown)).toEqual([])
 })
 
-it("a project that passed its rehearsal as a deploy in 0.5.0 passes with that baseline", () => {
-  const { status, stdout, stderr } = rehearse(keptFolder("0.5.0"), [
+it.each(withProjects)("a project that passed its rehearsal as a deploy in %s passes with that baseline", (release) => {
+  const { status, stdout, stderr } = rehearse(keptFolder(release), [
     "--as",
     "deploy",
     "--baseline",
@@ -54,11 +59,11 @@ it("a project that passed its rehearsal as a deploy in 0.5.0 passes with that ba
   expect(status, stdout + stderr).toBe(0)
 })
 
-describe.each(["0.3.0", "0.4.0", "0.5.0"])("a file that a user of %s has kept", (release) => {
+describe.each(["0.3.0", "0.4.0", ...withProjects])("a file that a user of %s has kept", (release) => {
   const folder = keptFolder(release)
 
   it.each(["snapshot.yml", "snapshot-complete.yml"])("is a swarm to rehearse on: %s", (name) => {
-    const [network, label] = release === "0.5.0" ? ["front", "zone == b"] : ["mynet", "disk == ssd"]
+    const [network, label] = withProjects.includes(release) ? ["front", "zone == b"] : ["mynet", "disk == ssd"]
     const file = `
 services:
   probe:
@@ -85,7 +90,7 @@ x-rehearsal:
     writeFileSync(join(site.folder, "pw"), "hunter2")
     const snapshot = join(folder, "snapshot-complete.yml")
     const migrate = () => site.run(["--yes", "--daemon", "new://node1", "--secret", "pw=pw", snapshot])
-    if (release === "0.5.0") {
+    if (withProjects.includes(release)) {
       // It has a deployed project, whose layers only a deploy can bring.
       expect(await migrate()).toMatchObject({ exitCode: 1, output: expect.stringContaining("Run 'drydock deploy'") })
       expect(site.new.services()).toEqual([])

@@ -22,7 +22,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {

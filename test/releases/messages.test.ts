@@ -38,6 +38,12 @@ const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "x-drydock-release": "0.5.0",
     "x-drydock-format": "4",
   },
+  "0.6.0": {
+    "x-drydock-instance": instanceId,
+    "x-drydock-life": instanceId,
+    "x-drydock-release": "0.6.0",
+    "x-drydock-format": "4",
+  },
 }
 const releases = Object.keys(hellos)
 

@@ -1,8 +1,10 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { brotliDecompressSync } from "node:zlib"
 import * as Result from "effect/Result"
 import { extract } from "tar-stream"
+import { onTestFinished } from "vitest"
 import type { Answer } from "../../core/errors.ts"
 import { Random } from "../../core/random.ts"
 import { TimerQueue } from "../../core/timer-queue.ts"
@@ -27,6 +29,14 @@ export async function unpack(release: string, folder: string, name = "cluster"):
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
     writeFileSync(path, Buffer.concat(chunks), { mode: 0o600 })
   }
+}
+
+/** A folder with the unpacked archive, which is removed after the test. */
+export async function unpacked(release: string, name: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-release-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  await unpack(release, folder, name)
+  return folder
 }
 
 export function identityIn(folder: string): Identity {
@@ -57,11 +67,11 @@ export class StoredManagers {
     this.#now = now
     for (const folder of folders) {
       const identity = identityIn(folder)
-      const { nodeId, raftId = 0, advertiseAddr: addr } = identity
+      const { nodeId, raftId = 0, advertiseAddr: addr, founding } = identity
       const dataKey = credentialsOf(identity)?.dataKey ?? fail(new Error("no key"))
       const storage = new ManagerStorage(join(folder, "manager.db"), { sealing: sealingWith(dataKey) })
       const random = new Random(nodeId)
-      const manager = new Manager({ nodeId, raftId, addr, random, now, stored: storage.load() })
+      const manager = new Manager({ nodeId, raftId, addr, founding, random, now, stored: storage.load() })
       this.#members.set(nodeId, { identity, storage, manager })
     }
   }

@@ -15,6 +15,7 @@ const releases = [
   { release: "0.3.0", day: "2026-12-27" },
   { release: "0.4.0", day: "2026-12-28" },
   { release: "0.5.0", day: "2026-12-29" },
+  { release: "0.6.0", day: "2026-12-30" },
 ]
 
 let folder = ""

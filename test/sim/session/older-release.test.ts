@@ -60,11 +60,14 @@ describe("a recording of another release", () => {
     expect((await readHistory({ at: 0 })).status.services).toEqual([])
   })
 
-  it("of 0.5.0 ends with the deployed project and the rollback that its screen showed", async () => {
-    const { services } = (await replayFile("test/releases/0.5.0/recording-project.jsonl")).end.status
+  it.each([
+    ["0.5.0", "recording-project.jsonl", "47d906155d2"],
+    ["0.6.0", "recording.jsonl", "10f87dc6ec13"],
+  ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
+    const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
     expect(Object.fromEntries(images)).toMatchObject({
-      notes_app: expect.stringContaining("drydock.invalid/notes/app:47d906155d2"),
+      notes_app: expect.stringContaining(`drydock.invalid/notes/app:${tag}`),
       notes_site: "nginx:1.27",
       shop_vote: "nginx:1.26",
     })

@@ -1,0 +1,87 @@
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { brotliDecompressSync } from "node:zlib"
+import { expect, it } from "vitest"
+import { contextFile } from "../../../client/context.ts"
+import { chooseEndpoint } from "../../../client/endpoint.ts"
+import { serversIn } from "../../../client/servers/metadata.ts"
+import { Random } from "../../../core/random.ts"
+import { EngineFile } from "../../../machine/daemon/engine-file.ts"
+import { SimulatedEngine } from "../../../machine/engine/simulated-engine.ts"
+import { DiskFiles } from "../../../nodes/daemon/copier/disk-files.ts"
+import { readMark } from "../../../nodes/daemon/copier/marks.ts"
+import { hasContent, readManifest } from "../../../nodes/engine/kept/manifest.ts"
+import { Checkout, sleeper } from "../../cli/deploy/project.ts"
+import { fail, unpacked } from "../stored-cluster.ts"
+
+const kept = (name: string): string => join(process.cwd(), "test/releases/0.6.0", name)
+
+it("the volumes of a node of 0.6.0 have what their containers wrote", async () => {
+  const folder = await unpacked("0.6.0", "cluster")
+  function read(host: string, volume: string, name: string): string | undefined {
+    const restored = new EngineFile(join(folder, host, "engine.json"), fail).load() ?? expect.unreachable()
+    const engine = new SimulatedEngine({ random: new Random(host), now: Date.parse("2026-12-30"), restored })
+    const entry = engine.volumeFiles(volume).entries.get(name)
+    return entry?.type === "file" ? entry.data.trim() : undefined
+  }
+  for (const volume of ["data-c2bbd0", "themes-3c3e2c_b6f8d0a2", "app.1_scratch-ad8614"])
+    expect(read("manager1", `notes_${volume}`, "mark")).toBe("written")
+  expect(read("manager1", "notes_themes-3c3e2c_b6f8d0a2", "base")).toBe("theme two")
+  expect(read("manager1", "notes_uploads-1e7611", "first")).toBe("seeded")
+  expect(read("worker1", "shop_db-data", "mark")).toBe("kept")
+})
+
+it("the copies of a project's paths that 0.6.0 kept on a real engine have their manifests and marks", async () => {
+  const folder = join(await unpacked("0.6.0", "paths"), "volumes")
+  const files = new DiskFiles(folder)
+  const [site, conf] = ["blog_site-db9ffc_4af3a6ae", "blog_app-conf-ab898b_93f86603"]
+  expect(readManifest(files, site)).toMatchObject({ written: "upload", owners: [{ uid: 1000, isWriter: true }] })
+  expect(readManifest(files, conf).isFile).toBe(true)
+  for (const [volume, name] of [
+    [site, "index.html"],
+    [conf, "file"],
+  ] as const) {
+    const { entries, services, image } = readManifest(files, volume)
+    expect(hasContent(files, `${volume}/_data/${name}`, entries.get(name))).toBe(true)
+    expect([...services]).toEqual([["blog_web", image]])
+  }
+  for (const volume of [site, "blog_web.1_scratch-ad8614"])
+    expect(readMark(join(folder, volume, "_data"))).toMatchObject({ generation: 1, revision: 1 })
+})
+
+it("a volume that 0.6.0 exported from a real engine is imported with its links and owners", async () => {
+  const shop = new Checkout({ workers: 0 })
+  shop.save({ db: { ...sleeper, volumes: ["data:/data"] } }, { volumes: { data: {} } })
+  await shop.deploys()
+  writeFileSync(join(shop.folder, "data.tar"), brotliDecompressSync(readFileSync(kept("volume-export.tar.br"))))
+  expect(await shop.run("volume", "import", "-i", "data.tar", "shop_data")).toMatchObject({ code: 0 })
+  shop.cluster.run(30_000)
+  const found = shop.shell("db", "cd /data; cat mark hard soft; readlink soft; stat -c %u private/*1.txt")
+  expect(found.split("\n")).toEqual(["kept", "kept", "kept", "mark", "999"])
+})
+
+it("the docker context of 0.6.0 has its servers, and leads to both managers", async () => {
+  const env = { DOCKER_CONFIG: await unpacked("0.6.0", "context"), DOCKER_CONTEXT: "drydock" }
+  const servers = serversIn(JSON.parse(readFileSync(contextFile(env, "drydock"), "utf8")))
+  expect(servers.map(({ name, role }) => `${name} ${role}`)).toEqual(["host1 manager", "host2 manager", "host3 worker"])
+  expect(chooseEndpoint("", env)).toEqual({
+    host: "ssh://root@host1.invalid/run/drydock.sock",
+    others: ["ssh://admin@host2.invalid:2222/run/drydock.sock"],
+  })
+})
+
+it("the backup of 0.6.0 has the layers of its project's earlier release", async () => {
+  const other = new Checkout({ seed: "other", workers: 0 })
+  other.write("passphrase", "drydock test passphrase")
+  await other.run("swarm", "leave", "--force")
+  const restored = await other.run("swarm", "restore", "--passphrase-file", "passphrase", kept("cluster.backup"))
+  expect(restored).toMatchObject({ code: 0 })
+  other.cluster.run(90_000)
+  const { cluster } = other
+  const page = () =>
+    cluster.exec(cluster.running("notes_site")[0], "cat /usr/share/nginx/html/index.html").stdout.trim()
+  expect(page()).toBe("page two")
+  expect(await other.run("stack", "rollback", "--detach", "notes")).toMatchObject({ code: 0 })
+  other.cluster.run(60_000)
+  expect(page()).toBe("page one")
+})

@@ -1,0 +1,94 @@
+import { readFileSync } from "node:fs"
+import fc from "fast-check"
+import { Redis } from "ioredis"
+import { expect, it } from "vitest"
+import { assertElection, type ElectionSpec } from "../../sim/chaos/index.ts"
+
+interface Message {
+  readonly type: "ask" | "yes" | "beat" | "late"
+  readonly term: number
+}
+
+/** A majority vote. Unless it `saves`, a restart forgets the vote. */
+const election = (saves: boolean): ElectionSpec<Message> => ({
+  timeout_ms: 300,
+  checks: ["term", "recovery", "failover"],
+  start({ id, peers, send, onMessage, disk }) {
+    let term = Number(disk.get("term") ?? 0)
+    let timer: ReturnType<typeof setTimeout> | undefined
+    const votes = new Set<string>()
+    const leads = () => 2 * votes.size > peers.length + 1
+
+    function broadcast(type: Message["type"]) {
+      for (const peer of peers) send(peer, { type, term })
+    }
+    function resetTimer() {
+      clearTimeout(timer)
+      timer = setTimeout(campaign, 150 + 150 * Math.random())
+    }
+    async function enter(next: number) {
+      term = next
+      votes.clear()
+      if (saves) await disk.set("term", next)
+      return term === next
+    }
+    async function campaign() {
+      resetTimer()
+      if (leads() || !(await enter(term + 1))) return
+      votes.add(id)
+      broadcast("ask")
+    }
+
+    onMessage(async (from, message) => {
+      if (message.term < term) return send(from, { type: "late", term })
+      if (message.type === "beat") resetTimer()
+      if (message.term === term) {
+        if (message.type === "yes" && votes.has(id)) votes.add(from)
+        return
+      }
+      resetTimer()
+      if ((await enter(message.term)) && message.type === "ask") send(from, { type: "yes", term })
+    })
+    setInterval(() => leads() && broadcast("beat"), 60)
+    resetTimer()
+    return () => ({ leads: leads(), term })
+  },
+})
+
+const kept = (name: string) => JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
+
+it.each(["0.5.0", "0.6.0"])(
+  "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
+  async (release) => {
+    const { schedule } = kept(`${release}/chaos-election.json`)
+    await expect(assertElection(fc, election(false), { schedule })).rejects.toThrow("both won term 1")
+    await assertElection(fc, election(true), { schedule })
+  },
+)
+
+const acquire = `local holder = redis.call("get", KEYS[1])
+  if not holder or holder == ARGV[1] then return redis.call("set", KEYS[1], ARGV[1], "PX", 3000) end`
+
+/** A lease in Redis. Unless it `isCareful`, it counts the lease from the reply. */
+const lease = (isCareful: boolean): ElectionSpec => ({
+  store: "redis",
+  timeout_ms: 3000,
+  checks: ["overlap", "recovery", "failover"],
+  start({ id }) {
+    const redis = new Redis({ host: "store.invalid" }).on("error", () => {})
+    let until = 0
+    setInterval(async () => {
+      const asked = performance.now()
+      if (await redis.eval(acquire, 1, "leader", id).catch(() => null))
+        until = (isCareful ? asked : performance.now()) + 2800
+    }, 1000)
+    return () => ({ leads: performance.now() < until })
+  },
+})
+
+it("a lease's schedules of 0.6.0 still find the late reply, and pass with the same counts once it is fixed", async () => {
+  const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept("0.6.0/chaos-election-redis.json")
+  await expect(assertElection(fc, lease(false), { schedule })).rejects.toThrow(careless)
+  expect(await assertElection(fc, lease(true), { schedule })).toMatchObject(careful)
+  expect(await assertElection(fc, lease(true), { schedule: storeFaults })).toMatchObject(carefulUnderStoreFaults)
+})

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { pathKey } from "../../core/model/project-files.ts"
+import { readMark } from "../../nodes/daemon/copier/marks.ts"
+import { StoredManagers, unpacked } from "./stored-cluster.ts"
+
+async function managersOf(release: string, day: string): Promise<StoredManagers> {
+  const folder = await unpacked(release, "cluster")
+  const managers = new StoredManagers([join(folder, "manager1"), join(folder, "manager2")], Date.parse(day))
+  onTestFinished(() => managers.close())
+  return managers
+}
+
+it.each([
+  { release: "0.5.0", day: "2026-12-29", Home: "manager2", more: [] },
+  { release: "0.6.0", day: "2026-12-30", Home: "manager1", more: ["themes-3c3e2c_b6f8d0a2", "app.1_scratch-ad8614"] },
+])(
+  "a project of $release keeps the names and homes of its volumes, and can be rolled back",
+  async ({ release, day, Home, more }) => {
+    const managers = await managersOf(release, day)
+    for (const name of [pathKey("./data"), pathKey("./uploads"), ...more])
+      expect(managers.ask({ op: "volume.homes", name: `notes_${name}` })).toMatchObject({
+        Volumes: [{ Policy: "follow", Home, Services: ["notes_app"] }],
+      })
+    expect(managers.ask({ op: "stack.rollback", name: "notes" })).toMatchObject({ Release: 3, Restores: 1 })
+  },
+)
+
+it("the releases of 0.6.0 keep their outcomes, commits and users", async () => {
+  const managers = await managersOf("0.6.0", "2026-12-30")
+  for (const name of ["shop", "notes"]) {
+    const shown = JSON.parse(readFileSync(`test/releases/0.6.0/releases-${name}.json`, "utf8"))
+    expect(managers.ask({ op: "stack.history", name })).toMatchObject(shown)
+  }
+})
+
+it.each([
+  ["0.5.0", { id: "1ifuf8a2xzas2b5effu91vfmy" }],
+  ["0.6.0", { id: "6gdr4bpb5df4w3y6l1il6zco0", revision: 2 }],
+])("the marks that %s wrote in a move still show which copy is the newer one", async (release, newer) => {
+  const folder = await unpacked(release, "marks")
+  const older = { id: newer.id, generation: 1, left: expect.anything() }
+  expect(readMark(join(folder, "node1/rows/_data"))).toMatchObject(older)
+  expect(readMark(join(folder, "node2/rows/_data"))).toEqual({ ...newer, generation: 2 })
+})
