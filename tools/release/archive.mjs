@@ -31,7 +31,7 @@ export async function hostTree(release) {
   for (const [shell, path] of Object.entries(completionFiles)) {
     write(join(tree, path), run(process.execPath, [join(tree, "lib/drydock/dist/cli/main.js"), "completion", shell]))
   }
-  // It reads dist/, which the package's build has only just made.
+  // It reads dist/, which may not exist until the package is built.
   const { manualPage } = await import("./manual-page.mjs")
   write(join(tree, "share/man/man1/drydock.1"), await manualPage(release))
   return tree

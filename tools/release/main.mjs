@@ -10,6 +10,7 @@ import { hostTree, makeArchive } from "./archive.mjs"
 import { makeDeb } from "./deb.mjs"
 import { copy, ReleaseError, run, tarball, write } from "./files.mjs"
 import { makeImage } from "./image.mjs"
+import { packCheckout } from "./pack.mjs"
 
 const usage = `Usage: npm run release -- [OPTIONS] [package] [windows] [page] [archive] [deb] [image]
 
@@ -48,8 +49,7 @@ function makePage(release) {
 
 /** The folder with the package's files, from which all parts are made. */
 function unpackedPackage(work, given) {
-  if (given === undefined) run("npm", ["pack", "--loglevel=error", "--pack-destination", work])
-  run("tar", ["-xzf", given ?? join(work, readdirSync(work)[0]), "-C", work])
+  run("tar", ["-xzf", given ?? packCheckout(work), "-C", work])
   return join(work, "package")
 }
 
