@@ -2,11 +2,22 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 
 /** CONTRIBUTING.md describes them. */
-export type Tier = "in-process" | "processes" | "engines" | "conformance" | "browser" | "planted" | "install"
+export type Tier =
+  | "in-process"
+  | "processes"
+  | "engines"
+  | "conformance"
+  | "browser"
+  | "planted"
+  | "package"
+  | "rebuilds"
+  | "hosts"
 
 /** The tiers of a test file, by its path from the root. */
 export function tiersOf(path: string): ReadonlyArray<Tier> {
-  if (path.startsWith("test/install/")) return ["install"]
+  if (path.startsWith("test/install/hosts/")) return ["hosts"]
+  if (path.startsWith("test/install/rebuilds/")) return ["rebuilds"]
+  if (path.startsWith("test/install/")) return ["package"]
   if (path.startsWith("test/conformance/")) return ["conformance"]
   if (path.includes("/planted-")) return ["planted"]
   if (path.endsWith(".browser.test.ts")) return ["browser"]
@@ -23,9 +34,14 @@ const slowFiles = new Set(readFileSync("test/slow.txt", "utf8").split(/\s+/))
 const runsIn = (path: string): ReadonlyArray<string> =>
   tiersOf(path).map((tier) => (slowFiles.has(path) && tier !== "engines" ? "slow" : tier))
 
+/** The tier "seeds" repeats the files that do more with all seeds. They learn how much from support/runs.ts. */
+const dependsOnSeeds = (path: string): boolean => readFileSync(path, "utf8").includes('/support/runs.ts"')
+
 /** The test files of these tiers. */
 export const filesOf = (tiers: ReadonlyArray<string>): Array<string> =>
   readdirSync("test", { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".test.ts"))
     .map((name) => join("test", name))
-    .filter((path) => runsIn(path).some((tier) => tiers.includes(tier)))
+    .filter(
+      (path) => runsIn(path).some((tier) => tiers.includes(tier)) || (tiers.includes("seeds") && dependsOnSeeds(path)),
+    )

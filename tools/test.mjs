@@ -2,17 +2,22 @@
 // test/tiers.ts says which tests each tier has.
 import { ensure, runNode } from "./run-built.mjs"
 
+const installing = "--config=test/install/vitest.config.ts"
+
 /** Tiers that share one run of vitest have the same arguments. */
 const argumentsOf = {
   "in-process": "",
   processes: "",
   slow: "",
+  seeds: "",
   engines: "",
   conformance: "",
   browser: "",
   // They replace modules, which the files of one worker otherwise share.
   planted: "--isolate",
-  install: "--config=test/install/vitest.config.ts",
+  package: installing,
+  rebuilds: installing,
+  hosts: installing,
 }
 
 /** Simulations make many short-lived objects, which a larger young generation collects with less work. */
@@ -22,7 +27,8 @@ const args = process.argv.slice(2)
 const at = args.indexOf("--tier")
 // A file that is asked for by name runs even if it is slow.
 const usual = ["in-process", "processes", ...(args.some((arg) => !arg.startsWith("-")) ? ["slow"] : [])]
-const tiers = at < 0 ? usual : (args.splice(at, 2)[1] ?? "").split(",")
+const named = at < 0 ? usual : (args.splice(at, 2)[1] ?? "").split(",")
+const tiers = named.flatMap((name) => (name === "install" ? ["package", "rebuilds", "hosts"] : [name]))
 const unknown = tiers.find((tier) => !Object.hasOwn(argumentsOf, tier))
 if (unknown !== undefined) {
   console.error(`unknown tier "${unknown}"; there are ${Object.keys(argumentsOf).join(", ")}`)
@@ -38,8 +44,12 @@ const reporters = args.some((arg) => arg.startsWith("--reporter"))
 ensure()
 for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   const chosen = tiers.filter((tier) => argumentsOf[tier] === own)
-  const hasEngines = chosen.some((tier) => ["engines", "conformance", "install"].includes(tier))
-  const env = { DRYDOCK_TIERS: chosen.join(), DRYDOCK_ENGINES: hasEngines ? "real" : "simulated" }
+  const hasEngines = chosen.some((tier) => ["engines", "conformance", "seeds", "hosts"].includes(tier))
+  const env = {
+    DRYDOCK_TIERS: chosen.join(),
+    DRYDOCK_ENGINES: hasEngines ? "real" : "simulated",
+    ...(chosen.includes("seeds") && { DRYDOCK_ALL_SEEDS: "1" }),
+  }
   const code = await runNode(
     [...heapOptions, "node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...reporters, ...args],
     env,
@@ -49,4 +59,5 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
 
 const others = Object.keys(argumentsOf).filter((tier) => !tiers.includes(tier))
 if (!isCi && others.length > 0) console.log(`Tiers that did not run: npm test -- --tier ${others.join()}`)
-if (!isCi && !process.env.DRYDOCK_SEEDS) console.log("Randomized tests ran a fifth of their seeds; .ci/run runs all.")
+if (!isCi && !tiers.includes("seeds") && !process.env.DRYDOCK_SEEDS && !process.env.DRYDOCK_ALL_SEEDS)
+  console.log('Randomized tests ran a fifth of their seeds; the tier "seeds" runs all.')

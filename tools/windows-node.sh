@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs Node for Windows into /opt/node-windows, and the part of wine that it needs into /opt/node-wine, for
-# test/install/windows.test.ts. All of wine takes 650 MB, and copies as much for each test. Needs Debian 12 and micromamba.
+# test/install/hosts/windows.test.ts. All of wine takes 650 MB, and copies as much for each test. Needs Debian 12 and micromamba.
 set -euo pipefail
 node=/opt/node-windows wine=/opt/node-wine
 [ -f "$node/node.exe" ] || micromamba create -y -q -p "$node" --platform win-64 -c conda-forge --no-deps nodejs=22 >/dev/null

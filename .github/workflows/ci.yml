@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The release workflow publishes only what has passed.
+  workflow_call:
 permissions:
   contents: read
 jobs:
@@ -13,7 +15,24 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, in-process, processes, slow, engines, browser, planted, install, conformance, smoke]
+        # Together these are `.ci/run full`.
+        job:
+          # The short level.
+          - lint
+          - in-process
+          - processes
+          - slow
+          - engines
+          - conformance
+          - browser
+          - package
+          - smoke
+          # What the full level adds.
+          - planted
+          - rebuilds
+          - hosts
+          - seeds
+          - chaos
     # .ci/run installs Debian's packages, and its tests start engines in network namespaces.
     container:
       image: node:20.20.2-bookworm

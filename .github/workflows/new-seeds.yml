@@ -58,4 +58,4 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run in-process,processes,slow
+      - run: DRYDOCK_ALL_SEEDS=1 DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run in-process,processes,slow

@@ -5,6 +5,10 @@ on:
 permissions:
   contents: read
 jobs:
+  # Every job of `.ci/run full`.
+  full:
+    uses: ./.github/workflows/ci.yml
+
   package:
     runs-on: ubuntu-24.04
     steps:
@@ -88,10 +92,10 @@ jobs:
           [ -n "$releases" ] || exit 0
           gh release download --pattern '*_amd64.deb' --output /tmp/previous.deb
           echo DRYDOCK_PREVIOUS_DEB=/tmp/previous.deb >> "$GITHUB_ENV"
-      - run: .ci/run install
+      - run: .ci/run hosts
 
   publish:
-    needs: [hosts, upgrade]
+    needs: [full, hosts, upgrade]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

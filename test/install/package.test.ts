@@ -1,46 +1,10 @@
-import { execFileSync } from "node:child_process"
-import { once } from "node:events"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
-import { createServer } from "node:http"
-import type { AddressInfo } from "node:net"
 import { basename, join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { bundledDependencies } from "../manifests.ts"
+import { newProject, program, sqliteMirror, useIt, warning } from "./first-use.ts"
 import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
 import { lacksTestbed, released, report, root, testbed } from "./testbed.ts"
-
-const program = `
-  import { Cluster } from "drydock/sim"
-  import { Raft } from "drydock/raft"
-  import { SqliteLogStorage } from "drydock/raft/sqlite"
-  import "drydock/raft/codec"
-  import "drydock/raft/testing"
-  const cluster = new Cluster({ seed: 1, managers: 3, workers: 1 })
-  cluster.converge()
-  const raft = new Raft({ id: 1, voters: [1], random: Math.random, now: 0, restored: new SqliteLogStorage("log.db").load() })
-  console.log(typeof cluster.leader(), raft.status().role)`
-
-/** What a new user does first. `runner` stands before commands. */
-async function useIt(project: EmptyProject, runner = ""): Promise<void> {
-  const drydock = `${runner} drydock`
-  expect(await project.run(`${drydock} --version`)).toMatch(/^Drydock version \d\S+\n$/)
-  expect(await project.run(`${drydock} stack config -c stack.yml`)).toContain("image: nginx:1.27")
-  const { status, stdout, stderr } = await project.try(`${drydock} rehearse --managers 1 --workers 1 stack.yml`)
-  expect(stderr.replace(/^\d+ of \d+ done\n/gm, "")).toBe("")
-  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringMatching(report) })
-  project.write("program.mjs", program)
-  expect(await project.run(`${runner} node program.mjs`)).toBe("string follower\n")
-  expect(succeeded(await project.withDaemon(`${drydock} swarm init; ${drydock} node ls`, drydock))).toContain("Leader")
-}
-
-function newProject(...path: ReadonlyArray<string>): EmptyProject {
-  const project = new EmptyProject(...path)
-  onTestFinished(() => project.remove())
-  return project
-}
-
-/** Yarn numbers its messages: these tell of its progress, and YN0092 of its own loader for all ES modules. */
-const warning = /^(?!.*YN00(00|13|85|92)).*(warn|deprecated|ignored|YN0)/im
 
 describe("the package in an empty project", () => {
   const project = new EmptyProject()
@@ -135,45 +99,3 @@ it.runIf(process.version.startsWith("v20."))(
     expect(succeeded(await project.withDaemon("drydock swarm init"))).toContain("is now a manager")
   },
 )
-
-it("is built when it is installed from a git URL, into the same files as the release", async ({ skip }) => {
-  const project = newProject()
-  const url = `git+file://${project.clone()}`
-  // npm asks for consent to the script that builds it.
-  project.write("package.json", JSON.stringify({ name: "empty", allowScripts: { [url]: true } }))
-  const printed = await project.run(`npm install ${url}`, await sqliteMirror())
-  // It says the first of every git URL, and the second of the mirror.
-  expect(printed.replace(/^npm warn (skipping integrity check|Unknown env config).*/gm, "")).not.toMatch(warning)
-  await useIt(project)
-  // The clone has only what is committed.
-  const changes = execFileSync("git", ["status", "--porcelain"], { cwd: root, encoding: "utf8" })
-  skip(changes !== "", `it installs, but uncommitted changes prevent the comparison:\n${changes}`)
-  await project.run(`tar -xzf ${released(".tgz")}`)
-  await project.run("diff --recursive --brief --exclude=web package/dist node_modules/drydock/dist")
-  // The page's build does not always give the same bytes, and then the hashes in its file names differ.
-  const pageFiles = (folder: string) =>
-    readdirSync(join(project.folder, folder, "dist/web"), { recursive: true, encoding: "utf8" })
-      .map((name) => name.replace(/-[\w-]{8}\./, "."))
-      .sort()
-  expect(pageFiles("node_modules/drydock")).toEqual(pageFiles("package"))
-})
-
-it("says what works instead of a git URL with --global", async () => {
-  const project = newProject()
-  const { status, stderr } = await project.try(
-    `npm install --global --prefix ~/.local git+file://${project.clone()}`,
-    await sqliteMirror(),
-  )
-  expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining("npm pack --silent git+URL") })
-})
-
-/** Serves the checkout's native module, so that better-sqlite3 compiles nothing and asks nobody else. Returns the variables that lead there. */
-async function sqliteMirror(): Promise<Record<string, string>> {
-  const options = { cwd: join(root, "node_modules/better-sqlite3"), maxBuffer: 2 ** 26 }
-  const archive = execFileSync("tar", ["-cz", "build/Release/better_sqlite3.node"], options)
-  const server = createServer((_, response) => response.end(archive))
-  await once(server.listen(0, "127.0.0.1"), "listening")
-  onTestFinished(() => void server.close())
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  return { npm_config_better_sqlite3_binary_host: url, NODEJS_ORG_MIRROR: url }
-}

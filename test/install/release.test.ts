@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { drydockVersion } from "../../core/version.ts"
@@ -61,8 +61,8 @@ describe("a release", () => {
       expect(example).toContain(`ref: v${drydockVersion}`)
       // It checks the inputs of an action in the same repository.
       project.write(".github/workflows/rehearse.yml", example.replace("./.drydock", "./"))
-      for (const file of ["action.yml", ".github/workflows/release.yml", ".github/workflows/new-seeds.yml"])
-        project.write(file, readFileSync(join(root, file)))
+      const workflows = readdirSync(join(root, ".github/workflows")).map((name) => `.github/workflows/${name}`)
+      for (const file of ["action.yml", ...workflows]) project.write(file, readFileSync(join(root, file)))
       expect(await project.run("git init --quiet --initial-branch=main; /opt/actionlint/bin/actionlint")).toBe("")
     })
   })

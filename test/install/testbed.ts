@@ -1,22 +1,23 @@
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { hasRequirement } from "../support/requirement.ts"
 
 export const root = fileURLToPath(new URL("../..", import.meta.url))
 
-/** Made by tools/install-testbed.sh. */
+/** Made by tools/install-testbed.sh and tools/debian-hosts.sh. */
 export const testbed = "/opt/drydock-testbed"
 
 export const isRoot = process.getuid?.() === 0
 
-/** Whether tests that need the testbed must be skipped. On CI they must run. */
-export function lacksTestbed(): boolean {
-  if (isRoot && existsSync(join(testbed, "host"))) return false
-  const reason = "these tests need root, and tools/install-testbed.sh"
-  if (process.env.CI === "true") throw new Error(reason)
-  process.stderr.write(`skipped: ${reason}\n`)
-  return true
-}
+const lacks = (script: string, made: string): boolean =>
+  !hasRequirement(`root and ${script}`, isRoot && existsSync(join(testbed, made)))
+
+/** Whether tests with other package managers and versions of Node must be skipped. On CI they must run. */
+export const lacksTestbed = (): boolean => lacks("tools/install-testbed.sh", "dockerode/node_modules")
+
+/** The same for tests that boot Debian or build on its image. */
+export const lacksDebianHosts = (): boolean => lacks("tools/debian-hosts.sh", "host")
 
 /** The path of the release's file with this ending. */
 export function released(ending: string, folder = process.env.DRYDOCK_RELEASE): string {

@@ -1,9 +1,13 @@
 import { defineConfig } from "vitest/config"
+import { filesOf } from "../tiers.ts"
+
+const tiers = (process.env.DRYDOCK_TIERS ?? "package,rebuilds,hosts").split(",")
+// The long test needs the Debian package of the previous release.
+const long = tiers.includes("hosts") && process.env.DRYDOCK_PREVIOUS_DEB ? ["test/install/hosts/upgrade.long.ts"] : []
 
 export default defineConfig({
   test: {
-    // The long test needs the Debian package of the previous release.
-    include: ["test/install/*.test.ts", ...(process.env.DRYDOCK_PREVIOUS_DEB ? ["test/install/upgrade.long.ts"] : [])],
+    include: [...filesOf(tiers), ...long],
     globalSetup: "test/install/make-release.ts",
     testTimeout: 900_000,
     hookTimeout: 900_000,

@@ -1,6 +1,7 @@
 import { relative } from "node:path"
 import { expect, vi } from "vitest"
 import { tiersOf } from "../tiers.ts"
+import { hasAllSeeds } from "./runs.ts"
 
 // These tiers have tests of many steps. Each step's wait has its own timeout, and fails with the logs (testbed/eventually.ts).
 const long = ["engines", "conformance"]
@@ -14,8 +15,8 @@ function chooseTimeout(): number {
   // A chaos test runs hundreds of clusters.
   const isLong = path.startsWith("test/sim/chaos/") || tiers.some((tier) => long.includes(tier))
   const local_ms = isLong ? 600_000 : 120_000
-  // Random tests make more runs in CI (runs.ts).
-  return process.env.CI === "true" ? 3 * local_ms : local_ms
+  // CI runs jobs side by side, and random tests make more runs with all seeds.
+  return process.env.CI === "true" || hasAllSeeds ? 3 * local_ms : local_ms
 }
 
 const timeout_ms = chooseTimeout()

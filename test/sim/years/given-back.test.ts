@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { Allocation } from "../../../scheduler/allocator/allocation.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
 import { liveOneDay, replacedEvery } from "../../../testbed/simulated-year.ts"
-import { randomRuns } from "../../support/runs.ts"
+import { hasAllSeeds, randomRuns } from "../../support/runs.ts"
 import { histories, leftoversAfter } from "./history.ts"
 import { holdings, leftovers, removeEverything } from "./leftovers.ts"
 
@@ -22,7 +22,7 @@ describe("removing everything returns every table, allocator and queue to its st
     expect(leftoversAfter(1, [{ step: "deploy", n: 0, wait_ms: 30_000 }]).join()).toContain("AddressSpace.#used")
   })
 
-  const days = process.env.CI === "true" ? 365 : replacedEvery.manager
+  const days = hasAllSeeds ? 365 : replacedEvery.manager
 
   it(`after ${days} days of releases, jobs, elections and replaced hosts`, async () => {
     const cluster = new Cluster({ seed: 1, managers: 3, workers: 2 })

@@ -2,15 +2,15 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { parse } from "yaml"
-import { drydockVersion } from "../../core/version.ts"
-import { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
-import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
-import { lacksTestbed, released, report, root, stack, stackEnv, testbed } from "./testbed.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { type Dockerd, missingDockerd, startDockerd } from "../../../testbed/dockerd.ts"
+import { EmptyProject, outcomeOf, succeeded } from "../project.ts"
+import { lacksDebianHosts, released, report, root, stack, stackEnv, testbed } from "../testbed.ts"
 
 const image = `drydock:${drydockVersion}`
 const example = (name: string) => parse(readFileSync(join(root, "examples/ci", name), "utf8"))
 
-describe.skipIf(lacksTestbed() || missingDockerd())("the image", () => {
+describe.skipIf(lacksDebianHosts() || missingDockerd())("the image", () => {
   let engine: Dockerd
   let project: EmptyProject
   const options = () => ({ env: { ...process.env, ...stackEnv, DOCKER_HOST: `unix://${engine.socketPath}` } })

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeEach, describe, expect, it } from "vitest"
-import { drydockVersion } from "../../core/version.ts"
-import { action, stepEnvironment } from "../support/action.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { action, stepEnvironment } from "../../support/action.ts"
+import { EmptyProject } from "../project.ts"
+import { released, stack } from "../testbed.ts"
 import { FakeGitHub } from "./github.ts"
-import { EmptyProject } from "./project.ts"
-import { released, stack } from "./testbed.ts"
 
 describe("the action", () => {
   const project = new EmptyProject()

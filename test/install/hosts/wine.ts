@@ -4,7 +4,7 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, 
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { expect } from "vitest"
-import { hasRequirement } from "../support/requirement.ts"
+import { hasRequirement } from "../../support/requirement.ts"
 
 const nodeFolder = "/opt/node-windows"
 const wine = "/opt/node-wine/lib/wine/wine64"

@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage } from "node:http"
 import type { AddressInfo } from "node:net"
 import { basename } from "node:path"
 import { text } from "node:stream/consumers"
-import { drydockVersion } from "../../core/version.ts"
-import { released } from "./testbed.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { released } from "../testbed.ts"
 
 export interface IssueComment {
   readonly id: number

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process"
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
-import { type Machine, within } from "../../testbed/lan.ts"
+import { type Machine, within } from "../../../testbed/lan.ts"
+import { type Outcome, outcomeOf, succeeded } from "../project.ts"
+import { root } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
-import { type Outcome, outcomeOf, succeeded } from "./project.ts"
-import { root } from "./testbed.ts"
 
 /** A user's computer on a Lan, with `drydock`, ssh and an empty home. It sees no engine or daemon of this machine. */
 export class Laptop {

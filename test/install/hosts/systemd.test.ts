@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { lacksDebianHosts, released, root } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
 import { addBaseImages, firstBlock, followGuide, readGuide } from "./guide.ts"
 import type { Laptop } from "./laptop.ts"
 import { createService, SystemdCluster, swarm } from "./systemd-cluster.ts"
-import { lacksTestbed, released, root } from "./testbed.ts"
 
-describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () => {
+describe.skipIf(lacksDebianHosts())("three fresh servers with systemd and sshd", () => {
   let cluster: SystemdCluster
   let laptop: Laptop
   let manager: DebianHost

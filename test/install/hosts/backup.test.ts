@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { Lan } from "../../testbed/lan.ts"
-import { missingRealImages } from "../../testbed/real-images.ts"
+import { Lan } from "../../../testbed/lan.ts"
+import { missingRealImages } from "../../../testbed/real-images.ts"
+import { lacksDebianHosts, released, root, testbed } from "../testbed.ts"
 import { DebianHost } from "./debian-host.ts"
 import { prepare } from "./systemd-cluster.ts"
-import { lacksTestbed, released, root, testbed } from "./testbed.ts"
 
 const page = readFileSync(join(root, "docs/backup.md"), "utf8")
 const [repository = "", timer = "", restore = "", imports = ""] = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(
@@ -71,7 +71,7 @@ async function deploy(manager: DebianHost): Promise<void> {
   await manager.run(`cd shop; cat >compose.yaml <<'END'\n${JSON.stringify(project)}\nEND\ndrydock deploy`)
 }
 
-it.skipIf(lacksTestbed() || missingRealImages())(
+it.skipIf(lacksDebianHosts() || missingRealImages())(
   "the manual's nightly backup brings a project back on new hosts, with every acknowledged row",
   async () => {
     const lan = new Lan()

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { drydockVersion } from "../../core/version.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { lacksDebianHosts, released } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
 import { removeDocker, SystemdCluster, swarm } from "./systemd-cluster.ts"
-import { lacksTestbed, released } from "./testbed.ts"
 
-describe.skipIf(lacksTestbed())("three managers of the previous release, under load", () => {
+describe.skipIf(lacksDebianHosts())("three managers of the previous release, under load", () => {
   let cluster: SystemdCluster
   beforeAll(async () => {
     cluster = new SystemdCluster(3)
@@ -68,7 +68,7 @@ describe.skipIf(lacksTestbed())("three managers of the previous release, under l
   )
 })
 
-describe.skipIf(lacksTestbed())("a manager and a worker with public addresses", () => {
+describe.skipIf(lacksDebianHosts())("a manager and a worker with public addresses", () => {
   let cluster: SystemdCluster
   beforeAll(() => {
     cluster = new SystemdCluster(2)

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
-import { eventually } from "../../testbed/eventually.ts"
-import { Lan, within } from "../../testbed/lan.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import { Lan, within } from "../../../testbed/lan.ts"
 import { DebianHost } from "./debian-host.ts"
 import { Laptop } from "./laptop.ts"
 

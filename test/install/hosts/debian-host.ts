@@ -4,10 +4,10 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
-import { eventually } from "../../testbed/eventually.ts"
-import type { Lan, Machine } from "../../testbed/lan.ts"
-import { type Outcome, outcomeOf, succeeded } from "./project.ts"
-import { root, stackEnv, testbed } from "./testbed.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import type { Lan, Machine } from "../../../testbed/lan.ts"
+import { type Outcome, outcomeOf, succeeded } from "../project.ts"
+import { root, stackEnv, testbed } from "../testbed.ts"
 
 const output = (command: string, ...args: ReadonlyArray<string>): string =>
   execFileSync(command, args, { encoding: "utf8" }).trim()
@@ -35,7 +35,7 @@ export class DebianHost {
     mkdirSync(this.#cgroup, { recursive: true })
     const withNetwork = this.machine ? `nsenter --net=/run/netns/${this.machine.namespace} unshare` : "unshare --net"
     const script = `echo $$ >"$0/cgroup.procs"; exec ${withNetwork} --pid --mount --cgroup --uts --ipc --kill-child "$@"`
-    const args = [this.#cgroup, join(root, "test/install/boot.sh"), join(testbed, "host"), this.#folder]
+    const args = [this.#cgroup, join(root, "test/install/hosts/boot.sh"), join(testbed, "host"), this.#folder]
     const unshare = spawn("sh", ["-ec", script, ...args], { stdio: ["ignore", "ignore", "inherit"] })
     this.#unshare = unshare
     // Only when the first process is systemd has it left this machine's file system.

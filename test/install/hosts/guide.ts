@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect } from "vitest"
-import { prepareGuestbook } from "../../testbed/guestbook.ts"
+import { prepareGuestbook } from "../../../testbed/guestbook.ts"
+import { outcomeOf, succeeded } from "../project.ts"
+import { root } from "../testbed.ts"
 import type { Laptop } from "./laptop.ts"
-import { outcomeOf, succeeded } from "./project.ts"
 import type { SystemdCluster } from "./systemd-cluster.ts"
-import { root } from "./testbed.ts"
 
 export const readGuide = (name: string): string => readFileSync(join(root, `docs/${name}.md`), "utf8")
 

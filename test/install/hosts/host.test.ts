@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { lacksDebianHosts, released, report, root, stack } from "../testbed.ts"
 import { DebianHost } from "./debian-host.ts"
-import { lacksTestbed, released, report, root, stack } from "./testbed.ts"
 
 const swarm = "docker -H unix:///run/drydock.sock"
 const rehearse = "rehearse --managers 1 --workers 1 /tmp/stack.yml"
 const install = "apt install --yes --no-install-recommends"
 
-describe.skipIf(lacksTestbed())("on Debian without Node", () => {
+describe.skipIf(lacksDebianHosts())("on Debian without Node", () => {
   let host: DebianHost
   beforeAll(async () => {
     host = new DebianHost()
