@@ -1,8 +1,10 @@
 // @ts-check
 // `npm pack` rewrites dist/ and package.json. It runs in a copy, so that commands and tests can use the checkout meanwhile.
-import { existsSync, mkdirSync, readdirSync } from "node:fs"
-import { join } from "node:path"
+import { mkdirSync, readdirSync, symlinkSync } from "node:fs"
+import { join, resolve } from "node:path"
 import { run } from "./files.mjs"
+
+const notCopied = [".git", "dist", "release", "node_modules"]
 
 /**
  * Builds the npm package of the checkout in the current directory, with its uncommitted changes, and returns the file's path.
@@ -17,18 +19,15 @@ export function packCheckout(work) {
   mkdirSync(source)
   mkdirSync(packed)
 
-  const listed = run("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"])
-  const files = listed.split("\0").filter((file) => existsSync(file))
-  // With a link to node_modules, the bundles would contain its path. Its hidden folders are caches, except for these two.
+  const files = readdirSync(".").filter((name) => !notCopied.includes(name))
+  // With a link to node_modules, the bundles would contain its path. Its hidden entries are caches, except for these two.
   const modules = readdirSync("node_modules")
     .filter((name) => !name.startsWith(".") || name === ".bin" || name === ".package-lock.json")
     .map((name) => join("node_modules", name))
-  run("xargs", ["--null", "cp", "--recursive", "--no-dereference", "--parents", `--target-directory=${source}`, "--"], {
-    input: [...files, ...modules].join("\0"),
-  })
-
+  run("cp", ["--recursive", "--no-dereference", "--parents", "--", ...files, ...modules, source])
   // The package records its commit.
-  const env = { ...process.env, GIT_DIR: run("git", ["rev-parse", "--absolute-git-dir"]).trim() }
-  run("npm", ["pack", "--loglevel=error", "--pack-destination", packed], { cwd: source, env })
+  symlinkSync(resolve(".git"), join(source, ".git"))
+
+  run("npm", ["pack", "--loglevel=error", "--pack-destination", packed], { cwd: source })
   return join(packed, ...readdirSync(packed))
 }
