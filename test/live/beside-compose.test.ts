@@ -5,10 +5,11 @@ import { withRealSides } from "../../testbed/beside-compose/real/sides.ts"
 import { describeResult, summarize, verdictOf } from "../../testbed/beside-compose/report.ts"
 import { type Result, runBatch } from "../../testbed/beside-compose/run.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
+import { randomRuns } from "../support/runs.ts"
 
 const seed = Number(process.env.DRYDOCK_PROPERTY_SEED ?? 1)
 const only = process.env.DRYDOCK_ONLY?.split(",").map((name) => Number(name.replace(/^p/, "")))
-const count = only ? Math.max(...only) : Number(process.env.DRYDOCK_PROJECTS ?? 4)
+const count = only ? Math.max(...only) : Number(process.env.DRYDOCK_PROJECTS ?? randomRuns(4))
 const projects = sampleProjects(seed, count).filter((_, index) => only?.includes(index + 1) ?? true)
 
 /** An engine has addresses for 30 networks. */

@@ -6,6 +6,7 @@ import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { cli } from "../../testbed/network-paths.ts"
+import { randomRuns } from "../support/runs.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 const stackFile = `
@@ -23,7 +24,7 @@ secrets: { key: { file: stack.yml } }
 `
 
 /** DRYDOCK_ROUNDS makes the loop longer. */
-const rounds = Number(process.env.DRYDOCK_ROUNDS ?? 3)
+const rounds = Number(process.env.DRYDOCK_ROUNDS ?? randomRuns(3))
 
 /** The number of lines that each command prints is what the kernel holds. */
 const kernelTables = [
@@ -87,7 +88,7 @@ describe.skipIf(missingDockerd() !== undefined)("on real engines", () => {
         })
       }
     },
-    120_000 * rounds,
+    240_000 + 120_000 * rounds,
   )
 
   it("a service runs in the subnet of a removed network that exited containers were on", async () => {

@@ -7,9 +7,10 @@ import { describeResult, summarize, verdictOf } from "../../testbed/beside-compo
 import { runBatch } from "../../testbed/beside-compose/run.ts"
 import { missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 import { SimulatedSide } from "../sim/fidelity/simulated-side.ts"
+import { randomRuns } from "../support/runs.ts"
 
 const seed = 1
-const projects = sampleProjects(seed, Math.min(20, Number(process.env.DRYDOCK_PROJECTS ?? 3)))
+const projects = sampleProjects(seed, Math.min(20, Number(process.env.DRYDOCK_PROJECTS ?? randomRuns(3))))
 
 it.skipIf(missingDockerd() !== undefined)(
   "what works or survives in generated projects under real compose does so on a simulated cluster",

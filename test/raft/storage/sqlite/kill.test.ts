@@ -3,10 +3,11 @@ import { expect, it } from "vitest"
 import { MemoryLogStorage } from "../../../../raft/storage/memory.ts"
 import { SqliteLogStorage } from "../../../../raft/storage/sqlite.ts"
 import { writeUntilKilled } from "../../../support/killed-writer.ts"
+import { randomRuns } from "../../../support/runs.ts"
 import { temporaryPath } from "./temporary.ts"
 import { saveOf } from "./workload.ts"
 
-const kills = Number(process.env.DRYDOCK_KILLS ?? 30)
+const kills = Number(process.env.DRYDOCK_KILLS ?? randomRuns(30))
 const writer = new URL("writer.ts", import.meta.url)
 
 it(`nothing acknowledged is lost in ${kills} kills of a process that writes`, async () => {
