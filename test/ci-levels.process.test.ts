@@ -23,9 +23,9 @@ describe("the levels of CI", () => {
     expect(filesOf(jobsOf("full"))).toEqual(testFiles)
   })
 
-  it("leave only planted bugs, rebuilds and other hosts to the full level", () => {
+  it("leave only planted bugs, other installers and other hosts to the full level", () => {
     const short = new Set(filesOf(jobsOf()))
-    const later = /\/planted-|^test\/install\/(rebuilds|hosts)\//
+    const later = /\/planted-|^test\/install\/(installers|hosts)\//
     expect(testFiles.filter((path) => !short.has(path))).toEqual(testFiles.filter((path) => later.test(path)))
   })
 

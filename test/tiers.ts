@@ -10,13 +10,13 @@ export type Tier =
   | "browser"
   | "planted"
   | "package"
-  | "rebuilds"
+  | "installers"
   | "hosts"
 
 /** The tiers of a test file, by its path from the root. */
 export function tiersOf(path: string): ReadonlyArray<Tier> {
   if (path.startsWith("test/install/hosts/")) return ["hosts"]
-  if (path.startsWith("test/install/rebuilds/")) return ["rebuilds"]
+  if (path.startsWith("test/install/installers/")) return ["installers"]
   if (path.startsWith("test/install/")) return ["package"]
   if (path.startsWith("test/conformance/")) return ["conformance"]
   if (path.includes("/planted-")) return ["planted"]

@@ -16,7 +16,7 @@ const argumentsOf = {
   // They replace modules, which the files of one worker otherwise share.
   planted: "--isolate",
   package: installing,
-  rebuilds: installing,
+  installers: installing,
   hosts: installing,
 }
 
@@ -28,7 +28,7 @@ const at = args.indexOf("--tier")
 // A file that is asked for by name runs even if it is slow.
 const usual = ["in-process", "processes", ...(args.some((arg) => !arg.startsWith("-")) ? ["slow"] : [])]
 const named = at < 0 ? usual : (args.splice(at, 2)[1] ?? "").split(",")
-const tiers = named.flatMap((name) => (name === "install" ? ["package", "rebuilds", "hosts"] : [name]))
+const tiers = named.flatMap((name) => (name === "install" ? ["package", "installers", "hosts"] : [name]))
 const unknown = tiers.find((tier) => !Object.hasOwn(argumentsOf, tier))
 if (unknown !== undefined) {
   console.error(`unknown tier "${unknown}"; there are ${Object.keys(argumentsOf).join(", ")}`)

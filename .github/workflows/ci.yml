@@ -29,7 +29,7 @@ jobs:
           - smoke
           # What the full level adds.
           - planted
-          - rebuilds
+          - installers
           - hosts
           - seeds
           - chaos

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { bundledDependencies } from "../manifests.ts"
 import { newProject, program, sqliteMirror, useIt, warning } from "./first-use.ts"
 import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
-import { lacksTestbed, released, report, root, testbed } from "./testbed.ts"
+import { released, report, root } from "./testbed.ts"
 
 describe("the package in an empty project", () => {
   const project = new EmptyProject()
@@ -63,19 +63,6 @@ it("is installed for a user, and into the docker command", async () => {
   expect(await project.run(`npm install --global --prefix ~/.local ${released(".tgz")}`)).not.toMatch(warning)
   const help = await project.run("drydock install-plugins; ~/.docker/cli-plugins/docker-rehearse rehearse --help")
   expect(help).toContain("Usage:  docker rehearse")
-})
-
-it
-  .skipIf(lacksTestbed())
-  .each([
-    ["pnpm", `${testbed}/pnpm/bin`, "pnpm add", ""],
-    ["yarn 1", `${testbed}/yarn1/bin`, "yarn add --non-interactive", ""],
-    ["yarn 4, which has no node_modules", `${testbed}/yarn4/bin`, "yarn add", "yarn"],
-    ...[22, 24, 26].map((version) => [`Node ${version}`, `/opt/node${version}/bin`, "npm install", ""]),
-  ])("is installed without a warning, and works, with %s", async (_, path, install, runner) => {
-  const project = newProject(path)
-  expect(await project.run(`cp ${released(".tgz")} drydock.tgz; ${install} ./drydock.tgz`)).not.toMatch(warning)
-  await useIt(project, runner)
 })
 
 // Newer versions have their own.

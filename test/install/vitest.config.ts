@@ -1,7 +1,7 @@
 import { defineConfig } from "vitest/config"
 import { filesOf } from "../tiers.ts"
 
-const tiers = (process.env.DRYDOCK_TIERS ?? "package,rebuilds,hosts").split(",")
+const tiers = (process.env.DRYDOCK_TIERS ?? "package,installers,hosts").split(",")
 // The long test needs the Debian package of the previous release.
 const long = tiers.includes("hosts") && process.env.DRYDOCK_PREVIOUS_DEB ? ["test/install/hosts/upgrade.long.ts"] : []
 
