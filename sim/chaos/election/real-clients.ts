@@ -25,17 +25,18 @@ const classes: ReadonlyArray<ClientClass> = [
     methods: ["connect", "cork", "quit", "addCommand", "addBatch", "subscribe", "unsubscribe", "monitor", "reset"],
   },
   { name: "a pg client", file: /[\\/]pg[\\/]lib[\\/]client\.js$/, methods: ["connect", "query"] },
-  { name: "a pg pool", file: /[\\/]pg-pool[\\/]index\.js$/, methods: ["connect", "query"] },
 ]
 
 const guarded = new WeakSet<object>()
 
-function callIfOwned({ node, original }: Call, client: unknown, name: string): unknown {
-  if (isOwnedByNode(client)) return original()
-  refuseUse(node, `${name} that no node created`)
+function refuseCall(node: NodeProcess, what: string): Promise<never> {
+  refuseUse(node, what)
   // After a rejection, the node might retry in a loop that lets no time pass.
   return new Promise(() => {})
 }
+
+const callIfOwned = ({ node, original }: Call, client: unknown, name: string): unknown =>
+  isOwnedByNode(client) ? original() : refuseCall(node, `${name} that no node created`)
 
 function guardClass(exported: { default?: unknown }, { name, methods }: ClientClass): void {
   const Client = exported.default ?? exported
@@ -57,6 +58,30 @@ function guardClass(exported: { default?: unknown }, { name, methods }: ClientCl
   })
 }
 
+type PoolCallback = (error: unknown, client: unknown, release: () => void) => void
+
+/** Nodes may share a pool of the test for as long as they open all its connections, which then lead to the store. */
+function guardPool(Pool: { prototype?: { connect(callback: PoolCallback): unknown } }): void {
+  const { prototype } = Pool
+  if (prototype === undefined || guarded.has(prototype)) return
+  guarded.add(prototype)
+
+  const what = "a pg pool with a connection that no node opened"
+  const { connect } = prototype
+  // The pool's `query` calls this too.
+  wrapInNodes(prototype, "connect", ({ node, self, original }, callback?: PoolCallback) => {
+    if (!Object(self)._clients.every(isOwnedByNode)) return refuseCall(node, what)
+    if (callback === undefined) return original()
+
+    // A full pool calls back later, perhaps outside the node, and with a connection that was opened there.
+    return connect.call(self, (error, client, release) => {
+      if (client === undefined || isOwnedByNode(client)) return callback(error, client, release)
+      refuseUse(node, what)
+      release()
+    })
+  })
+}
+
 /** With `enableAutoPipelining`, ioredis has another queue before `sendCommand`. */
 function guardAutoPipelining(exported: object): void {
   if (!("executeWithAutoPipelining" in exported) || guarded.has(exported)) return
@@ -70,6 +95,7 @@ export function guardRealClients(): void {
   for (const path of Object.keys(cache)) {
     const known = classes.find(({ file }) => file.test(path))
     if (known) guardClass(Object(cache[path]?.exports), known)
+    if (/[\\/]pg-pool[\\/]index\.js$/.test(path)) guardPool(Object(cache[path]?.exports))
     if (/ioredis[\\/]built[\\/]autoPipelining\.js$/.test(path)) guardAutoPipelining(Object(cache[path]?.exports))
   }
 }

@@ -205,8 +205,13 @@ describe("a node that uses a client of the test ends the test, and the client st
     ["node-redis", nodeRedis, answerRedis],
     ["pg's client", (port: number) => postgres("Client", port), answerPostgres],
     ["pg's pool", (port: number) => postgres("Pool", port), answerPostgres],
-  ])("%s", (_, create, answer) => {
-    it.each(["is connected", "waits for its handshake", "has not connected yet"])("that %s", async (state) => {
+  ])("%s", (name, create, answer) => {
+    const states = [
+      "is connected",
+      "waits for its handshake",
+      ...(name === "pg's pool" ? [] : ["has not connected yet"]),
+    ]
+    it.each(states)("that %s", async (state) => {
       const server = net.createServer({ pauseOnConnect: state === "waits for its handshake" })
       const accepted = once(server, "connection")
       const received = record(server, answer)
@@ -226,6 +231,24 @@ describe("a node that uses a client of the test ends the test, and the client st
       expect(received()).not.toContain("by a node")
     })
   })
+
+  it("a query that a node has left waiting in a pool gets no connection of the test", async () => {
+    const server = net.createServer()
+    const received = record(server, answerPostgres)
+    const pool = new pg.Pool({ host, port: await listen(server), user: "app", max: 1 }).on("error", tryLater)
+    let taken: unknown
+    const main = async () => {
+      taken = await pool.connect()
+      await pool.query("by a node")
+    }
+    await play(main, { store: "postgres" })
+
+    Object(taken).release(true)
+    await pool.query("by the test")
+    void pool.end()
+    expect(received()).toContain("by the test")
+    expect(received()).not.toContain("by a node")
+  })
 })
 
 describe("what keeps working", () => {
@@ -238,6 +261,16 @@ describe("what keeps working", () => {
     })
     await once(socket.end("after").resume(), "close")
     expect(received()).toBe("during, after")
+  })
+
+  it("is a pool of the test in which nodes open all connections", async () => {
+    const server = net.createServer()
+    const received = record(server)
+    const pool = new pg.Pool({ host, port: await listen(server), user: "app" }).on("error", tryLater)
+    const rows: Array<unknown> = []
+    await play(async () => rows.push(...(await pool.query("select 1 as one")).rows), { store: "postgres" })
+    expect(rows).toEqual([{ one: 1 }])
+    expect(received()).toBe("")
   })
 
   it("is a socket that the test created and a node connects", async () => {
