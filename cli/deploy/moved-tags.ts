@@ -10,12 +10,10 @@ import { descope } from "../../core/model/stack.ts"
 import type { NodeImage } from "../../nodes/protocol/node-image.ts"
 import type { Cli } from "../cli.ts"
 import { Deadline } from "../stack/deadline.ts"
+import { lookup_ms_max } from "../stack/images.ts"
 import { linesOf } from "../stack/output.ts"
 import { listed } from "../watch/words.ts"
 import { type HeldTags, serviceKeyOf, tagOf } from "./held-tags.ts"
-
-/** An engine gives up on a silent registry after 15 s. These requests do not count towards `--timeout`. */
-const answer_ms_max = 20_000
 
 const nodesAskedAtOnce = 16
 
@@ -124,7 +122,7 @@ async function findOnNodes(cli: Cli, image: string, nodes: ReadonlyArray<Node>):
 
 /** Undefined after an error or a long silence. Only ctrl-C ends the command. */
 const ask = <A>(cli: Cli, request: (engine: Cli["engine"]) => Promise<A>): Promise<A | undefined> =>
-  Deadline.within(cli, answer_ms_max, async (deadline) => {
+  Deadline.within(cli, lookup_ms_max, async (deadline) => {
     const answer = await ifAnswered(request(deadline.cli.engine))
     deadline.checkInterrupt()
     return answer

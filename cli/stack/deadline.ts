@@ -15,6 +15,7 @@ export const silence_ms_max = 60_000
 export class Deadline {
   /** The caller's, with an engine that observes the deadline. */
   readonly cli: Cli
+  readonly #caller: Cli
   readonly #timeout_ms: number
   #end: number
   #request_ms_max = Number.POSITIVE_INFINITY
@@ -24,6 +25,7 @@ export class Deadline {
   #isSilent = false
 
   private constructor(cli: Cli, timeout_ms: number) {
+    this.#caller = cli
     this.#timeout_ms = timeout_ms
     this.#end = timeout_ms > 0 ? cli.now() + timeout_ms : Number.POSITIVE_INFINITY
     const { engine } = cli
@@ -66,6 +68,17 @@ export class Deadline {
   /** Gives the command its whole timeout again. */
   renew(): void {
     if (this.#timeout_ms > 0) this.#end = this.cli.now() + this.#timeout_ms
+  }
+
+  /** For a wait that has a limit of its own, and does not count towards this one. */
+  async aside<A>(timeout_ms: number, act: (deadline: Deadline) => Promise<A>): Promise<A> {
+    this.checkInterrupt()
+    const start = this.cli.now()
+    try {
+      return await Deadline.within(this.#caller, timeout_ms, act)
+    } finally {
+      this.#end += this.cli.now() - start
+    }
   }
 
   /** From now on the command only polls, so a request that takes long shows a dead link, and may be sent again. */

@@ -1,4 +1,5 @@
 import * as api from "../../client/api/index.ts"
+import { ConnectionError } from "../../client/errors.ts"
 import { credentialsFor } from "../../client/registry-auth.ts"
 import { registryHost } from "../../core/image-name.ts"
 import { joinedLogins, pulledImagesOf } from "../../core/model/logins.ts"
@@ -9,6 +10,7 @@ import { encodeAuth } from "../../core/registry-auth.ts"
 import type { WantedStack } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
 import { lookUpImage, withImageOf } from "../service/distribution.ts"
+import type { Deadline } from "./deadline.ts"
 import { stackFilter } from "./namespace.ts"
 
 /** When to look up image digests: always, only if the image changed, or never. */
@@ -36,14 +38,28 @@ export function loginsFor(cli: Cli, { Services }: WantedStack): Logins {
   return Object.fromEntries(logins)
 }
 
+/** How long a project waits for a registry. That does not count towards `--timeout`. */
+export const lookup_ms_max = 20_000
+
+/** Undefined also after a long silence. If that is the manager's, the next request fails. */
+const lookUpBriefly = (deadline: Deadline, image: string, headers: Readonly<Record<string, string>>) =>
+  deadline.aside(lookup_ms_max, (own) =>
+    lookUpImage(own.cli, image, headers).catch((error: unknown) => {
+      if (error instanceof ConnectionError && own.isOver && !own.isInterrupted) return undefined
+      throw error
+    }),
+  )
+
 /** Pins images to digests. Each image is looked up once, so services that name the same tag get the same version. */
 export async function resolveImages(
-  cli: Cli,
+  deadline: Deadline,
   stack: WantedStack,
   when: ResolveImage,
   logins: Logins,
   held?: ReadonlyMap<string, ServiceSpec>,
 ): Promise<WantedStack> {
+  const { cli } = deadline
+  const isProject = held !== undefined
   const present = when === "never" ? [] : await api.listServices(cli.engine, { filters: [stackFilter(stack.Name)] })
   const deployed = new Map(present.map(({ Spec }) => [Spec.Name, Spec]))
   const found = new Map<string, api.Distribution | undefined>()
@@ -60,12 +76,15 @@ export async function resolveImages(
     const before = deployed.get(spec.Name)
     const isChanged = before?.Labels?.[imageLabel] !== imageOf(spec)
     const isWanted = !isShipped(image) && (when === "always" || (when === "changed" && isChanged))
-    if (isWanted && !found.has(image)) found.set(image, await lookUpImage(cli, image, loginHeader(logins, spec.Name)))
+    if (isWanted && !found.has(image)) {
+      const headers = loginHeader(logins, spec.Name)
+      found.set(image, await (isProject ? lookUpBriefly(deadline, image, headers) : lookUpImage(cli, image, headers)))
+    }
     const hasFailed = isWanted && found.get(image) === undefined
     // To drop the digest would restart the service just when its image cannot be pulled.
     const earlier = hasFailed && before && imageOf(before).startsWith(`${image}@`) ? distributionOf(before) : undefined
     // A project is told only once that a tag is not pinned.
-    const isKnown = held !== undefined && before !== undefined && imageOf(before) === image
+    const isKnown = isProject && before !== undefined && imageOf(before) === image
     if (hasFailed && !isKnown) (earlier ? kept : unpinned).add(image)
     Services.push(withImageOf(spec, isWanted ? (found.get(image) ?? earlier) : undefined))
   }

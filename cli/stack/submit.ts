@@ -43,7 +43,7 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
   await checkManager(cli)
   const after = options.after ?? (await lastRelease(cli, specs.namespace))
   const logins = registryAuth ? loginsFor(cli, wantedStack(specs)) : {}
-  const stack = await resolveImages(cli, wantedStack(specs), resolveImage, logins, held)
+  const stack = await resolveImages(deadline, wantedStack(specs), resolveImage, logins, held)
   const how = { ...rest, keepImages: resolveImage !== "always" }
   const sent = fits(stack, logins) ? stack : withoutContent(stack)
   if (after === undefined || !fits(sent, logins)) {

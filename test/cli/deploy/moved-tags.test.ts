@@ -1,6 +1,6 @@
 import { hashSync } from "bcryptjs"
 import { describe, expect, it } from "vitest"
-import { Checkout } from "./project.ts"
+import { Checkout, sleeper } from "./project.ts"
 
 const tag = "manager1:5000/app:latest"
 const app = { image: tag, restart: "always", stop_signal: "SIGKILL" }
@@ -119,3 +119,18 @@ describe("a moved tag of a service with data", () => {
     expect(shop.versions()).toBe("1 1")
   })
 })
+
+it("a registry that never answers takes nothing from --timeout, also for a service without data", async () => {
+  const shop = new Checkout()
+  shop.save({ web: { ...sleeper, restart: "always" } })
+  await shop.deploys()
+
+  shop.save({ web: { ...sleeper, restart: "always", environment: { VERSION: 2 } } })
+  shop.intercept = (request, send) => {
+    if (!request.url.includes("/distribution/")) return send()
+    shop.cluster.run("20s")
+    return new Promise(() => {})
+  }
+  expect(await shop.deploys(0, "--timeout", "15s")).toContain("the version that is deployed stays")
+  expect(shop.shell("web", "echo $VERSION")).toBe("2")
+}, 120_000)
