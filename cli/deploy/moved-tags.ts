@@ -69,21 +69,26 @@ async function examineTag(
   if (!digest) return { state: "unanswered" }
 
   const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)
+  const others = deployed.filter((image) => !isPresent(image))
+  if (others.length === 0) return { state: "unchanged" }
+
   const images: Array<string> = []
-  for (const image of deployed.filter((image) => !isPresent(image))) {
+  for (const image of others) {
     // Without a digest in the spec, only a node knows which version it has pulled.
     const pulled = image === tag ? await findOnNodes(cli, image, nodes) : undefined
     if (image !== tag || pulled?.RepoDigests.some(isPresent) === false) images.push(image)
   }
-  if (images.length === 0) return { state: "unchanged" }
+  // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
+  const keptFor = (reason: string): Finding =>
+    images.length > 0 ? { state: "moved", images, reason } : { state: "unchanged" }
 
-  const mayHaveData: Finding = { state: "moved", images, reason: "which may have data" }
+  const mayHaveData = keptFor("which may have data")
   if (!(await needsLogin(cli, tag))) return mayHaveData
 
   // A database in a private mirror needs a login too, but declares the folder of its data.
-  const described = await Promise.all(images.map((image) => findOnNodes(cli, image, nodes)))
+  const described = await Promise.all(others.map((image) => findOnNodes(cli, image, nodes)))
   const known = described.flatMap((image) => image ?? [])
-  if (known.length === 0) return { ...mayHaveData, reason: "as no node can tell whether that declares a volume" }
+  if (known.length === 0) return keptFor("as no node can tell whether that declares a volume")
   return known.some(({ Volumes }) => Volumes.length > 0) ? mayHaveData : { state: "own" }
 }
 

@@ -75,6 +75,22 @@ describe("a moved tag of a service with data", () => {
     expect(shop.versions()).toBe("2 2")
   })
 
+  it("is deployed if its services have no digest, and the manager already has the new version", async () => {
+    const shop = new Pushed()
+    await shop.startRegistry("private")
+    await shop.push("1")
+    await shop.succeeds("rmi", tag)
+    const web = { ...app, volumes: ["data:/data"], deploy: onWorker }
+    shop.save({ web, worker: { ...app, deploy: onWorker } }, { volumes: { data: {} } })
+    shop.answerLookups(500, "dial tcp: connect: connection refused", "all")
+    expect(await shop.deploys()).toContain("each node pulls by tag")
+
+    shop.intercept = undefined
+    await shop.push("2")
+    await shop.deploys()
+    expect(shop.versions()).toBe("2 2")
+  })
+
   it.each([
     ["is public", "public", ""],
     ["declares the volume that the service mounts", "private", "VOLUME /data"],
