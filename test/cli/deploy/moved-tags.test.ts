@@ -1,6 +1,6 @@
 import { hashSync } from "bcryptjs"
 import { describe, expect, it } from "vitest"
-import { Checkout } from "./project.ts"
+import { Checkout, sleeper } from "./project.ts"
 
 const tag = "manager1:5000/app:latest"
 const app = { image: tag, restart: "always", stop_signal: "SIGKILL" }
@@ -75,6 +75,22 @@ describe("a moved tag of a service with data", () => {
     expect(shop.versions()).toBe("2 2")
   })
 
+  it("is deployed if its services have no digest, and the manager already has the new version", async () => {
+    const shop = new Pushed()
+    await shop.startRegistry("private")
+    await shop.push("1")
+    await shop.succeeds("rmi", tag)
+    const web = { ...app, volumes: ["data:/data"], deploy: onWorker }
+    shop.save({ web, worker: { ...app, deploy: onWorker } }, { volumes: { data: {} } })
+    shop.answerLookups(500, "dial tcp: connect: connection refused", "all")
+    expect(await shop.deploys()).toContain("each node pulls by tag")
+
+    shop.intercept = undefined
+    await shop.push("2")
+    await shop.deploys()
+    expect(shop.versions()).toBe("2 2")
+  })
+
   it.each([
     ["is public", "public", ""],
     ["declares the volume that the service mounts", "private", "VOLUME /data"],
@@ -119,3 +135,18 @@ describe("a moved tag of a service with data", () => {
     expect(shop.versions()).toBe("1 1")
   })
 })
+
+it("a registry that never answers takes nothing from --timeout, also for a service without data", async () => {
+  const shop = new Checkout()
+  shop.save({ web: { ...sleeper, restart: "always" } })
+  await shop.deploys()
+
+  shop.save({ web: { ...sleeper, restart: "always", environment: { VERSION: 2 } } })
+  shop.intercept = (request, send) => {
+    if (!request.url.includes("/distribution/")) return send()
+    shop.cluster.run("20s")
+    return new Promise(() => {})
+  }
+  expect(await shop.deploys(0, "--timeout", "15s")).toContain("the version that is deployed stays")
+  expect(shop.shell("web", "echo $VERSION")).toBe("2")
+}, 120_000)
