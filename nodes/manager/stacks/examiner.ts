@@ -9,6 +9,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
 import { unfinishedReason } from "../../protocol/release.ts"
@@ -123,9 +124,17 @@ export class Examiner {
     // A rollback that has led to this very spec was that of another change.
     const { UpdateStatus, ...settled } = service
     const judged = UpdateStatus?.State === "rollback_completed" ? settled : service
-    return { judge, outcome: yield* judge.see(judged, tasks, look) }
+    const outcome = yield* judge.see(judged, tasks, look)
+
+    const keepsFailing = judge.condition?.slots.some(({ failures }) => failures.length >= rollbackJobAttempts_max)
+    if (outcome === undefined && keepsFailing && isRunByRollback(tx, service.Spec.Name))
+      return { judge, outcome: { verdict: "failed", reason: judge.reason } }
+    return { judge, outcome }
   }
 }
+
+/** No service waits for a rollback's job once it has failed, so one that is retried for ever would only use up the timeout. */
+const rollbackJobAttempts_max = 4
 
 const lookAt = (tx: Transaction, now: Instant, slack_ms: number): Look => ({
   now,

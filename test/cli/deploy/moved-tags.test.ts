@@ -149,4 +149,4 @@ it("a registry that never answers takes nothing from --timeout, also for a servi
   }
   expect(await shop.deploys(0, "--timeout", "15s")).toContain("the version that is deployed stays")
   expect(shop.shell("web", "echo $VERSION")).toBe("2")
-}, 120_000)
+})

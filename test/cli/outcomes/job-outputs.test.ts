@@ -8,13 +8,21 @@ interface Variant {
   /** How `web` mounts what the job writes; undefined: not at all. */
   readonly mode?: "ro" | "rw" | undefined
   readonly isBroken?: boolean
+  /** The job's. */
+  readonly restart?: string
 }
 
 /** A job copies each release's assets to where `web` reads them. It fails while they contain a file named "lock". */
 function projectOf(V: number, variant: Variant = {}): readonly [object, object] {
-  const { source, mode, isBroken } = { source: "static", mode: "ro", ...variant }
+  const { source, mode, isBroken, restart } = { source: "static", mode: "ro", ...variant }
   const copy = `test ! -e /out/lock && sleep 2 && echo ${V} >/out/version && { [ $$LOCK != ${V} ] || touch /out/lock; }`
-  const assets = { ...sleeper, command: ["sh", "-c", copy], environment: { LOCK: 3 }, volumes: [`${source}:/out`] }
+  const assets = {
+    ...sleeper,
+    command: ["sh", "-c", copy],
+    restart,
+    environment: { LOCK: 3 },
+    volumes: [`${source}:/out`],
+  }
   const web = {
     ...sleeper,
     ...(isBroken && { command: "false" }),
@@ -66,6 +74,13 @@ describe("a job that writes to a volume which the others only read", () => {
     shop.save(...projectOf(4))
     await shop.deploys(2)
     expect(shop.started("web").map((container) => envOf(container).get("V"))).not.toContain("4")
+  })
+
+  it("fails the rollback with exit code 2 also if it is retried for ever", async () => {
+    const shop = await deployed([1, 3], { restart: "on-failure" })
+    const { code, text } = await shop.run("stack", "rollback", "shop")
+    expect(code, text).toBe(2)
+    expect(served(shop)).toBe("app 1, assets 3")
   })
 
   it("ends a deploy with exit code 2 if it fails in the automatic rollback, once the others are back", async () => {
