@@ -78,6 +78,12 @@ function checkRecordings(): void {
     expect(decided.sort()).toEqual(disputed.sort())
   })
 
+  it.each(Object.entries(differences))("have each result that holds for %s", (script, { holds = {} }) => {
+    const recorded = releases.map((release) => readRecording(release)[script] ?? {})
+    const unrecorded = Object.entries(holds).filter(([fact, value]) => !recorded.some((facts) => facts[fact] === value))
+    expect(unrecorded).toEqual([])
+  })
+
   it.each(Object.entries(differences))("need the row for %s", (script, { holds = {}, overrules = {} }) => {
     expect({ ...holds, ...overrules }).not.toEqual({})
     const { agreed } = compareReleases(script)
