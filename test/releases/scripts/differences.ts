@@ -51,6 +51,7 @@ export const differences: Readonly<Record<string, Difference>> = {
   },
   "test-without-password": {
     holds: { "tasks of db": "0" },
+    says: { ps: "non-zero exit (1)" },
     why: "As in 0.6.0, whose scripts rely on a simulated task failing where a real one would. --lenient gives the result of 0.5.0.",
   },
 

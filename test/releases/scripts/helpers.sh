@@ -41,6 +41,12 @@ count_running() { drydock service ps --format '{{.CurrentState}}' "${stack}_$1" 
 
 node_of() { drydock service ps -f desired-state=running --format '{{.Node}}' "${stack}_$1"; }
 
+# has_left SERVICE NODE: whether its task runs, and on another node.
+has_left() {
+  drydock service ps -f desired-state=running --format '{{.Node}} {{.CurrentState}}' "${stack}_$1" |
+    awk -v old="$2" '$1 != old && $2 == "Running" { found = 1 } END { exit !found }'
+}
+
 # Like sleep, but on the cluster's clock, so that the result does not depend on the speed of the host.
 sleep_in_cluster() { drydock run --rm alpine:3.20 sleep "$1"; }
 

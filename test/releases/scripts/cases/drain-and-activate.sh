@@ -10,7 +10,7 @@ inside db touch /data/orders
 node=$(node_of db)
 
 step drain drydock node drain "$node"
-check "db has moved" test "$(node_of db)" != "$node"
+check "db has moved" has_left db "$node"
 observe data inside db ls /data
 step activate drydock node update --availability active "$node"
 observe nodes drydock node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}'

@@ -13,4 +13,4 @@ step drain drydock node drain "$node"
 observe data inside db ls /data
 
 step "forced drain" drydock node drain --force "$node"
-check "db has moved" test "$(node_of db)" != "$node"
+check "db has moved" has_left db "$node"

@@ -4,3 +4,4 @@ echo 'services: { db: { image: postgres:17, deploy: { restart_policy: { conditio
 drydock stack deploy --detach -c stack.yml "$stack"
 sleep_in_cluster 60
 observe "tasks of db" count_running db
+step ps drydock service ps --no-trunc "${stack}_db"
