@@ -2,6 +2,7 @@
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf } from "../../core/model/defaults.ts"
+import { isSystemPath } from "../../core/model/host-paths.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -10,10 +11,6 @@ import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
 import { mountsOf } from "./defaults.ts"
 import type { DeployableProject } from "./load.ts"
 import { mayHaveRun, type PresentService } from "./present.ts"
-
-/** Every node has its own of these. A folder in the place of a missing one would break the host. */
-const systemPath =
-  /^\/$|^\/(dev|proc|sys|run|var\/run|lib\/modules|var\/lib\/docker|etc\/(localtime|timezone))(\/|$)|\.sock$/
 
 const anchorFolder = "/.drydock-host"
 
@@ -38,7 +35,8 @@ export function withHostFolders(
   for (const { Type, Source = "", Target = "", ReadOnly } of mountsOf(spec)) {
     const users = binds.filter(({ source, isOfProject }) => Type === "bind" && source === Source && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
-    if (!mayCreate || systemPath.test(Source) || present.some((service) => needsExisting(service, Source))) continue
+    // A folder in the place of a missing system path would break the host.
+    if (!mayCreate || isSystemPath(Source) || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
 
     if (isPlaced || users.every(({ mount }) => mount.read_only) || labelledPolicy(spec.Labels, Target) === "per-node")

@@ -8,18 +8,20 @@ interface Variant {
   /** How `web` mounts what the job writes; undefined: not at all. */
   readonly mode?: "ro" | "rw" | undefined
   readonly isBroken?: boolean
+  readonly deploy?: object
   /** The job's. */
   readonly restart?: string
 }
 
 /** A job copies each release's assets to where `web` reads them. It fails while they contain a file named "lock". */
 function projectOf(V: number, variant: Variant = {}): readonly [object, object] {
-  const { source, mode, isBroken, restart } = { source: "static", mode: "ro", ...variant }
+  const { source, mode, isBroken, restart, deploy } = { source: "static", mode: "ro", ...variant }
   const copy = `test ! -e /out/lock && sleep 2 && echo ${V} >/out/version && { [ $$LOCK != ${V} ] || touch /out/lock; }`
   const assets = {
     ...sleeper,
     command: ["sh", "-c", copy],
     restart,
+    deploy,
     environment: { LOCK: 3 },
     volumes: [`${source}:/out`],
   }
@@ -27,6 +29,7 @@ function projectOf(V: number, variant: Variant = {}): readonly [object, object] 
     ...sleeper,
     ...(isBroken && { command: "false" }),
     restart: "always",
+    deploy,
     environment: { V },
     volumes: mode ? [`${source}:/html:${mode}`] : [],
     depends_on: { assets: { condition: "service_completed_successfully" } },
@@ -55,6 +58,13 @@ describe("a job that writes to a volume which the others only read", () => {
     expect(text).toContain("job shop_assets runs again")
     expect(served(shop)).toBe("app 1, assets 1")
     expect(startOf(shop.started("web").at(-1))).toBeGreaterThan(endOf(shop.started("assets").at(-1)))
+  })
+
+  it("runs in a rollback of services that are pinned to the node with a host folder", async () => {
+    const deploy = { placement: { constraints: ["node.hostname==worker1"] } }
+    const shop = await deployed([1, 2], { source: "/srv/static", deploy })
+    expect(await shop.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })
+    expect(served(shop)).toBe("app 1, assets 1")
   })
 
   it("runs in an automatic rollback", async () => {
@@ -101,4 +111,16 @@ it.each([
   expect(code, text).toBe(0)
   expect(text).toContain("job shop_assets does not run again")
   expect(shop.started("assets")).toHaveLength(runs)
+})
+
+it.each(["./tracked", "/dev/null"])("a rollback runs no migration that only could write to %s", async (source) => {
+  const shop = await deployed([])
+  for (const V of [1, 2]) {
+    const migrate = { ...sleeper, command: `echo ${V}`, volumes: [`${source}:/shared`] }
+    const depends_on = { migrate: { condition: "service_completed_successfully" } }
+    shop.save({ migrate, web: { ...sleeper, depends_on, volumes: [`${source}:/shared:ro`] } })
+    await shop.deploys()
+  }
+  expect(await shop.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })
+  expect(shop.started("migrate")).toHaveLength(2)
 })
