@@ -4,7 +4,7 @@ import { Cluster } from "../../sim/cluster/cluster.ts"
 
 /** The examples that are not stacks, and the tests that use them. */
 const elsewhere: Readonly<Record<string, string>> = {
-  ci: "install/image",
+  ci: "install/hosts/image",
   guestbook: "cli/deploy/example.process",
   prometheus: "nodes/daemon/cluster-metrics.process",
   "rehearsal.yml": "rehearsal/expectations",
