@@ -31,7 +31,7 @@ export function tiersOf(path: string): ReadonlyArray<Tier> {
 const slowFiles = new Set(readFileSync("test/slow.txt", "utf8").split(/\s+/))
 
 /** The tiers that run a file. A contract suite's half for real engines stays in "engines". */
-const runsIn = (path: string): ReadonlyArray<string> =>
+export const runsIn = (path: string): ReadonlyArray<string> =>
   tiersOf(path).map((tier) => (slowFiles.has(path) && tier !== "engines" ? "slow" : tier))
 
 /** The tier "seeds" repeats the files that do more with all seeds. They learn how much from support/runs.ts. */
