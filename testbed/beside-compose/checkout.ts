@@ -70,8 +70,13 @@ function git(cwd: string, ...args: ReadonlyArray<string>): void {
   execFileSync("git", args, { cwd, env: { PATH: process.env.PATH }, stdio: "pipe" })
 }
 
-/** The flags of the first deploy. */
-export function uploadFlags({ services, uploadsLocalData }: Project): ReadonlyArray<string> {
+/** The flags with which the user uploads files that git does not track. */
+export function uploadFlags({ services, uploadsLocalData, git }: Project, step: Step): ReadonlyArray<string> {
+  // Without this, a folder that was empty stays a volume, and the plan names the flag.
+  if (step === "changed files" && git !== "committed" && hasMount(services, "emptyFolder"))
+    return [`--path=${mountKinds.emptyFolder.source}=ship`]
+  if (step !== "first deploy") return []
+
   const choices = [
     ["folder", "all"],
     ["wholeProject", "all"],

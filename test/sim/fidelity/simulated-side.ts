@@ -32,7 +32,7 @@ export class SimulatedSide implements Side {
     const folder = join(shop.folder, project.name)
     editCheckout(folder, project, step)
 
-    const flags = new Set(step === "first deploy" ? uploadFlags(project) : [])
+    const flags = new Set(uploadFlags(project, step))
     for (;;) {
       const { code, text: output } = await shop.run(
         "deploy",

@@ -44,7 +44,7 @@ export class ClusterSide implements Side {
 
   async deploy(project: Project, step: Step): Promise<Deployment> {
     editCheckout(this.#folderOf(project), project, step)
-    const flags = new Set(step === "first deploy" ? uploadFlags(project) : [])
+    const flags = new Set(uploadFlags(project, step))
     for (;;) {
       const deployment = await this.#deployWith(project, [...flags])
       const answers = answersTo(deployment.output).filter((answer) => !flags.has(answer))
