@@ -38,7 +38,7 @@ const withRun = (counts: Counts, { steps }: ElectionSchedule, outcome: ElectionO
   runsWithLeaderInFault: counts.runsWithLeaderInFault + Number(outcome.hasMetLeader),
 })
 
-/** The faults of a few runs may all miss the leader by chance. Such a search draws on, up to the default length. */
+/** The random faults of a few runs may all miss the leader. Such a search draws on, up to the default length. */
 const shortSearch_runs_max = 100
 
 const hasMissedLeaders = ({ steps, runsWithLeaderInFault }: Counts): boolean => steps > 0 && runsWithLeaderInFault === 0
