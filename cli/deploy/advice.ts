@@ -1,8 +1,6 @@
 // Says what will differ from docker compose on the user's machine.
 
 import { imageOf } from "../../client/deploy/convert.ts"
-import { mountsOf } from "../../client/deploy/defaults.ts"
-import { isAnchor } from "../../client/deploy/host-folders.ts"
 import { hasUnignoredFiles } from "../../client/deploy/ignored.ts"
 import { ignoredKeysOf } from "../../client/deploy/ignored-keys.ts"
 import { mayBeWritten } from "../../client/deploy/mounts.ts"
@@ -12,7 +10,8 @@ import { templatedVariables } from "../../client/deploy/variables.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { isDisposable, sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -23,8 +22,7 @@ import { copyErrorLabel } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
-import { claimsOfSpec, isPlainVolume } from "../../scheduler/volumes/claims.ts"
-import { keptPolicy } from "../../scheduler/volumes/kept/mounts.ts"
+import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { Row } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
 import { platformName } from "./images.ts"
@@ -122,7 +120,7 @@ function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray
 function hostRows({ among, where }: News): ReadonlyArray<Row> {
   const created = among((spec) => hostPaths(spec, "created"))
   const needed = among((spec) => hostPaths(spec, "needed"))
-  const anchored = where((spec) => mountsOf(spec).some(isAnchor))
+  const anchored = where((spec) => usesOf(spec).some(({ kind }) => kind === "anchor"))
   return [
     ...rowFor("host", needed, "the node's own, which must exist there, and does not move with a service"),
     ...rowFor("host", created, "the node's own, which is created empty if it is missing there"),
@@ -231,7 +229,7 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
 
 function volumeRows({ draft, deployed, paths, namespace }: BuiltDeployment): ReadonlyArray<Row> {
   const names = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> =>
-    specs.flatMap(mountsOf).flatMap((mount) => (isPlainVolume(mount) && !isAnchor(mount) && mount.Source) || [])
+    specs.flatMap(usesOf).flatMap(({ kind, volume }) => (kind === "named" && volume) || [])
   const ofPaths = paths.map(({ name }) => scope(namespace, pathKey(name)))
   const added = names(draft.services).filter((name) => !names(deployed).includes(name) && !ofPaths.includes(name))
 
@@ -320,12 +318,10 @@ function unnamedRows(deployment: BuiltDeployment, { changes, isComplete }: News)
       Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : [],
     )
     for (const Target of unnamedVolumes(deployment, key)) {
-      if (isDisposable(Target)) {
+      const { isDisposable, policy } = useOf(imageVolume(Target), spec)
+      if (isDisposable) {
         if (changes(key, /Mounts.*\]$/)) temporary.push(`${Target} of ${key}`)
-      } else if (
-        changes(key, recorded.includes(Target) ? undefined : /./) &&
-        keptPolicy({ Spec: spec }, { Target }) !== "per-node"
-      )
+      } else if (changes(key, recorded.includes(Target) ? undefined : /./) && policy !== "per-node")
         kept.push(`${Target} of ${key}`)
     }
     if (isComplete && !inspected.has(key)) unknown.push(key)

@@ -1,5 +1,3 @@
-import { mountsOf } from "../../client/deploy/defaults.ts"
-import { isAnchor } from "../../client/deploy/host-folders.ts"
 import { type DeployableProject, refusalAt } from "../../client/deploy/load.ts"
 import { type PathRefusal, undecided } from "../../client/deploy/path-error.ts"
 import { rememberedPaths } from "../../client/deploy/path-labels.ts"
@@ -7,7 +5,7 @@ import { type Answers, pathName } from "../../client/deploy/paths.ts"
 import { mayHaveRun, type PresentService } from "../../client/deploy/present.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
-import { isDisposable } from "../../core/model/kept-volumes.ts"
+import { mountsOf, useOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import { resolve } from "../../core/platform/path.ts"
@@ -38,7 +36,7 @@ export function exchangedVolumes(wanted: ReadonlyArray<ServiceSpec>, facts: Fact
     return mountsOf(spec).flatMap((mount) => {
       const target = cleanPath(mount.Target ?? "")
       const successor = next.find(({ Target = "" }) => cleanPath(Target) === target)
-      if (!mount.Source || mount.ReadOnly || isAnchor(mount) || isDisposable(target)) return []
+      if (!mount.Source || mount.ReadOnly || useOf(mount).kind === "anchor" || useOf(mount).isDisposable) return []
       if (successor === undefined || placeOf(successor) === placeOf(mount) || target.endsWith(".sock")) return []
 
       // What becomes of a path of the project has been decided already.

@@ -1,14 +1,13 @@
 // A change of the application must not upgrade its database, so an unchanged tag keeps its version where there is data.
 
 import { imageOf } from "../../client/deploy/convert.ts"
-import { mountsOf } from "../../client/deploy/defaults.ts"
 import type { PresentService } from "../../client/deploy/present.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import { taggedImage } from "../../core/image-name.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { keepLabel } from "../../core/model/kept-volumes.ts"
-import { filesImageOf } from "../../core/model/project-files.ts"
+import { usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope } from "../../core/model/stack.ts"
@@ -44,9 +43,7 @@ export function heldTags(
 }
 
 function mayHaveData({ spec, hasStarted }: PresentService, volumes: ReadonlyArray<ShownVolume>): boolean {
-  const writes = mountsOf(spec).some(
-    (mount) => !mount.ReadOnly && mount.Type !== "tmpfs" && (mount.Source || !filesImageOf(mount)),
-  )
+  const writes = usesOf(spec).some(({ kind, isWritable }) => isWritable && !["tmpfs", "files", "path"].includes(kind))
   if (writes || isJobMode(modeOf(spec))) return writes
 
   // Only the nodes know an image's own volumes. Their silence counts once they have had a reason to report them.

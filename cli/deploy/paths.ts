@@ -1,7 +1,6 @@
 // Decides about a project's paths with what the cluster knows, and reads the files to upload.
 
 import { type Contents, contentsOf, needsUpload } from "../../client/deploy/contents.ts"
-import { mountsOf } from "../../client/deploy/defaults.ts"
 import type { DeployableProject } from "../../client/deploy/load.ts"
 import { hiddenWrites, incompleteCheckout, lostMounts } from "../../client/deploy/losses.ts"
 import { innerMounts, type ShippedFiles } from "../../client/deploy/mounts.ts"
@@ -19,6 +18,7 @@ import {
 import type { Umasks } from "../../client/deploy/umask.ts"
 import { CliError } from "../../client/errors.ts"
 import { shipFiles } from "../../client/shipping/ship.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"

@@ -4,7 +4,7 @@ import { whyStopFirst } from "../../client/deploy/defaults.ts"
 import { scaledServices } from "../../client/deploy/replicas.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { isDisposable } from "../../core/model/kept-volumes.ts"
+import { imageVolume, useOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import { descope } from "../../core/model/stack.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
@@ -60,7 +60,7 @@ function stoppingFirst(built: BuiltDeployment, { Steps, Effects }: Deployed): Re
       return []
 
     const hasData =
-      unnamedVolumes(built, key).some((path) => !isDisposable(path)) ||
+      unnamedVolumes(built, key).some((path) => !useOf(imageVolume(path)).isDisposable) ||
       volumes.some(({ Origin, Services }) => Origin && Services.includes(spec.Name))
     const reason = hasData ? "writable volume" : whyStopFirst(spec, shipped.images.get(key)?.hasHealthCheck)
     if (reason) return `${key} (${reason})`

@@ -9,6 +9,7 @@ import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import { referencesOf } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
+import { serviceKeyOf } from "./held-tags.ts"
 
 /** As in docker compose, to name a service activates its profiles. */
 export const loadWith = (named: ReadonlyArray<string>, input: ProjectInput): ReturnType<typeof loadDeployable> =>
@@ -23,7 +24,7 @@ export const loadWith = (named: ReadonlyArray<string>, input: ProjectInput): Ret
 export function selectedSpecs(specs: StackSpecs, selected: ReadonlyArray<string>): StackSpecs {
   const services = specs.services.filter(({ Name }) => {
     const key = descope(specs.namespace, Name)
-    return selected.includes(key) || selected.includes(key.replace(/-pre-start-\d+$/, ""))
+    return selected.includes(key) || selected.includes(serviceKeyOf(key))
   })
   if (services.length === specs.services.length) return specs
 

@@ -4,15 +4,13 @@ import type { Project } from "../../compose/spec/types.ts"
 import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
-import { claimsOfSpec, isPlainVolume } from "../../scheduler/volumes/claims.ts"
+import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { PresentService } from "./present.ts"
-
-export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
-  TaskTemplate.ContainerSpec?.Mounts ?? []
 
 /** Labels each named volume `follow`, in the services that write to it. */
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
@@ -37,12 +35,9 @@ export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>)
   const isPinned = spec.TaskTemplate.Placement?.Constraints?.some((one) => /^\s*node\.(hostname|id)\s*==/.test(one))
   if (modeOf(spec) !== "replicated" || replicasOf(spec) < 2 || isPinned) return []
   const claims = all.flatMap((one) => claimsOfSpec(one))
-  return mountsOf(spec).filter((mount) => {
-    const { Source = "", Target = "", ReadOnly } = mount
-    const hasHome = claims.some(({ name, label }) => name === Source && label !== "per-node")
-    return (
-      isPlainVolume(mount) && !ReadOnly && !Source.includes("{{") && !hasHome && !labelledPolicy(spec.Labels, Target)
-    )
+  return usesOf(spec).flatMap(({ mount, kind, volume = "", isWritable, policy }) => {
+    const hasHome = claims.some(({ name, label }) => name === volume && label !== "per-node")
+    return kind === "named" && isWritable && !volume.includes("{{") && !hasHome && !policy ? mount : []
   })
 }
 

@@ -1,12 +1,10 @@
 // A forgotten -f or an unset variable can take a volume away from a database, so the deploy asks first.
 
 import { cleanPath } from "../../core/go/path.ts"
-import { isAnonymous } from "../../core/model/project-files.ts"
+import { mountsOf, useOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import type { ClusterVolumes, ShownVolume } from "../../scheduler/volumes/view.ts"
-import { mountsOf } from "./defaults.ts"
-import { isAnchor } from "./host-folders.ts"
 import { type DeployableProject, refusalAt } from "./load.ts"
 import { type PathRefusal, undecided } from "./path-error.ts"
 import { rememberedPaths } from "./path-labels.ts"
@@ -60,11 +58,13 @@ function lostTarget(
   after: ServiceSpec,
 ): string | undefined {
   if (mountsOf(after).some(({ Source }) => Source === Name)) return undefined
-  const named = mountsOf(before).find((mount) => mount.Source === Name && !mount.ReadOnly && !isAnchor(mount))
+  const named = mountsOf(before).find(
+    (mount) => mount.Source === Name && !mount.ReadOnly && useOf(mount).kind !== "anchor",
+  )
   if (named) return cleanPath(named.Target ?? "")
 
   if (Origin?.Kind !== "anonymous" || Origin.Service !== before.Name) return undefined
   const covers = (spec: ServiceSpec): boolean =>
-    mountsOf(spec).some((mount) => cleanPath(mount.Target ?? "") === Origin.Target && !isAnonymous(mount))
+    mountsOf(spec).some((mount) => cleanPath(mount.Target ?? "") === Origin.Target && useOf(mount).kind !== "anonymous")
   return covers(after) && !covers(before) ? Origin.Target : undefined
 }

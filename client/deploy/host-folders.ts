@@ -2,19 +2,14 @@
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf } from "../../core/model/defaults.ts"
-import { isSystemPath } from "../../core/model/host-paths.ts"
+import { anchorFolder, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { scope } from "../../core/model/stack.ts"
-import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
-import { mountsOf } from "./defaults.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { DeployableProject } from "./load.ts"
 import { mayHaveRun, type PresentService } from "./present.ts"
-
-const anchorFolder = "/.drydock-host"
-
-export const isAnchor = ({ Target = "" }: Mount): boolean => Target.startsWith(`${anchorFolder}/`)
 
 /**
  * Lets nodes create a service's absolute paths. On another node, a service would then start on an empty folder. So all
@@ -32,15 +27,15 @@ export function withHostFolders(
   const isPlaced =
     modeOf(spec).startsWith("global") || constraints.some((text) => /^\s*node\.(hostname|id)\s*==/.test(text))
 
-  for (const { Type, Source = "", Target = "", ReadOnly } of mountsOf(spec)) {
+  for (const { mount, kind, policy } of usesOf(spec)) {
+    const { Type, Source = "", Target = "", ReadOnly } = mount
     const users = binds.filter(({ source, isOfProject }) => Type === "bind" && source === Source && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
     // A folder in the place of a missing system path would break the host.
-    if (!mayCreate || isSystemPath(Source) || present.some((service) => needsExisting(service, Source))) continue
+    if (!mayCreate || kind === "system" || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
 
-    if (isPlaced || users.every(({ mount }) => mount.read_only) || labelledPolicy(spec.Labels, Target) === "per-node")
-      continue
+    if (isPlaced || users.every(({ mount }) => mount.read_only) || policy === "per-node") continue
     const key = pathKey(Source)
     const target = `${anchorFolder}/${key}`
     anchors.set(key, {

@@ -3,11 +3,10 @@
 import type { Service } from "../../compose/spec/types.ts"
 import { bool, listOf, struct, text } from "../../core/go/json/types.ts"
 import { JsonLabel } from "../../core/model/carried/json-label.ts"
-import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
-import { mountsOf } from "./defaults.ts"
 import type { DeployableProject } from "./load.ts"
 import { type EarlierPath, type ProjectPath, pathName, treatments } from "./paths.ts"
 
@@ -81,8 +80,6 @@ function earlierPath(spec: ServiceSpec, stack: string, name: string): EarlierPat
     ignored: details?.Ignored ?? [],
     absent: details?.Absent ?? [],
     image,
-    volume: mountsOf(spec)
-      .map((mount) => mount.Source ?? sharedPathOf(mount))
-      .find((volume) => volume === scope(stack, key)),
+    volume: usesOf(spec).find(({ volume }) => volume === scope(stack, key))?.volume,
   }
 }

@@ -2,14 +2,13 @@
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong } from "../../core/model/together.ts"
 import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
-import { keptPolicy } from "../../scheduler/volumes/kept/mounts.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Node } from "../types.ts"
-import { mountsOf } from "./defaults.ts"
 
 type Specs = ReadonlyArray<ServiceSpec>
 type Volumes = ReadonlyArray<ShownVolume>
@@ -24,7 +23,9 @@ export const separatedWriters = (specs: Specs, nodes: ReadonlyArray<Node>, volum
   volumes.flatMap(({ Name, Origin }) => {
     if (Origin?.Kind !== "path") return []
     const users = specs.filter((Spec) =>
-      mountsOf(Spec).some((mount) => sharedPathOf(mount) === Origin.Path && keptPolicy({ Spec }, mount) !== "per-node"),
+      usesOf(Spec).some(
+        ({ kind, volume, policy }) => kind === "path" && volume === Origin.Path && policy !== "per-node",
+      ),
     )
     if (users.length < 2 || nodesFor(users, nodes).length > 0) return []
     const advice = `For a copy on each node, set ${volumeLabel}.PATH=per-node in deploy.labels`
@@ -63,7 +64,7 @@ function staysWith(Spec: ServiceSpec, { Name, Origin, Policy, Services }: ShownV
   if (Policy === "per-node" || !Services.includes(Spec.Name)) return false
   const mount =
     Origin?.Kind === "anonymous"
-      ? { Target: Origin.Target }
+      ? imageVolume(Origin.Target)
       : mountsOf(Spec).find((mount) => (mount.Source ?? sharedPathOf(mount)) === (Origin?.Path ?? Name))
-  return mount !== undefined && keptPolicy({ Spec }, mount) !== "per-node"
+  return mount !== undefined && useOf(mount, Spec).policy !== "per-node"
 }

@@ -3,6 +3,7 @@ import * as Result from "effect/Result"
 import { readAs } from "../../core/go/json/types.ts"
 import { contains, parseCidr } from "../../core/ip.ts"
 import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
@@ -13,16 +14,7 @@ import { noReaderHost, readerHost } from "./objects.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
 import { describePlugin, missingPlugins } from "./plugins.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
-import {
-  eligibleNodes,
-  helperPrefix,
-  isData,
-  isEngineSocket,
-  isHostPort,
-  isStopped,
-  mountsOf,
-  portsOf,
-} from "./specs.ts"
+import { eligibleNodes, helperPrefix, isData, isEngineSocket, isHostPort, isStopped, portsOf } from "./specs.ts"
 import { type HostSurvey, serviceIdLabel } from "./survey.ts"
 
 export interface CheckInput {

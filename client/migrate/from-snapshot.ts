@@ -1,6 +1,7 @@
 import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -14,16 +15,7 @@ import { checkRunning } from "./outcome.ts"
 import { mayBePeriodic } from "./periodic.ts"
 import type { Proposal, SwarmMigration } from "./plan.ts"
 import { describePlugin, missingPlugins, requiredPlugins } from "./plugins.ts"
-import {
-  eligibleNodes,
-  isData,
-  isOnFileServer,
-  mountsOf,
-  nodeIdInConstraint,
-  parked,
-  parking,
-  translate,
-} from "./specs.ts"
+import { eligibleNodes, isData, isOnFileServer, nodeIdInConstraint, parked, parking, translate } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
 /** What `drydock snapshot` has written of a swarm's objects. Networks are named, not identified. */

@@ -1,12 +1,13 @@
 import { namespaceLabel } from "../../compose/index.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { Service } from "../types.ts"
 import { canGetHomes } from "./homes.ts"
 import { hostnameOf, type Inventory, isRunning, networksOf } from "./inventory.ts"
 import { isPeriodic } from "./periodic.ts"
 import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
-import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, mountsOf, portsOf, writesData } from "./specs.ts"
+import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, portsOf, writesData } from "./specs.ts"
 
 /** What the user knows of services, and their specs do not tell. */
 export interface ServiceChoices {

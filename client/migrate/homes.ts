@@ -1,10 +1,11 @@
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { Service } from "../types.ts"
 import type { Inventory } from "./inventory.ts"
 import { currentTasks, localSources, slotHosts } from "./slots.ts"
-import { eligibleNodes, mountsOf } from "./specs.ts"
+import { eligibleNodes } from "./specs.ts"
 
 /** Whether the homes of its volumes can keep a service on its hosts, which its constraints leave open. */
 export function canGetHomes(service: Service, inventory: Inventory): boolean {

@@ -1,8 +1,8 @@
+import { mountsOf } from "../../core/model/mounts.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Plugin } from "../../scheduler/placement/request.ts"
 import type { Node } from "../types.ts"
-import { mountsOf } from "./specs.ts"
 
 /** The log and volume plugins that a service needs and that do not come with Docker. */
 export function requiredPlugins(spec: ServiceSpec): ReadonlyArray<Plugin> {

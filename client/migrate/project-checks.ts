@@ -1,6 +1,7 @@
 import { basename } from "node:path"
 import { type LoadedStack, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import { isRunOnce } from "../../core/model/carried/dependencies.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { InspectedContainer } from "../api/index.ts"
@@ -8,7 +9,6 @@ import type { WithoutNulls } from "../without-nulls.ts"
 import { isAnonymous } from "./checks.ts"
 import type { Inventory } from "./inventory.ts"
 import type { Objections, ProjectMigration } from "./plan.ts"
-import { mountsOf } from "./specs.ts"
 
 export const projectLabel = "com.docker.compose.project"
 

@@ -1,7 +1,8 @@
+import { mountsOf } from "../../core/model/mounts.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 import type { Service, Task } from "../types.ts"
 import { hostnameOf, type Inventory } from "./inventory.ts"
-import { eligibleNodes, isData, isOnFileServer, mountsOf } from "./specs.ts"
+import { eligibleNodes, isData, isOnFileServer } from "./specs.ts"
 
 /** A task's name contains its slot. */
 const slotTemplate = /\.Task\.(Slot|Name)/

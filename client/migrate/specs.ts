@@ -3,6 +3,7 @@ import { namespaceLabel } from "../../compose/index.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import { movedLabel, slotLabelPrefix } from "../../core/model/migration-labels.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -105,9 +106,6 @@ export function unpaused(spec: NodeSpec): NodeSpec {
   const { [pausedLabel]: isOwn, ...Labels } = spec.Labels ?? {}
   return isOwn ? { ...spec, Labels, ...(spec.Availability === "pause" && { Availability: "active" }) } : spec
 }
-
-export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
-  TaskTemplate.ContainerSpec?.Mounts ?? []
 
 export const isEngineSocket = ({ Source = "" }: Pick<Mount, "Source">): boolean => Source.endsWith("/docker.sock")
 

@@ -58,10 +58,6 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
 export const originKey = (origin: VolumeOrigin): string =>
   origin.Kind === "anonymous" ? origin.Service : `/${origin.Path}`
 
-/** Dependencies must come from each new image, and temporary files are no data. */
-export const isDisposable = (target: string): boolean =>
-  /\/(node_modules|vendor|\.?venv)$|^(\/var)?\/(tmp|run)$/.test(target)
-
 /** Whether an engine has made up this name. */
 export const isRandomName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 

@@ -19,13 +19,6 @@ export interface UpcomingFiles {
 
 export const filesImageOf = (mount: Mount): string | undefined => mount.VolumeOptions?.Labels?.[filesLabel]
 
-/** A plain local volume that has neither a name nor shipped files. */
-export function isAnonymous(mount: Mount): boolean {
-  const { Name, Options = {} } = mount.VolumeOptions?.DriverConfig ?? {}
-  const isLocal = (Name || "local") === "local" && Object.keys(Options).length === 0
-  return mount.Type === "volume" && !mount.Source && isLocal && filesImageOf(mount) === undefined
-}
-
 /** Names a path's volume and image. Changing this would separate deployed services from their data. */
 export function pathKey(name: string): string {
   const words = name

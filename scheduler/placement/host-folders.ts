@@ -1,17 +1,15 @@
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { newestOf } from "../tasks.ts"
 
-/** Paths that every host has, and that hold no data of a service. */
-const systemPath = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/
-
 export const writesToHost = (spec: TaskSpec | undefined): boolean =>
-  spec?.ContainerSpec?.Mounts?.some(
-    ({ Type = "bind", Source = "", ReadOnly }) => Type === "bind" && !ReadOnly && !systemPath.test(Source),
-  ) ?? false
+  (spec?.ContainerSpec?.Mounts ?? [])
+    .map((mount) => useOf(mount))
+    .some(({ kind, isWritable }) => kind === "host" && isWritable)
 
 /** The node on which the only replica of a service last ran, if it can write to a folder of its host. */
 export function nodeWithFolder(reader: Reader, task: Task): string | undefined {

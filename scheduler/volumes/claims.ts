@@ -3,15 +3,14 @@ import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
-import { labelledPolicy } from "../../core/model/volume-labels.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { expand } from "../../core/task-template.ts"
-import { keepsVolumes, keptMounts, keptPolicy, mountsVolume } from "./kept/mounts.ts"
+import { keepsVolumes, keptMounts, mountsVolume } from "./kept/mounts.ts"
 
 /** A mount of a volume that can have a home: it is plain and local, and named by the spec or by a record. */
 export interface Claim {
@@ -35,14 +34,13 @@ interface Version {
   readonly ServiceLabels?: Labels | undefined
 }
 
-/** Named volumes without a driver or options. An external volume may have them all the same, which only a node knows. */
-export function isPlainVolume({ Type, Source, VolumeOptions }: Mount): boolean {
-  const { Name = "", Options = {} } = VolumeOptions?.DriverConfig ?? {}
-  return Type === "volume" && Boolean(Source) && (Name === "" || Name === "local") && Object.keys(Options).length === 0
+function isNamed(mount: Mount): boolean {
+  const { kind } = useOf(mount)
+  return kind === "named" || kind === "anchor"
 }
 
 export const hasPlainVolume = (spec: TaskSpec | undefined): boolean =>
-  spec?.ContainerSpec?.Mounts?.some(isPlainVolume) ?? false
+  spec?.ContainerSpec?.Mounts?.some(isNamed) ?? false
 
 /** The claims of a service's task in this slot that are not shared, from its spec alone. */
 export const claimsOfSpec = (spec: ServiceSpec, slot = 1): ReadonlyArray<Claim> =>
@@ -86,13 +84,10 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
 /** All replicas run at the home of a written path, as all tasks of a job do at that of its volume. */
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
   if (!keepsVolumes(reader, service)) return none
-  return keptMounts(reader, service, spec, slot).map(({ record, mount }) => ({
-    name: record.ID,
-    mount,
-    slot: sharedPathOf(mount) ? undefined : slot,
-    label: keptPolicy(service, mount),
-    isShared: false,
-  }))
+  return keptMounts(reader, service, spec, slot).map(({ record, mount }) => {
+    const { kind, policy } = useOf(mount, service.Spec)
+    return { name: record.ID, mount, slot: kind === "path" ? undefined : slot, label: policy, isShared: false }
+  })
 }
 
 function namedClaims(service: Service, version: Version, task: Task): ReadonlyArray<Claim> {
@@ -119,7 +114,7 @@ const none: ReadonlyArray<Claim> = []
 
 function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<Claim> {
   const mode = modeOf(owner.Spec)
-  return (version.Spec.ContainerSpec?.Mounts ?? []).filter(isPlainVolume).flatMap((mount): ReadonlyArray<Claim> => {
+  return (version.Spec.ContainerSpec?.Mounts ?? []).filter(isNamed).flatMap((mount): ReadonlyArray<Claim> => {
     const source = mount.Source ?? ""
     const nameIn = (inSlot: number, place = "a") => expandName(source, owner, version, inSlot, place)
     const kind = source.includes("{{") ? templateKind(mount, nameIn) : "fixed"
@@ -128,7 +123,7 @@ function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<C
     const isShared = mode === "replicated" ? kind === "fixed" && replicasOf(owner.Spec) > 1 : mode !== "replicated-job"
     // The engine refuses any other name, and says why.
     if (name === undefined || !/^[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}$/.test(name)) return none
-    const label = labelledPolicy(owner.Spec.Labels, mount.Target ?? "")
+    const label = useOf(mount, owner.Spec).policy
     return [{ name, mount, slot: kind === "per slot" ? slot : undefined, label, isShared }]
   })
 }

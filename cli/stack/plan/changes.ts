@@ -1,12 +1,12 @@
 // Puts a service's changes into words. Any text that users write may be a password, so values are shown only for
 // images, numbers and the names of objects.
 
-import { isAnchor } from "../../../client/deploy/host-folders.ts"
 import { displayName } from "../../../core/image-name.ts"
 import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
+import { anchorFolder } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import type { ShownStep } from "../../../nodes/protocol/release.ts"
 import { mayFinishLabel } from "../../../scheduler/orchestrator/restart-policy.ts"
@@ -86,7 +86,7 @@ function describeFile(change: Change, isRollback: boolean): string {
 
 function describeMount(change: Change): string | undefined {
   const [, Target = "", field] = mountPath.exec(change.path) ?? []
-  if (isAnchor({ Target })) return undefined
+  if (Target.startsWith(`${anchorFolder}/`)) return undefined
   const volume = volumeChangeOf(change)
   if (volume) return describeVolumeChange(volume)
   if (field?.endsWith(filesLabel)) return `files at ${Target} changed`

@@ -1,8 +1,7 @@
 // What the command and the screen show before a rollback.
 
-import { isAnchor } from "../../../client/deploy/host-folders.ts"
 import { CliError } from "../../../client/errors.ts"
-import { isDisposable } from "../../../core/model/kept-volumes.ts"
+import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
 import { descope } from "../../../core/model/stack.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import { changesStack } from "../../../nodes/protocol/release.ts"
@@ -32,7 +31,10 @@ export const targetOf = ({ Restores, AlreadyUndone }: Deployed): number | undefi
 export const volumeWarnings = (stack: string, { Steps }: Deployed): ReadonlyArray<string> =>
   Steps.flatMap(({ Name, Changes = [] }) =>
     Changes.flatMap((change) => volumeChangeOf(change) ?? [])
-      .filter(({ target, mayHoldData }) => mayHoldData && !isAnchor({ Target: target }) && !isDisposable(target))
+      .filter(
+        ({ target, mayHoldData }) =>
+          mayHoldData && !target.startsWith(anchorFolder) && !useOf({ Target: target }).isDisposable,
+      )
       .map(({ target, before }) => {
         const kept = before ? `, which stays in ${before}` : ""
         return `Warning: ${descope(stack, Name)} would no longer see its present data in ${target}${kept}`

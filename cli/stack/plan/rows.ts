@@ -1,7 +1,7 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
-import { isAnchor } from "../../../client/deploy/host-folders.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import type { Deployed, ShownStep } from "../../../nodes/protocol/release.ts"
@@ -65,7 +65,7 @@ function describeStep(step: ShownStep, specs: ReadonlyArray<ServiceSpec>, isRoll
 function describeCreated(spec: ServiceSpec | undefined): string {
   if (spec === undefined) return "is created"
   const { Image = "", Secrets = [], Mounts = [] } = spec.TaskTemplate.ContainerSpec ?? {}
-  const volumes = Mounts.filter((mount) => mount.Type === "volume" && mount.Source && !isAnchor(mount))
+  const volumes = Mounts.filter((mount) => mount.Type === "volume" && mount.Source && useOf(mount).kind !== "anchor")
   const mode = modeOf(spec)
   return [
     shownImage(Image),

@@ -2,8 +2,9 @@
 import { bytesOf } from "../../../core/files/bytes.ts"
 import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { isDisposable, sharedPathLabel, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
-import { filesImageOf, isAnonymous, pathKey } from "../../../core/model/project-files.ts"
+import { sharedPathLabel, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
+import { imageVolume, useOf } from "../../../core/model/mounts.ts"
+import { filesImageOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ContainerRequest, KeptVolumes } from "../engine.ts"
 import { digestOf, readManifest } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
@@ -38,7 +39,7 @@ export function namedMounts(
   const implied = [...declared].filter((path) => kept && !Mounts.some((mount) => targetOf(mount) === path))
   const nodeId = labels["com.docker.swarm.node.id"] ?? ""
 
-  return [...Mounts, ...implied.map((Target): Mount => ({ Type: "volume", Target }))].map((mount) => {
+  return [...Mounts, ...implied.map(imageVolume)].map((mount) => {
     const { [sharedPathLabel]: path, ...others } = mount.VolumeOptions?.Labels ?? {}
     const target = targetOf(mount)
     const named = (Source: string, more: Readonly<Record<string, string>>): Mount => {
@@ -47,7 +48,8 @@ export function namedMounts(
     }
 
     if (path === undefined) {
-      if (kept?.prefix === undefined || !isAnonymous(mount) || isDisposable(target)) return mount
+      const { kind, isDisposable } = useOf(mount)
+      if (kept?.prefix === undefined || kind !== "anonymous" || isDisposable) return mount
       const recorded = kept.volumes.find(({ Target }) => Target === target)
       return named(recorded?.Name ?? `${kept.prefix}_${pathKey(target)}`, { [anonymousLabel]: target })
     }
@@ -114,8 +116,9 @@ export function reportedVolume(mount: Mount, Name: string, files: VolumeFiles | 
     const Written = files && readManifest(files, Name).written
     return [{ Name, Path, ...(Written && { Written }) }]
   }
-  const isKept = isAnonymous(mount) || mount.VolumeOptions?.Labels?.[anonymousLabel] !== undefined
-  return isKept && !isDisposable(targetOf(mount)) ? [{ Name, Target: targetOf(mount) }] : []
+  const { kind, target, isDisposable } = useOf(mount)
+  const isKept = kind === "anonymous" || mount.VolumeOptions?.Labels?.[anonymousLabel] !== undefined
+  return isKept && !isDisposable ? [{ Name, Target: target }] : []
 }
 
 /** Whether a mount stands for a path of the project. */

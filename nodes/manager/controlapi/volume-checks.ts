@@ -3,6 +3,7 @@
 import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { asksForHomes, labelledPolicy, volumeLabel, volumeLabelError } from "../../../core/model/volume-labels.ts"
 import { policyOf } from "../../../core/store/policy.ts"
@@ -48,15 +49,15 @@ export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<
 function unboundMounts(spec: ServiceSpec): ReadonlyArray<string> {
   if (!asksForHomes(spec) || hasKeepLabel(spec.Labels)) return []
   const claims = claimsOfSpec(spec)
-  const volumes = (spec.TaskTemplate.ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === "volume")
+  const volumes = usesOf(spec).filter(({ mount }) => mount.Type === "volume")
   if (volumes.length === 0) return [`${volumeLabel} has no effect on ${spec.Name}: it mounts no volume`]
   const reason = modeOf(spec).startsWith("global")
     ? "the service is global"
     : "only a named local volume without options has a home, and only if one replica or slot uses it"
   return volumes
-    .filter((mount) => (labelledPolicy(spec.Labels, mount.Target ?? "") ?? "per-node") !== "per-node")
-    .filter((mount) => !claims.some((claim) => claim.mount === mount))
-    .map(({ Target }) => `${volumeLabel} has no effect on the volume at ${Target} of ${spec.Name}: ${reason}`)
+    .filter(({ target }) => (labelledPolicy(spec.Labels, target) ?? "per-node") !== "per-node")
+    .filter(({ mount }) => !claims.some((claim) => claim.mount === mount))
+    .map(({ target }) => `${volumeLabel} has no effect on the volume at ${target} of ${spec.Name}: ${reason}`)
 }
 
 function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {

@@ -2,6 +2,7 @@ import { each, scan, type Work } from "../../../core/files/work.ts"
 import { cleanPath } from "../../../core/go/path.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { factsIn, sharedPathOf, type VolumeOrigin } from "../../../core/model/kept-volumes.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import { isLeaving, isTerminal, type Task } from "../../../core/model/task.ts"
@@ -18,7 +19,7 @@ import { leaving, replace } from "../displace.ts"
 import { noteUser } from "../homes.ts"
 import { changeVolume, newHome } from "../records.ts"
 import { hasStarted } from "../starts.ts"
-import { anonymousOfSlot, dataOfPath, keepsVolumes, keptMounts, keptPolicy } from "./mounts.ts"
+import { anonymousOfSlot, dataOfPath, keepsVolumes, keptMounts } from "./mounts.ts"
 
 /**
  * Records the anonymous volumes and written paths that nodes report, under the names that they have. From then on they
@@ -72,7 +73,7 @@ export class VolumeKeeper implements ControlLoop {
         Path ? Path === sharedPathOf(mount) : Target === cleanPath(mount.Target ?? ""),
       )
       if (own === undefined || own.Name === record.ID || !record.Fixed) continue
-      if (keptPolicy(service, mount) === "per-node") continue
+      if (useOf(mount, service.Spec).policy === "per-node") continue
       // Without a node that suits all its users, the replacement would never start.
       const users = record.Users.flatMap(({ Service }) => tx.find("services", "name", Service))
       if (![...tx.all("nodes")].some((node) => [service, ...users].every((user) => acceptsNode(user, node)))) continue

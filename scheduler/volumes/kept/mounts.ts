@@ -3,12 +3,11 @@ import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import { hasKeepLabel, isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
-import { isAnonymous } from "../../../core/model/project-files.ts"
+import { imageVolume, useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
-import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
-import { labelledPolicy } from "../../../core/model/volume-labels.ts"
+import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { type Reader, specOf } from "../../../core/store/reader.ts"
 
 export interface KeptMount {
@@ -21,15 +20,6 @@ export const keepsVolumes = (reader: Reader, { Spec }: Service): boolean =>
   hasKeepLabel(Spec.Labels) ||
   Spec.TaskTemplate.ContainerSpec?.Mounts?.some(sharedPathOf) ||
   reader.find("volumes", "origin", Spec.Name).length > 0
-
-/** A service that has to run on several nodes cannot follow one copy of a path. */
-export function keptPolicy({ Spec }: Pick<Service, "Spec">, mount: Mount): VolumePolicy {
-  const hasHostPort = Spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
-  const isSpread =
-    sharedPathOf(mount) && (Spec.TaskTemplate.Placement?.MaxReplicas || hasHostPort) && replicasOf(Spec) > 1
-  if (modeOf(Spec).startsWith("global")) return "per-node"
-  return labelledPolicy(Spec.Labels, mount.Target ?? "") ?? (isSpread ? "per-node" : "follow")
-}
 
 export const sharedPathsOf = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   spec?.ContainerSpec?.Mounts?.flatMap((mount) => sharedPathOf(mount) ?? []) ?? []
@@ -68,8 +58,8 @@ export function keptMounts(reader: Reader, service: Service, spec: TaskSpec, slo
   }
 
   for (const [Target, record] of anonymousOfSlot(reader, service, slot)) {
-    const mount = Mounts.find((other) => cleanPath(other.Target ?? "") === Target) ?? { Type: "volume", Target }
-    if (isAnonymous(mount)) kept.push({ record, mount })
+    const mount = Mounts.find((other) => cleanPath(other.Target ?? "") === Target) ?? imageVolume(Target)
+    if (useOf(mount).kind === "anonymous") kept.push({ record, mount })
   }
   return kept
 }

@@ -1,0 +1,98 @@
+// What a mount is. Every rule about a service's data starts here.
+
+import { cleanPath } from "../go/path.ts"
+import type { Mount } from "./container-spec.ts"
+import { modeOf, replicasOf } from "./defaults.ts"
+import { sharedPathOf } from "./kept-volumes.ts"
+import { filesImageOf } from "./project-files.ts"
+import type { ServiceSpec } from "./service.ts"
+import type { VolumePolicy } from "./volume.ts"
+import { labelledPolicy } from "./volume-labels.ts"
+
+export type MountKind =
+  /** A local volume with a name. An external one may have a driver all the same, which only a node knows. */
+  | "named"
+  /** An empty named volume that keeps the users of a host folder on one node. */
+  | "anchor"
+  /** A local volume that the node names. */
+  | "anonymous"
+  /** A volume with a driver or options, such as NFS. */
+  | "driver"
+  /** Shipped files that services share. They become data with the first write. */
+  | "path"
+  /** Shipped files of which each task has its own copy. They belong to their release. */
+  | "files"
+  /** A folder or file of the node. */
+  | "host"
+  /** A socket, a device or another path of which every node has its own. */
+  | "system"
+  | "tmpfs"
+
+export interface MountUse {
+  readonly mount: Mount
+  readonly kind: MountKind
+  /** The cleaned path in the container. */
+  readonly target: string
+  /** The name by which services share it: that of a volume, a shared path or a host's path. Templates are not expanded. */
+  readonly volume: string | undefined
+  readonly isWritable: boolean
+  /** Its target is for dependencies, which must come from each new image, or for temporary files. */
+  readonly isDisposable: boolean
+  /** What the service asks for. Undefined leaves it to the volume's other users, and to the cluster's default. */
+  readonly policy: VolumePolicy | undefined
+}
+
+export const anchorFolder = "/.drydock-host"
+
+const disposableTarget = /\/(node_modules|vendor|\.?venv)$|^(\/var)?\/(tmp|run)$/
+const systemPath =
+  /^\/$|^\/(dev|proc|sys|run|var\/run|lib\/modules|var\/lib\/docker(?!\/volumes\/.)|etc\/(localtime|timezone))(\/|$)|\.sock$/
+
+/** Classifies a mount. Without the spec of its service, it has no policy. */
+export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
+  const target = cleanPath(mount.Target ?? "")
+  const kind = kindOf(mount, target)
+  return {
+    mount,
+    kind,
+    target,
+    volume: mount.Source || sharedPathOf(mount),
+    isWritable: !mount.ReadOnly,
+    isDisposable: disposableTarget.test(target),
+    policy: spec && policyOf(spec, kind, target),
+  }
+}
+
+export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
+  TaskTemplate.ContainerSpec?.Mounts ?? []
+
+export const usesOf = (spec: ServiceSpec): ReadonlyArray<MountUse> => mountsOf(spec).map((mount) => useOf(mount, spec))
+
+/** The mount that a node adds for a `VOLUME` of the image. */
+export const imageVolume = (Target: string): Mount => ({ Type: "volume", Target })
+
+function kindOf(mount: Mount, target: string): MountKind {
+  const { Type = "bind", Source = "", VolumeOptions } = mount
+  if (Type === "tmpfs") return "tmpfs"
+  if (Type === "npipe") return "system"
+  if (Type === "bind") return systemPath.test(Source) ? "system" : "host"
+
+  if (!Source && sharedPathOf(mount) !== undefined) return "path"
+  if (!Source && filesImageOf(mount) !== undefined) return "files"
+  const { Name, Options = {} } = VolumeOptions?.DriverConfig ?? {}
+  const isLocal = Type === "volume" && (Name || "local") === "local" && Object.keys(Options).length === 0
+  if (!isLocal) return "driver"
+  if (!Source) return "anonymous"
+  return target.startsWith(`${anchorFolder}/`) ? "anchor" : "named"
+}
+
+function policyOf(spec: ServiceSpec, kind: MountKind, target: string): VolumePolicy | undefined {
+  const labelled = labelledPolicy(spec.Labels, target)
+  if (kind !== "anonymous" && kind !== "path") return labelled
+  if (modeOf(spec).startsWith("global")) return "per-node"
+
+  // A service that has to run on several nodes cannot follow one copy of a path.
+  const hasHostPort = spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
+  const isSpread = (spec.TaskTemplate.Placement?.MaxReplicas || hasHostPort) && replicasOf(spec) > 1
+  return labelled ?? (kind === "path" && isSpread ? "per-node" : "follow")
+}
