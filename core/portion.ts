@@ -12,6 +12,16 @@ export class WorkMeter {
 /** What a computation does with one item, beyond what it is charged for reading the store. */
 const item_units = 2
 
+/** For work on a store that has its own meter: yields what that has counted, or a portion would not see it. */
+export function* metered<A>(work: Work<A>, meter: WorkMeter): Work<A> {
+  for (;;) {
+    const before = meter.units
+    const step = work.next()
+    if (step.done) return step.value
+    yield (step.value ?? 1) + Math.ceil((meter.units - before) / item_units)
+  }
+}
+
 /**
  * Runs a long computation in portions, so that heartbeats and messages get their turn in between. After a portion is
  * used up, nothing runs until `renew()`. Call that on `wake` only: if every message continued the work, a burst of

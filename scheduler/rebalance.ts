@@ -7,13 +7,13 @@ import { isLeaving, type Task } from "../core/model/task.ts"
 import type { Reader } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import { localVolumes } from "./explain/volumes.ts"
+import { companionsOf } from "./groups/graph.ts"
 import { isPaused, isUnderWay } from "./orchestrator/update/status.ts"
 import { writesToHost } from "./placement/host-folders.ts"
 import type { NodeInfo } from "./placement/node-info.ts"
 import { Placer } from "./placement/placer.ts"
 import type { Ranking } from "./placement/ranking.ts"
 import type { Request } from "./placement/request.ts"
-import { companionsOf } from "./placement/together.ts"
 
 /** A task that should move. `to` is the expected node; the scheduler decides when it moves. */
 export interface Move {

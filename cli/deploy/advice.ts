@@ -17,7 +17,6 @@ import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
-import { groupsAmong } from "../../core/model/together.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
@@ -257,7 +256,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
   const {
     draft,
     ignored,
-    namespace,
     loaded: { project },
     deployed,
     selected,
@@ -270,9 +268,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
     ),
   )
   const isReconfigured = (key: string): boolean => changes(key, /^(?!.*\.(Image|image|Env\..*|run-once|files)$)/)
-  const groups = groupsAmong(draft.services.map((Spec) => ({ Spec }))).map((group) =>
-    group.map(({ Spec }) => descope(namespace, Spec.Name)),
-  )
 
   return [
     ...rowFor("ports", open.length > 0 ? [some(open)] : [], "open on every node, to everyone who can reach it"),
@@ -286,9 +281,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
       services.flatMap(([key, { container_name }]) => (changes(key, /Aliases/) && container_name) || []),
       "found by DNS, but the container has another name",
     ),
-    ...groups
-      .filter((group) => group.some(isReconfigured))
-      .flatMap((group) => rowFor("node", group, "run together on one node")),
     ...rowFor(
       "ignored",
       ignored.filter((key) => !known.includes(key)),

@@ -28,8 +28,19 @@ export function projectPlanLines(built: BuiltDeployment, plan: Deployed, isCompl
       ...replicaRows(built, plan, isComplete),
       ...rowFor("updates", stoppingFirst(built, plan), "each task stops before its replacement starts"),
       ...adviceRows(built, plan, isComplete),
+      ...groupRows(namespace, plan, isComplete),
     ],
   )
+}
+
+/** A group is named when it is new or grows. A split is named for as long as a command can end it. */
+function groupRows(namespace: string, { Groups = [] }: Deployed, isComplete: boolean): ReadonlyArray<Row> {
+  return Groups.flatMap(({ Services, IsNew, Split, Commands }): ReadonlyArray<Row> => {
+    if (!isComplete && !IsNew && Commands === undefined) return []
+    if (Split !== undefined) return [["warning", Split]]
+    const keys = Services.map((name) => descope(namespace, name))
+    return rowFor("node", keys, "run together on one node")
+  })
 }
 
 function replicaRows(built: BuiltDeployment, { Steps }: Deployed, isComplete: boolean): ReadonlyArray<Row> {

@@ -1,12 +1,12 @@
 // What a project's services get on a cluster, unless its file says otherwise.
 
 import type { Project } from "../../compose/spec/types.ts"
-import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { usesHostNetwork } from "../../core/model/together.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
@@ -45,10 +45,8 @@ export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>)
 export function whyStopFirst(spec: ServiceSpec, imageHasCheck = false): string | undefined {
   const { TaskTemplate, EndpointSpec } = spec
   if (mountsOf(spec).some(({ Source, ReadOnly }) => Source && !ReadOnly)) return "writable volume"
-  const isOnHost =
-    TaskTemplate.Networks?.some(({ Target }) => Target === "host") ||
-    containerKeysOf(TaskTemplate).NetworkMode === "host"
-  if (isOnHost || EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host")) return "host port"
+  if (usesHostNetwork(spec) || EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"))
+    return "host port"
   // The replacement might find no node.
   if (TaskTemplate.Placement?.MaxReplicas) return "max_replicas_per_node"
   const [check] = TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? []

@@ -57,6 +57,8 @@ export interface Task extends Meta {
   readonly LogDriver?: Driver
   /** The task is to be replaced by one on a less loaded node (not shown by the Engine API). */
   readonly Moving?: boolean
+  /** It was placed or found beside its group, and is replaced if that runs elsewhere (not shown by the Engine API). */
+  readonly FollowsGroup?: true
   /** Its node is drained, and it runs until its replacement does, or until this steady time (not shown by the Engine API). */
   readonly DrainDeadline?: number
   /** Its host is shutting down, so new connections go to the other tasks of its service. */

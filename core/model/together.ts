@@ -1,25 +1,119 @@
+// Why two services of one stack belong on one node, as far as their specs show. Volumes are in scheduler/groups.
+
+import { cleanPath } from "../go/path.ts"
+import { parseAddress } from "../ip.ts"
+import { containerKeysOf, hostIpsOf } from "./carried/container-keys.ts"
+import { modeOf, replicasOf } from "./defaults.ts"
+import { type MountUse, usesOf } from "./mounts.ts"
+import { earlyNamesLabel } from "./project-labels.ts"
 import type { ServiceSpec } from "./service.ts"
 
 /** A service label, followed by a key. Services of one stack that have the same key run on one node. */
 export const togetherLabel = "drydock.together."
 
-/** Global services belong to no group. */
-export function togetherKeys({ Labels = {}, Mode }: ServiceSpec): ReadonlyArray<string> {
-  if (Mode?.Global || Mode?.GlobalJob) return []
-  return Object.keys(Labels).filter((label) => label.startsWith(togetherLabel))
+export interface Tie {
+  /** "path": writable project files, which become a volume with the first write. */
+  readonly kind: "key" | "loopback" | "host folder" | "path" | "volume"
+  /** A firm tie holds in a move. The others only count when a node is chosen. */
+  readonly isFirm: boolean
 }
 
-/** The groups among the services of one stack. A service with two keys joins their groups. */
+/** What can tie a service to others. */
+interface Ends {
+  readonly keys: ReadonlyArray<string>
+  readonly isOnHostNetwork: boolean
+  /** It listens on its node's 127.0.0.1, and on no other node's. */
+  readonly listensLocally: boolean
+  readonly folders: ReadonlyArray<MountUse>
+  readonly paths: ReadonlyArray<MountUse>
+  readonly isJob: boolean
+}
+
+const known = new WeakMap<ServiceSpec, Ends>()
+
+function endsOf(spec: ServiceSpec): Ends {
+  const ends = known.get(spec) ?? findEnds(spec)
+  known.set(spec, ends)
+  return ends
+}
+
+function findEnds(spec: ServiceSpec): Ends {
+  const { Labels = {}, TaskTemplate, EndpointSpec } = spec
+  const mode = modeOf(spec)
+  const isGlobal = mode.startsWith("global")
+  const isJob = mode === "replicated-job"
+  const keys = isGlobal ? [] : Object.keys(Labels).filter((label) => label.startsWith(togetherLabel))
+
+  // A project was written for one host. The author of a stack has chosen what spreads, and so has that of replicas.
+  const expectsOneHost = Labels[earlyNamesLabel] !== undefined && !isGlobal && (isJob || replicasOf(spec) <= 1)
+  if (!expectsOneHost) return { keys, isOnHostNetwork: false, listensLocally: false, folders: [], paths: [], isJob }
+
+  const isOnHostNetwork = usesHostNetwork(spec)
+  const hasLocalPort = (EndpointSpec?.Ports ?? []).some((port) => {
+    const addresses = hostIpsOf(TaskTemplate, port)
+    const hasLoopback = addresses.length === 0 || addresses.some((ip) => parseAddress(ip)?.range() === "loopback")
+    return port.PublishMode === "host" && hasLoopback
+  })
+  const shared = usesOf(spec).filter(({ policy }) => policy !== "per-node")
+  return {
+    keys,
+    isOnHostNetwork,
+    listensLocally: isOnHostNetwork || hasLocalPort,
+    folders: shared.filter(({ kind }) => kind === "host"),
+    paths: shared.filter(({ kind }) => kind === "path"),
+    isJob,
+  }
+}
+
+export const usesHostNetwork = ({ TaskTemplate }: ServiceSpec): boolean =>
+  TaskTemplate.Networks?.some(({ Target }) => Target === "host") || containerKeysOf(TaskTemplate).NetworkMode === "host"
+
+/** Most services have no ties, and need not be compared with others. */
+export function mayHaveTies(spec: ServiceSpec): boolean {
+  const { keys, listensLocally, folders, paths } = endsOf(spec)
+  return listensLocally || keys.length + folders.length + paths.length > 0
+}
+
+export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyArray<Tie> {
+  const [a, b] = [endsOf(first), endsOf(second)]
+  const areServers = !a.isJob && !b.isJob
+  const ties: Array<Tie> = []
+
+  if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })
+  if ((a.isOnHostNetwork && b.listensLocally) || (b.isOnHostNetwork && a.listensLocally))
+    ties.push({ kind: "loopback", isFirm: areServers })
+  for (const mine of a.folders)
+    for (const theirs of b.folders)
+      if ((mine.isWritable || theirs.isWritable) && overlap(mine, theirs))
+        ties.push({ kind: "host folder", isFirm: areServers && mine.isWritable && theirs.isWritable })
+  if (a.paths.some((mine) => b.paths.some((theirs) => mine.volume === theirs.volume)))
+    ties.push({ kind: "path", isFirm: false })
+  return ties
+}
+
+/** Whether they are the same folder, or one contains the other. */
+function overlap({ volume: first = "" }: MountUse, { volume: second = "" }: MountUse): boolean {
+  const [a, b] = [`${cleanPath(first)}/`, `${cleanPath(second)}/`]
+  return a.startsWith(b) || b.startsWith(a)
+}
+
+/** The connected part of a graph around `first`, in the order of a breadth-first search. */
+export function connectedTo<V>(first: V, neighboursOf: (vertex: V) => Iterable<V>): ReadonlyArray<V> {
+  const found = new Set([first])
+  for (const vertex of found) for (const neighbour of neighboursOf(vertex)) found.add(neighbour)
+  return [...found]
+}
+
+/** The services of one stack that their keys connect. Only these groups can be the reason to refuse a deploy. */
 export function groupsAmong<S extends { readonly Spec: ServiceSpec }>(
   services: ReadonlyArray<S>,
 ): ReadonlyArray<ReadonlyArray<S>> {
-  let groups: Array<ReadonlyArray<S>> = []
+  const shareKey = (a: S, b: S): boolean => tiesBetween(a.Spec, b.Spec).some(({ kind }) => kind === "key")
+  const groups: Array<ReadonlyArray<S>> = []
   for (const service of services) {
-    const keys = togetherKeys(service.Spec)
-    if (keys.length === 0) continue
-    const hasKey = ({ Spec }: S): boolean => keys.some((key) => Spec.Labels?.[key] !== undefined)
-    const joined = groups.filter((group) => group.some(hasKey))
-    groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), service]]
+    if (groups.some((group) => group.includes(service))) continue
+    const group = connectedTo(service, (member) => services.filter((other) => shareKey(member, other)))
+    if (group.length > 1) groups.push(services.filter((other) => group.includes(other)))
   }
-  return groups.filter((group) => group.length > 1)
+  return groups
 }

@@ -5,6 +5,7 @@ import type { SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Release } from "../../core/model/stack.ts"
 import { createHash } from "../../core/platform/crypto.ts"
+import type { ShownGroup } from "../../scheduler/groups/split.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import type { Change } from "../../scheduler/spec-diff.ts"
 
@@ -126,6 +127,8 @@ export interface Deployed extends StackPlan {
   readonly Restored?: ReadonlyArray<ServiceSpec>
   readonly Services: ReadonlyArray<ReleasedService>
   readonly Effects?: Plan
+  /** Only in a preview: the services that belong on one node. Leaders before 0.7.0 do not say. */
+  readonly Groups?: ReadonlyArray<ShownGroup>
 }
 
 /** The reason in `WaitsFor` of a one-shot service that still runs. */

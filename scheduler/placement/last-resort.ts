@@ -12,6 +12,10 @@ export type IsOverdue = (now: Instant, nodeId: string) => boolean
 const lacksOverlay = ({ needsOverlay }: Request, { node }: NodeInfo): boolean =>
   needsOverlay && node?.Description.Engine.Labels?.[networksLabel] === "host"
 
+/** 0 for a node that is not a last resort. */
+export const penaltyOf = (request: Request, info: NodeInfo, isOverdue: boolean): number =>
+  Number(isOverdue) + 2 * Number(lacksOverlay(request, info))
+
 /**
  * Ranks two kinds of nodes only once no other has room, whatever the placement preferences say: first those that are
  * overdue, and then those without overlay networks. Nodes that fail together are declared down over several seconds,
@@ -25,7 +29,7 @@ export function withLastResorts(
   let allowed = 0
   let hasSkipped = false
   const pipeline = new Pipeline(request, (info) => {
-    const penalty = Number(isOverdue(info)) + 2 * Number(lacksOverlay(request, info))
+    const penalty = penaltyOf(request, info, isOverdue(info))
     hasSkipped ||= penalty > allowed
     return penalty > allowed
   })

@@ -4,11 +4,10 @@ import { limits } from "../../core/limits.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
-import { type Reader, specOf } from "../../core/store/reader.ts"
+import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
-import { sharedPathsOf } from "../volumes/kept/mounts.ts"
 import { nodeWithFolder } from "./host-folders.ts"
 import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
@@ -141,10 +140,10 @@ export class Placer {
       this.pins.pinOf(reader, task) ||
       (request.writesToHost && nodeWithFolder(reader, task))
     )
-      this.#returning.set(id, [
-        ...claimsOfTask(reader, task).flatMap(({ name, isShared }) => (isShared ? [] : [name])),
-        ...sharedPathsOf(specOf(reader, task)),
-      ])
+      this.#returning.set(
+        id,
+        claimsOfTask(reader, task).flatMap(({ name, isShared }) => (isShared ? [] : [name])),
+      )
   }
 
   /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. */

@@ -188,3 +188,7 @@ export class Failures {
 
 const recent = (times: ReadonlyArray<Instant> = [], now: Instant): ReadonlyArray<Instant> =>
   times.filter((at) => at > now - memory)
+
+/** Compares two lists of criteria, of which the first difference decides. */
+export const compareRanks = (a: ReadonlyArray<number>, b: ReadonlyArray<number>): number =>
+  a.map((value, i) => value - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0

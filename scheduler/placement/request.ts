@@ -7,7 +7,6 @@ import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { hostPortsOf } from "../allocator/ports.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
-import { sharedPathsOf } from "../volumes/kept/mounts.ts"
 import { type Constraint, constraintsOf } from "./constraint.ts"
 import { writesToHost } from "./host-folders.ts"
 
@@ -79,7 +78,7 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     hostPorts: hostPortsOf(endpoint),
     maxReplicas: placement?.MaxReplicas ?? 0,
     volumes: mounts?.flatMap((mount) => (mount.Type === "cluster" ? (mount.Source ?? "") : [])) ?? none,
-    hasLocalVolumes: (hasPlainVolume(spec) || sharedPathsOf(spec).length > 0) && policyOf(reader).knowsVolumes,
+    hasLocalVolumes: hasPlainVolume(spec) && policyOf(reader).knowsVolumes,
     writesToHost: writesToHost(spec),
     needsOverlay: (NetworksAttachments ?? none).some(({ NetworkID }) => {
       const network = reader.get("networks", NetworkID)

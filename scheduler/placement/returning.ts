@@ -3,7 +3,7 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
-import { awaitsSurvey, nodesWithPaths, preferredNodes } from "../volumes/preference.ts"
+import { awaitsSurvey, preferredNodes } from "../volumes/preference.ts"
 import { nodeMatches } from "./constraint.ts"
 import { nodeWithFolder, writesToHost } from "./host-folders.ts"
 import type { NodeIndex } from "./node-index.ts"
@@ -22,11 +22,7 @@ export function nodeWithData(
 ): NodeInfo | "wait" | undefined {
   if (awaitsSurvey(reader, task)) return "wait"
   const folder = nodeWithFolder(reader, task)
-  const preferred = [
-    ...preferredNodes(reader, task, chosen),
-    ...(folder ? [{ nodeId: folder, isShared: false }] : []),
-    ...nodesWithPaths(reader, task, chosen),
-  ]
+  const preferred = [...preferredNodes(reader, task, chosen), ...(folder ? [{ nodeId: folder, isShared: false }] : [])]
   for (const { nodeId, isShared } of preferred) {
     const info = nodes.get(nodeId)
     const node = info?.node

@@ -3,12 +3,12 @@ import type { Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
+import { Together } from "../groups/together.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
 import { withHome } from "../volumes/waiting.ts"
 import type { IsOverdue } from "./last-resort.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
-import { Together } from "./together.ts"
 
 /**
  * Assigns pending tasks to nodes and confirms preassigned tasks of global services. Tasks that fit nowhere stay
@@ -17,10 +17,11 @@ import { Together } from "./together.ts"
 export class Scheduler implements ControlLoop {
   readonly name = "schedule"
   readonly #placer: Placer
-  readonly #together = new Together()
+  readonly #together: Together
 
   constructor(isOverdue?: IsOverdue) {
     this.#placer = new Placer(isOverdue)
+    this.#together = new Together(isOverdue)
   }
 
   nextWake(): Instant | undefined {

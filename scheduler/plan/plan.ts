@@ -4,6 +4,7 @@ import { describeHold } from "../../core/model/carried/dependencies.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, isToRun, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
+import { metered, WorkMeter } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -15,6 +16,7 @@ import { namesOf, type VolumeNodes, volumeNodes, volumesOfTask } from "../explai
 import { mayBeAlive } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { answerOrders, committedMove, type PlannedMove } from "../volumes/planned.ts"
+import { Progress } from "./progress.ts"
 
 /** A task that a planned change starts or stops. */
 export interface PlanStep {
@@ -68,11 +70,17 @@ function* copyOf(reader: Reader): Work<ClusterStore> {
  * Predicts the effects of a change: runs the leader's own control loops on a copy of the cluster, in virtual time and
  * with healthy agents, until nothing more happens. Effects that are due anyway are not counted.
  */
-export function* planOf(reader: Reader, now: Instant, random: Random, change: (tx: Transaction) => void): Work<Plan> {
-  const rehearsal = new Rehearsal(yield* copyOf(reader), now, random)
-  yield* rehearsal.begin()
-  return yield* rehearsal.execute(change)
+export function* planOf(reader: Reader, now: Instant, random: Random, change: Change): Work<Plan> {
+  const copy = yield* copyOf(reader)
+  const meter = new WorkMeter()
+  copy.chargeTo(meter)
+
+  const rehearsal = new Rehearsal(copy, now, random)
+  yield* metered(rehearsal.begin(), meter)
+  return yield* metered(rehearsal.execute(change), meter)
 }
+
+type Change = (tx: Transaction) => Work<unknown>
 
 class Rehearsal {
   readonly #store: ClusterStore
@@ -80,6 +88,7 @@ class Rehearsal {
   #now: Instant
   #index: number
   #cycles = 0
+  #progress = new Progress()
   #steps: Array<PlanStep> = []
   /** What each service waits for at first, by name. */
   #waits = new Map<string, string>()
@@ -113,9 +122,9 @@ class Rehearsal {
   *#settle(): Work<boolean> {
     const end = this.#now + limits.span
     let lastChange = this.#now
-    yield* this.#cycle(() => {})
+    yield* this.#cycle((tx) => this.#report(tx, new Set()))
     for (;;) {
-      if (++this.#cycles > limits.cycles) return false
+      if (++this.#cycles > limits.cycles || this.#progress.isStalled(this.#store.count("tasks"))) return false
       const wake = this.#plane.nextWake()
       if (this.#due.size + this.#dueVolumes.size === 0 && !this.#plane.pending()) {
         if (wake === undefined) break
@@ -130,10 +139,11 @@ class Rehearsal {
     return true
   }
 
-  *execute(change: (tx: Transaction) => void): Work<Plan> {
+  *execute(change: Change): Work<Plan> {
     const before = new Map([...this.#store.all("services")].map((service) => [service.ID, service]))
     const waiting = new Set([...this.#store.all("tasks")].filter(waits).map((task) => task.ID))
     this.#volumes = volumeNodes(this.#store)
+    this.#progress = new Progress()
     this.#steps = []
     this.#moves = []
     this.#waits = new Map()
@@ -152,9 +162,9 @@ class Rehearsal {
     }
   }
 
-  *#cycle(write: (tx: Transaction) => void): Work<number> {
+  *#cycle(write: Change): Work<number> {
     const tx = this.#store.begin(this.#now)
-    write(tx)
+    yield* write(tx)
     yield* this.#plane.turn(this.#now, tx)
     const applied = this.#store.apply(yield* tx.collectChanges(), ++this.#index)
     yield* each(applied, (one) => this.#note(one))
@@ -162,17 +172,18 @@ class Rehearsal {
     return applied.length
   }
 
-  #report(tx: Transaction, due: ReadonlySet<string>): void {
-    for (const id of due) {
+  *#report(tx: Transaction, due: ReadonlySet<string>): Work<void> {
+    yield* each(due, (id) => {
       const task = tx.get("tasks", id)
       const state = task && nextStatus(tx, task)
       if (task && state) report(tx, this.#now, task, state)
-    }
-    for (const name of this.#dueVolumes) answerOrders(tx, name)
+    })
+    yield* each(this.#dueVolumes, (name) => answerOrders(tx, name))
     this.#dueVolumes = new Set()
   }
 
   #note(change: Applied): void {
+    this.#progress.note(change)
     if (change.table === "nodes") {
       for (const task of this.#store.find("tasks", "node", change.id))
         if (nextStatus(this.#store, task)) this.#due.add(task.ID)

@@ -7,7 +7,7 @@ import { archivesFeature } from "../../core/model/volume-import.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { ExpectedCopy } from "../../core/model/volume-mark.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { companionsOf } from "../placement/together.ts"
+import { groupOf } from "../groups/graph.ts"
 import { acceptsNode, bindingOf, liveUsers, protects } from "./binding.ts"
 import { expectedCopy, hostOf, isBeforeStop } from "./records.ts"
 import { closed, copyError } from "./targets.ts"
@@ -79,7 +79,7 @@ function recordError(reader: Reader, record: VolumeRecord): string | undefined {
 }
 
 function candidates(reader: Reader, record: VolumeRecord | undefined): ReadonlyArray<Node> {
-  const related = record ? relatedVolumes(reader, record) : []
+  const related = record ? [record, ...groupOf(reader, record).volumes.filter(({ Fixed }) => Fixed)] : []
   const settled = related.filter(({ Unconfirmed, Missing }) => !Unconfirmed && !Missing)
   const homes = [...settled, ...related].flatMap(
     ({ Home = "", Import }) => reader.get("nodes", Import?.To ?? Home) ?? [],
@@ -88,17 +88,4 @@ function candidates(reader: Reader, record: VolumeRecord | undefined): ReadonlyA
   const load = ({ ID }: Node): number => reader.find("tasks", "node", ID).length
   const active = [...reader.all("nodes")].filter(({ Spec }) => Spec.Availability === "active")
   return [...new Set([...homes, ...active.sort((a, b) => load(a) - load(b))])]
-}
-
-/** The volume, and then all that have to be on the same node. */
-function relatedVolumes(reader: Reader, first: VolumeRecord): ReadonlyArray<VolumeRecord> {
-  const volumes = new Map([[first.ID, first]])
-  for (const record of volumes.values()) {
-    for (const { service, user } of bindingOf(reader, record).bound) {
-      const services = [service, ...companionsOf(reader, service)]
-      for (const other of services.flatMap(({ Spec }) => reader.find("volumes", "service", Spec.Name)))
-        if (other.Fixed && other.Users.some(({ Slot }) => Slot === user.Slot)) volumes.set(other.ID, other)
-    }
-  }
-  return [...volumes.values()]
 }

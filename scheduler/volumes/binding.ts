@@ -7,6 +7,7 @@ import type { VolumePolicy, VolumeRecord, VolumeUser } from "../../core/model/vo
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import { meetsNeeds } from "../placement/needs.ts"
 import { type Claim, claimsOfService, claimsOfTask } from "./claims.ts"
 import { isBeforeStop } from "./records.ts"
 
@@ -31,6 +32,10 @@ export const serviceNamed = (reader: Reader, name: string): Service | undefined 
 
 export const acceptsNode = ({ Spec }: Service, node: Node | undefined): boolean =>
   node !== undefined && nodeMatches(constraintsOf(Spec.TaskTemplate), node)
+
+/** Whether the node also has and allows what its containers need. */
+export const canRunOn = (service: Service, node: Node | undefined): boolean =>
+  node !== undefined && acceptsNode(service, node) && meetsNeeds(service.Spec.TaskTemplate, node)
 
 export function liveUsers(reader: Reader, { ID, Users }: VolumeRecord): ReadonlyArray<LiveUser> {
   return Users.flatMap((user) => {

@@ -18,7 +18,7 @@ import {
   protects,
   serviceNamed,
 } from "./binding.ts"
-import { claimsOfTask } from "./claims.ts"
+import { type Claim, claimsOfTask } from "./claims.ts"
 import { changeVolume, copyOn, expectedCopy, isBeforeStop, newHome, noHome } from "./records.ts"
 import { askAfterRecovery } from "./recovery.ts"
 import { hasStarted, isSingle, isUnrecorded, noteStart } from "./starts.ts"
@@ -89,9 +89,11 @@ export class FirstHomes implements ControlLoop {
 }
 
 /** Adds a task's service to the users of its volumes. Returns their names. */
-export function noteUser(tx: Transaction, task: Task): ReadonlyArray<string> {
-  return claimsOfTask(tx, task).map(({ name, slot: Slot, label: Label }) => {
-    const Service = tx.get("services", task.ServiceID)?.Spec.Name ?? ""
+export const noteUser = (tx: Transaction, task: Task): ReadonlyArray<string> =>
+  noteClaims(tx, tx.get("services", task.ServiceID)?.Spec.Name ?? "", claimsOfTask(tx, task))
+
+export function noteClaims(tx: Transaction, Service: string, claims: ReadonlyArray<Claim>): ReadonlyArray<string> {
+  return claims.map(({ name, slot: Slot, label: Label }) => {
     const record = tx.get("volumes", name)
     const users = record?.Users ?? []
     const known = users.find((user) => user.Service === Service)

@@ -56,18 +56,20 @@ export function beginAttempt(
 ): void {
   const intent = { From, Reason, Chosen, Verify, StartedAt, Failures, Error: error, Avoid, Outages, IsHalted }
   const Move = { ...intent, ...next, ID: newId(random), Volumes: volumes.map(({ ID }) => ID) }
-  const Stuck = IsHalted && haltedAdvice
+  const Stuck = IsHalted && haltedAdvice(Failures)
   for (const record of volumes) changeVolume(tx, record.ID, { ...afterAttempt(record), Move, Stuck })
 }
 
-const haltedAdvice =
-  "it is not retried, because that would stop its tasks again: fix the cause, then run 'drydock volume move'"
+function haltedAdvice(failures: number): string {
+  const reason = failures >= failures_max ? `it has failed ${failures} times` : "that would stop its tasks again"
+  return `it is not retried, because ${reason}: fix the cause, then run 'drydock volume move'`
+}
 
-/**
- * A move that a user waits for is given up after so many attempts. Others are retried as long as their reason lasts, but
- * stop their tasks no more often than this.
- */
+/** A move that a user waits for is given up after so many attempts. Others stop their tasks no more often than this. */
 const attempts_max = 3
+
+/** Any move is halted after so many. By then four targets have had two attempts each, or one has had all. */
+const failures_max = 8
 
 /** The attempt has failed. The tasks run on at the home, or start there again. */
 export function failAttempt(writer: Writer, record: VolumeRecord, move: VolumeMove, error: string): void {
@@ -83,7 +85,8 @@ export function failAttempt(writer: Writer, record: VolumeRecord, move: VolumeMo
   const avoided = To !== undefined && Failures % 2 === 0 ? [...Avoid.filter((id) => id !== To), To] : Avoid
   const hasStopped = !isBeforeStop(move)
   const Outages = (move.Outages ?? 0) + Number(hasStopped)
-  const IsHalted = (hasStopped && (isPermanent || Outages >= attempts_max)) || undefined
+  const isHopeless = hasStopped && (isPermanent || Outages >= attempts_max)
+  const IsHalted = isHopeless || Failures >= failures_max || undefined
   const intent = { ...move, Failures, Error: error, Avoid: avoided, Outages, IsHalted }
   beginAttempt(writer, movingTogether(tx, record), intent, { State: "waiting", To })
 }

@@ -26,7 +26,7 @@ import {
   timeLimit,
 } from "./move-steps.ts"
 import { changeVolume, endMove, hostOf, isBeforeStop, movingTogether } from "./records.ts"
-import { groupOf, hasUnknownNodes, Targets, type VolumeGroup } from "./targets.ts"
+import { hasUnknownNodes, Targets, type VolumeGroup, volumeGroupOf } from "./targets.ts"
 import { touchedVolumes } from "./touched.ts"
 
 /** Choosing a target reads the whole cluster, so volumes that found none try again at most this often. */
@@ -93,6 +93,7 @@ export class VolumeMover implements ControlLoop {
       if (record?.Import) superviseImport(tx, record, record.Import)
       else if (record?.Move) yield* this.#step(turn, record, record.Move)
       else yield* this.#consider(turn, record, name)
+      yield
     }
   }
 
@@ -101,7 +102,7 @@ export class VolumeMover implements ControlLoop {
     const { tx } = turn
     this.#limits.delete(name)
     const home = record?.Fixed ? tx.get("nodes", record.Home ?? "") : undefined
-    const group = record && home && groupOf(tx, record)
+    const group = record && home && volumeGroupOf(tx, record)
     const Reason = group && reasonToLeave(tx, group)
     if (!record || !home || !group || !Reason) {
       if (record?.Stuck) changeVolume(tx, name, { Stuck: undefined })
@@ -125,7 +126,7 @@ export class VolumeMover implements ControlLoop {
   *#step(turn: Turn, record: VolumeRecord, move: VolumeMove): Work<void> {
     const { tx } = turn
     if (move.State === "installing") return finishInstall(turn, record, move)
-    const group = groupOf(tx, record)
+    const group = volumeGroupOf(tx, record)
     const isWanted = move.Reason === "request" || !isBeforeStop(move) || reasonToLeave(tx, group) !== undefined
     if (!isWanted || !record.Fixed || bindingOf(tx, record).policy === "per-node") {
       endMove(tx, record, { Result: "cancelled" })

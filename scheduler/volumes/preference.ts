@@ -1,6 +1,4 @@
-import { replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
-import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasThirdFormat } from "../../core/store/cluster-format.ts"
@@ -8,7 +6,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { acceptsNode, isBoundTask, liveUsers, recordsOf } from "./binding.ts"
 import { type Claim, claimsOfService, claimsOfTask } from "./claims.ts"
-import { hasAnonymousData, keepsVolumes, sharedPathsOf } from "./kept/mounts.ts"
+import { hasAnonymousData, keepsVolumes } from "./kept/mounts.ts"
 import { copyOn } from "./records.ts"
 import { followsOthers, lastNode, userOf } from "./starts.ts"
 
@@ -46,26 +44,6 @@ export function preferredNodes(
     for (const nodeId of [record.Home, ...others]) if (nodeId !== undefined) ofOthers.push({ nodeId, isShared })
   }
   return [...own, ...ofOthers]
-}
-
-/** Services that share a path start on one node, so that the first write restarts none. Replicas still spread. */
-export function nodesWithPaths(
-  reader: Reader,
-  task: Task,
-  chosen: ReadonlyMap<string, string>,
-): ReadonlyArray<PreferredNode> {
-  const spec = reader.get("services", task.ServiceID)?.Spec
-  const paths = sharedPathsOf(spec?.TaskTemplate)
-  if (spec === undefined || paths.length === 0 || replicasOf(spec) > 1) return []
-
-  const running = reader
-    .find("services", "stack", stackNameOf(spec) ?? "")
-    .filter(
-      ({ ID, Spec }) => ID !== task.ServiceID && sharedPathsOf(Spec.TaskTemplate).some((path) => paths.includes(path)),
-    )
-    .flatMap(({ ID }) => reader.find("tasks", "service", ID).filter(isDesiredRunning))
-  const nodes = [...running.map(({ NodeID }) => NodeID), ...paths.map((path) => chosen.get(path))]
-  return nodes.flatMap((nodeId) => (nodeId === undefined ? [] : { nodeId, isShared: false }))
 }
 
 const nodesOfSharers = (reader: Reader, record: VolumeRecord, { ID }: Service): ReadonlyArray<string | undefined> =>

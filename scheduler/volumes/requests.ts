@@ -17,7 +17,7 @@ import { endImport } from "./imports.ts"
 import { beginAttempt, reasonToLeave } from "./move-steps.ts"
 import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "./records.ts"
 import { isSingle } from "./starts.ts"
-import { closed, groupOf, Targets } from "./targets.ts"
+import { closed, Targets, volumeGroupOf } from "./targets.ts"
 
 /* What users can ask of a volume. Each function checks first, and writes last. */
 
@@ -44,7 +44,7 @@ export function* requestMove(
   if (target?.ID === Home) return refuse(409, `volume ${ID} is on ${nodeName(target)} already`)
   const home = tx.get("nodes", Home)
   if (home?.Status.State !== "ready") return refuse(409, `volume ${ID} cannot be read: its home is ${closed(home)}`)
-  const group = groupOf(tx, record)
+  const group = volumeGroupOf(tx, record)
   for (const { ID: name, Move, Missing, NewBy, Unconfirmed, Import } of group.volumes) {
     if (Import) return refuse(409, `volume ${name} is being imported`)
     if (Unconfirmed)
@@ -69,7 +69,7 @@ export function cancelMove(tx: Transaction, record: VolumeRecord): Answer<null> 
   const from = hostOf(tx, Move.From)
   if (Move.State === "installing")
     return refuse(409, `the home of volume ${ID} is ${hostOf(tx, Move.To)} already: move it back to ${from} afterwards`)
-  const reason = Move.Reason === "request" ? undefined : reasonToLeave(tx, groupOf(tx, record))
+  const reason = Move.Reason === "request" ? undefined : reasonToLeave(tx, volumeGroupOf(tx, record))
   if (reason !== undefined) {
     const remedy = reason === "drain" ? `make ${from} active` : `change the constraints that exclude ${from}`
     return refuse(409, `the move of volume ${ID} would start again at once: ${remedy}, which cancels it`)

@@ -7,16 +7,16 @@ import { copyErrorLabel, type MoveIntent, userMappingLabel, type VolumeRecord } 
 import { readsThirdFormat } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { detailOf } from "../explain/details.ts"
+import { allTies, firmTies, groupOf, servicesOf, TieGraph } from "../groups/graph.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
+import { compareRanks } from "../placement/ranking.ts"
 import { type Request, requestOfSpec } from "../placement/request.ts"
-import { companionsOf } from "../placement/together.ts"
-import { acceptsNode, bindingOf, type LiveUser, recordsOf } from "./binding.ts"
-import { claimsOfService, claimsOfTask } from "./claims.ts"
+import { bindingOf, canRunOn, type LiveUser } from "./binding.ts"
 import { copyOn, movingTogether } from "./records.ts"
 
-/** Volumes of one home that are connected through the tasks that mount them, and so move together. */
+/** The volumes of one home that firm ties connect, and that therefore move together. */
 export interface VolumeGroup {
   /** Sorted by name. */
   readonly volumes: ReadonlyArray<VolumeRecord>
@@ -26,45 +26,20 @@ export interface VolumeGroup {
   readonly guests: ReadonlyArray<LiveUser>
 }
 
-export function groupOf(reader: Reader, first: VolumeRecord): VolumeGroup {
-  const volumes = new Map([[first.ID, first]])
+export function volumeGroupOf(reader: Reader, first: VolumeRecord): VolumeGroup {
+  const volumes = groupOf(reader, first, firmTies).volumes.filter(
+    ({ ID, Fixed, Home }) => ID === first.ID || (Fixed && Home === first.Home),
+  )
+
   const users = new Map<string, LiveUser>()
   const guests: Array<LiveUser> = []
-  for (const record of volumes.values()) {
+  for (const record of volumes) {
     const { bound, owners } = bindingOf(reader, record)
-    for (const entry of bound) {
-      const { service, tasks } = entry
-      const slot = entry.slot ?? tasks[0]?.Slot ?? 1
-      const isOwner = owners.includes(entry)
-      if (isOwner) users.set(`${service.ID} ${slot}`, entry)
-      else guests.push(entry)
-      for (const other of isOwner ? volumesOfCompanions(reader, service) : [])
-        if (other.Home === first.Home && !volumes.has(other.ID)) volumes.set(other.ID, other)
-      const claims = [...claimsOfService(reader, service, slot), ...tasks.flatMap((task) => claimsOfTask(reader, task))]
-      for (const { name } of claims) {
-        const other = reader.get("volumes", name)
-        if (!other?.Fixed || other.Home !== first.Home || volumes.has(name)) continue
-        // A service connects two volumes if it owns one of them.
-        const connecting = bindingOf(reader, other)[isOwner ? "bound" : "owners"]
-        if (connecting.some((user) => user.service.ID === service.ID)) volumes.set(name, other)
-      }
-    }
+    for (const user of owners) users.set(`${user.service.ID} ${user.slot ?? user.tasks[0]?.Slot ?? 1}`, user)
+    guests.push(...bound.filter((user) => !owners.includes(user)))
   }
-  return { volumes: [...volumes.values()].sort((a, b) => (a.ID < b.ID ? -1 : 1)), users: [...users.values()], guests }
+  return { volumes, users: [...users.values()], guests }
 }
-
-/** Services that run on one node take their volumes to the same target. */
-const volumesOfCompanions = (reader: Reader, service: Service): ReadonlyArray<VolumeRecord> =>
-  companionsOf(reader, service)
-    .flatMap(({ Spec }) => reader.find("volumes", "service", Spec.Name))
-    .filter((record) => record.Fixed && bindingOf(reader, record).owners.length > 0)
-
-/** Where the other volumes of its guests are, or are going. A service that reads two volumes needs them on one node. */
-const placesOfGuestVolumes = (reader: Reader, { volumes, guests }: VolumeGroup): ReadonlyArray<string | undefined> =>
-  guests
-    .flatMap(({ service }) => recordsOf(reader, claimsOfService(reader, service, 1)))
-    .filter((record) => record.Fixed && !volumes.some(({ ID }) => ID === record.ID))
-    .map(({ Move, Home }) => Move?.To ?? Home)
 
 /** Why a node can neither send nor receive volumes. */
 export const copyError = (node: Node): string | undefined =>
@@ -109,14 +84,14 @@ export class Targets {
     if (source === undefined || unable) return Result.fail(`${source ? nodeName(source) : From}: ${unable}`)
 
     const placer = yield* this.#ready()
-    const companions = group.users.flatMap(({ service }) => companionsOf(this.#reader, service))
-    const readBeside = placesOfGuestVolumes(this.#reader, group)
+    const surroundings = surroundingsOf(this.#reader, group)
     const rank = (info: NodeInfo): ReadonlyArray<number> => [
       Avoid.indexOf(info.id),
       Number(info.id !== previous),
-      companions.filter((service) => !acceptsNode(service, info.node)).length,
-      group.guests.filter(({ service }) => !acceptsNode(service, info.node)).length,
-      readBeside.filter((nodeId) => nodeId !== info.id).length,
+      ...surroundings.flatMap(({ services, places }) => [
+        services.filter((service) => !canRunOn(service, info.node)).length,
+        places.filter((nodeId) => nodeId !== info.id).length,
+      ]),
       group.users.reduce((sum, { service }) => sum + info.tasksOf(service.ID), 0),
       group.volumes.filter((record) => copyOn(record, info.id)?.Kind !== "kept").length,
       info.tasks,
@@ -128,9 +103,7 @@ export class Targets {
       if (info.id !== From && (Chosen ?? info.id) === info.id) ranked.push({ info, rank: rank(info) })
       yield
     }
-    ranked.sort(
-      (a, b) => a.rank.map((value, i) => value - (b.rank[i] ?? 0)).find((difference) => difference !== 0) ?? 0,
-    )
+    ranked.sort((a, b) => compareRanks(a.rank, b.rank))
 
     const refusals: Array<string> = []
     for (const { info } of ranked) {
@@ -158,7 +131,8 @@ export class Targets {
     yield* placer.scanAll(reader)
     yield* each(reader.find("volumes", "state", "moving"), (record) => {
       const info = placer.nodes.get(record.Move?.To ?? "")
-      if (info && movingTogether(reader, record)[0] === record) this.#reserve(placer, groupOf(reader, record), info)
+      if (info && movingTogether(reader, record)[0] === record)
+        this.#reserve(placer, volumeGroupOf(reader, record), info)
     })
     this.#placer = placer
     return placer
@@ -186,6 +160,22 @@ export class Targets {
     const asking = { ServiceID: ID, specId: specId(ID, SpecVersion) }
     return requestOfSpec(this.#reader, { ...asking, spec: Spec.TaskTemplate, endpoint: Spec.EndpointSpec })
   }
+}
+
+/** For the firm part and for the whole group: its services, and where its other volumes are or are going. */
+function surroundingsOf(
+  reader: Reader,
+  { volumes }: VolumeGroup,
+): ReadonlyArray<{ readonly services: ReadonlyArray<Service>; readonly places: ReadonlyArray<string | undefined> }> {
+  const [first] = volumes
+  if (first === undefined) return []
+
+  const graph = new TieGraph(reader)
+  return [firmTies, allTies].map((reach) => {
+    const group = graph.groupOf(first, reach)
+    const others = group.volumes.filter(({ ID, Fixed }) => Fixed && !volumes.some((own) => own.ID === ID))
+    return { services: servicesOf(group), places: others.map(({ Move, Home }) => Move?.To ?? Home) }
+  })
 }
 
 const reservationId = ({ volumes }: VolumeGroup, user: number): string => `move ${volumes[0]?.ID} ${user}`

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest"
-import { complete } from "../../core/files/work.ts"
+import { complete, each } from "../../core/files/work.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -10,7 +10,7 @@ import { execute, rebalancing } from "../../scheduler/rebalance.ts"
 import { ms, replicas, World } from "./world.ts"
 
 const plan = (world: World, change: (tx: Transaction) => void) =>
-  complete(planOf(world.store, world.now, new Random("plan"), change))
+  complete(planOf(world.store, world.now, new Random("plan"), (tx) => each([tx], change)))
 
 const changing = (id: string, change: (spec: ServiceSpec) => ServiceSpec) => (tx: Transaction) => {
   const service = tx.get("services", id)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { complete } from "../../core/files/work.ts"
+import { complete, each } from "../../core/files/work.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Random } from "../../core/random.ts"
@@ -29,10 +29,11 @@ function running(mount?: Mount): { readonly world: World; readonly id: string } 
 
 const drained = (world: World) =>
   complete(
-    planOf(world.store, world.now, new Random("plan"), (tx) => {
-      const node = tx.get("nodes", "node1")
-      if (node) tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } })
-    }),
+    planOf(world.store, world.now, new Random("plan"), (tx) =>
+      each([tx.get("nodes", "node1")], (node) =>
+        tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } }),
+      ),
+    ),
   )
 
 describe("data in local volumes", () => {

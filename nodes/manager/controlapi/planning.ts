@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
-import type { Work } from "../../../core/files/work.ts"
+import { each, type Work } from "../../../core/files/work.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
@@ -65,8 +65,10 @@ export function* rebalance(context: ControlContext, moves: number, dryRun: boole
     From: tx.get("nodes", from)?.Description.Hostname ?? from,
     To: tx.get("nodes", to)?.Description.Hostname ?? to,
   }))
-  if (dryRun)
-    return Result.succeed({ Moves, Plan: yield* planOf(tx, now, random.fork("plan"), (copy) => execute(copy, found)) })
+  if (dryRun) {
+    const Plan = yield* planOf(tx, now, random.fork("plan"), (copy) => each(found, (move) => execute(copy, [move])))
+    return Result.succeed({ Moves, Plan })
+  }
   execute(tx, found)
   return Result.succeed({ Moves })
 }
@@ -83,7 +85,7 @@ export function* plan(context: ControlContext, requests: ReadonlyArray<Planned>,
   const { tx, now, random } = context
   const result = yield* planOf(tx, now, random.fork("plan"), (copy) => {
     const ids = new Map<string, string>()
-    requests.forEach((request, i) => {
+    return each(requests.entries(), ([i, request]) => {
       if (refusal) return
       const planned = withVersionInCopy(withIds(request, ids), tx, copy)
       const done = execute({ ...context, tx: copy, random: random.fork(`planned ${i}`) }, planned)

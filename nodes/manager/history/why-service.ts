@@ -7,6 +7,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn, isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { showGroups } from "../../../scheduler/groups/split.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import { isDesiredRunning, isOfIteration, newestOf } from "../../../scheduler/tasks.ts"
@@ -98,8 +99,18 @@ export function* summaryOf(reader: Reader, service: Service, now: Instant): Work
   const constraints = hasNoNode ? unmetConstraints(reader, service) : []
   const tasks = slots.map(({ task }) => task)
   const problems = problemsFor(reader, service, tasks).slice(0, groups_max)
-  return [summary, ...[...constraints, ...problems, ...leftData, ...updateOf(reader, service)].map(main)]
+  const rest = [
+    ...constraints,
+    ...problems,
+    ...leftData,
+    ...splitGroupOf(reader, service),
+    ...updateOf(reader, service),
+  ]
+  return [summary, ...rest.map(main)]
 }
+
+const splitGroupOf = (reader: Reader, service: Service): ReadonlyArray<Statement> =>
+  showGroups(reader, [service]).flatMap(({ Split }) => (Split ? { What: Split, Level: "warning" } : []))
 
 /** The constraints that no available node meets, or all of them if only their combination fails. */
 function unmetConstraints(reader: Reader, { Spec }: Service): ReadonlyArray<Statement> {

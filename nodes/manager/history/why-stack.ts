@@ -3,6 +3,7 @@ import { naturalCompare } from "../../../core/go/natural-order.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
+import { showGroups } from "../../../scheduler/groups/split.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
 import { releasesOf } from "../stacks/records.ts"
 import { summaryOf, whyService } from "./why-service.ts"
@@ -22,7 +23,11 @@ export function* whyStack(reader: Reader, stack: string, now: Instant): Work<Rea
   }
   const What = `stack ${stack} has ${well.length} of ${services.length} services running or complete`
   const head = main({ What, Level: unwell.length > 0 ? "warning" : "info" })
-  return [head, ...lastRelease(reader, stack).map(main), ...unwell.flat(), ...well.flat()]
+  // Each member of a split group says so. Once is enough.
+  const splits = showGroups(reader, services).flatMap(({ Split }) => Split ?? [])
+  const others = [...unwell.flat(), ...well.flat()].filter((statement) => !splits.includes(statement.What))
+  const aboutGroups = splits.map((split) => main({ What: split, Level: "warning" }))
+  return [head, ...lastRelease(reader, stack).map(main), ...aboutGroups, ...others]
 }
 
 function lastRelease(reader: Reader, stack: string): ReadonlyArray<Statement> {

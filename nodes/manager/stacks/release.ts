@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import { collect, complete, type Work } from "../../../core/files/work.ts"
+import { collect, type Work } from "../../../core/files/work.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, Undo } from "../../../core/model/stack.ts"
@@ -8,6 +8,7 @@ import { createHash } from "../../../core/platform/crypto.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { previewGroups } from "../../../scheduler/groups/split.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { specDigest } from "../../../scheduler/spec-diff.ts"
 import {
@@ -57,6 +58,8 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   if (committed) return Result.succeed(yield* repeated(tx, request, committed))
 
   const start = tx.savepoint()
+  const groupsBefore = isPreview ? previewGroups(tx, stack) : []
+  tx.rollback(start)
   const guarded = guardedServices(tx, stack)
   const { Commit = request.commit, ...planned } = yield* planFor(context, request)
   const Refusals = [...conflicts(request, planned, unseen), ...planned.Refusals]
@@ -68,13 +71,15 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
     const Services = yield* releasedServices(tx, request, specsOf(tx, stack))
     return Result.succeed({ ...shown, ...(Release && { Release }), Services })
   }
+  const Groups = plan.Refusals.length === 0 ? previewGroups(tx, stack, groupsBefore) : []
+  const previewed = { ...shown, ...(Groups.length > 0 && { Groups }) }
   tx.rollback(start)
-  if (preview !== "effects" || plan.Refusals.length > 0) return Result.succeed(shown)
+  if (preview !== "effects" || plan.Refusals.length > 0) return Result.succeed(previewed)
   const Effects = yield* planOf(tx, now, random.fork("plan"), (copy) => {
     const onCopy = { ...context, tx: copy, random: random.fork("planned") }
-    complete(takeSteps(onCopy, request, plan.Steps))
+    return takeSteps(onCopy, request, plan.Steps)
   })
-  return Result.succeed({ ...shown, Effects })
+  return Result.succeed({ ...previewed, Effects })
 }
 
 /** Rolls a stack back from its last release, which has failed, or records why not. It may have to wait for a migration. */

@@ -1,21 +1,26 @@
 import * as Result from "effect/Result"
 import { scan, type Work } from "../../../core/files/work.ts"
 import { type Instant, seconds } from "../../../core/instant.ts"
+import type { Node } from "../../../core/model/node.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { volumeState } from "../../../core/model/volume-state.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { type Member, TieGraph } from "../../groups/graph.ts"
+import { homeOfPart, meetingRank, movingParts, wasLeft } from "../../groups/split.ts"
 import type { ControlLoop, CycleInput } from "../../loop.ts"
+import { compareRanks } from "../../placement/ranking.ts"
 import { isDesiredRunning } from "../../tasks.ts"
-import { bindingOf, boundVolumes } from "../binding.ts"
+import { bindingOf, boundVolumes, canRunOn } from "../binding.ts"
 import { changeVolume } from "../records.ts"
 import { requestMove } from "../requests.ts"
-import { groupOf } from "../targets.ts"
+import type { VolumeGroup } from "../targets.ts"
 import { keepsVolumes } from "./mounts.ts"
 import { mergeTarget } from "./strays.ts"
 
 const retry_ms = seconds(30)
 
-/** A project's volumes get their homes wherever their tasks happen to run. This moves those that are needed together. */
+/** A release can add a service that mounts volumes with different homes. This moves those of a project to one node. */
 export class VolumeGatherer implements ControlLoop {
   readonly name = "gather volumes"
   /** Tasks that wait for volumes. */
@@ -34,6 +39,8 @@ export class VolumeGatherer implements ControlLoop {
       this.#retryAt = undefined
       this.#tried.clear()
     }
+    // What was refused is tried again only if the cluster has changed since.
+    if (this.#tried.size > 0 && turn.changes.length > 0) this.#retryAt ??= now + retry_ms
 
     for (const stray of tx.find("volumes", "state", "stray")) {
       const data = mergeTarget(tx, stray)
@@ -49,8 +56,8 @@ export class VolumeGatherer implements ControlLoop {
       const task = tx.get("tasks", id)
       const volumes = task?.WaitsFor && isDesiredRunning(task) ? boundVolumes(tx, task) : []
       const service = tx.get("services", task?.ServiceID ?? "")
-      if (volumes.length > 1 && service && keepsVolumes(tx, service)) yield* this.#unite(turn, volumes)
-      else this.#waiting.delete(id)
+      if (volumes.length < 2 || !service || !keepsVolumes(tx, service)) this.#waiting.delete(id)
+      else if (areApart(volumes)) yield* this.#unite(turn, { service, slot: task?.Slot })
       yield
     }
   }
@@ -59,34 +66,63 @@ export class VolumeGatherer implements ControlLoop {
     if (WaitsFor) this.#waiting.add(ID)
   }
 
-  /** Starts one move. Paths go first, because they are small beside a database. */
-  *#unite(turn: CycleInput, volumes: ReadonlyArray<VolumeRecord>): Work<void> {
+  /** Starts all moves that bring the volumes of a waiting task to one node, or none: some alone would only cause outages. */
+  *#unite(turn: CycleInput, member: Member): Work<void> {
     const { tx } = turn
+    const volumes = volumesToUnite(tx, member)
+    if (volumes.some(({ Move }) => Move)) return
     const settled = volumes.filter((record) => volumeState(record) === "settled")
-    if (volumes.some(({ Move }) => Move) || new Set(settled.map(({ Home }) => Home)).size < 2) return
+    if (!this.#isFirstTry(settled.map(({ ID, Epoch }) => `${ID} ${Epoch}`).join())) return
 
-    const weight = (record: VolumeRecord): number =>
-      groupOf(tx, record).volumes.filter(({ Origin }) => Origin?.Kind !== "path").length
-    const sorted = settled.toSorted((a, b) => weight(a) - weight(b))
-    for (const record of sorted) {
-      const other = sorted.findLast(({ Home }) => Home !== record.Home)
-      const mayLeave = groupOf(tx, record).volumes.every((member) => bindingOf(tx, member).policy === "follow")
-      // Each attempt stops the volume's tasks, so after a failed move the user decides.
-      if (other === undefined || !mayLeave || record.LastMove?.Result === "failed") continue
-      yield* this.#move(turn, record, other)
-      if (tx.get("volumes", record.ID)?.Move) return
+    const parts = movingParts(tx, settled)
+    const rank = (nodeId: string): ReadonlyArray<number> => meetingRank(tx, settled, nodeId)
+    for (const nodeId of [...new Set(parts.map(homeOfPart))].sort((a, b) => compareRanks(rank(a), rank(b)))) {
+      const target = tx.get("nodes", nodeId)
+      const coming = parts.filter((part) => homeOfPart(part) !== nodeId)
+      const isAnchored = settled.some((record) => record.Home === nodeId && !follows(tx, record))
+      if (!canRunOn(member.service, target) || (wasLeft(settled, nodeId) && !isAnchored)) continue
+      if (coming.every((part) => mayLeave(tx, part)) && (yield* moveAll(turn, coming, target))) return
     }
+  }
+
+  #isFirstTry(key: string): boolean {
+    if (this.#tried.has(key)) return false
+    this.#tried.add(key)
+    return true
   }
 
   /** Asks for a move to the home of another volume, unless it has just been tried. Returns why it is refused. */
   *#move(turn: CycleInput, record: VolumeRecord, { Home = "" }: VolumeRecord): Work<string | undefined> {
     const target = turn.tx.get("nodes", Home)
-    const key = `${record.ID} ${record.Epoch} ${Home}`
-    if (target === undefined || this.#tried.has(key)) return undefined
-    this.#tried.add(key)
-    this.#retryAt ??= turn.now + retry_ms
+    if (target === undefined || !this.#isFirstTry(`${record.ID} ${record.Epoch} ${Home}`)) return undefined
 
     const answer = yield* requestMove(turn, record, target, false)
     return Result.isFailure(answer) ? answer.failure.message : undefined
   }
+}
+
+const areApart = (volumes: ReadonlyArray<VolumeRecord>): boolean =>
+  new Set(volumes.flatMap((record) => (volumeState(record) === "settled" ? record.Home : []))).size > 1
+
+/** All that mounts connect, or two readers would pull a volume back and forth. A reader must not hold up an owner. */
+function volumesToUnite(reader: Reader, member: Member): ReadonlyArray<VolumeRecord> {
+  const graph = new TieGraph(reader)
+  const { volumes } = graph.groupOf(member, ({ kind, isFirm }) => kind === "volume" && isFirm)
+  return volumes.length > 0 ? volumes : graph.groupOf(member, ({ kind }) => kind === "volume").volumes
+}
+
+const follows = (reader: Reader, record: VolumeRecord): boolean => bindingOf(reader, record).policy === "follow"
+
+/** Each attempt stops the volumes' tasks, so after a failed move the user decides. */
+const mayLeave = (reader: Reader, { volumes }: VolumeGroup): boolean =>
+  volumes.every((record) => follows(reader, record) && record.LastMove?.Result !== "failed")
+
+function* moveAll(turn: CycleInput, parts: ReadonlyArray<VolumeGroup>, target: Node | undefined): Work<boolean> {
+  const start = turn.tx.savepoint()
+  for (const first of parts.flatMap(({ volumes }) => volumes.slice(0, 1))) {
+    if (Result.isSuccess(yield* requestMove(turn, first, target, false))) continue
+    turn.tx.rollback(start)
+    return false
+  }
+  return true
 }

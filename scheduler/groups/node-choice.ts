@@ -1,0 +1,165 @@
+// Chooses the node of a group's tasks.
+
+import type { Work } from "../../core/files/work.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isLeaving, type Task } from "../../core/model/task.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { isLost } from "../orchestrator/nodes.ts"
+import { nodeWithFolder, writesToHost } from "../placement/host-folders.ts"
+import { penaltyOf } from "../placement/last-resort.ts"
+import type { NodeIndex } from "../placement/node-index.ts"
+import type { NodeInfo } from "../placement/node-info.ts"
+import { Pipeline } from "../placement/pipeline.ts"
+import { compareRanks } from "../placement/ranking.ts"
+import type { Request } from "../placement/request.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { boundVolumes } from "../volumes/binding.ts"
+import { claimsOfTask } from "../volumes/claims.ts"
+import { preferredNodes } from "../volumes/preference.ts"
+import { type Member, tasksOf } from "./graph.ts"
+
+/** A task of a group that is to run. */
+export interface Wanted {
+  readonly member: Member
+  readonly task: Task
+  readonly request: Request
+  /** Where its protected volumes are, or will be after their move. */
+  readonly home: string | undefined
+  /** Where its other data is. It never leaves that for its group. */
+  readonly data: string | undefined
+  /** Where it would go alone, for volumes that it can do without. */
+  readonly preferred: string | undefined
+}
+
+/** The tasks of a group, or of one of its parts. */
+export interface Crew {
+  readonly wanted: ReadonlyArray<Wanted>
+  /** Those that occupy a node, even if they are to stop. */
+  readonly alive: ReadonlyArray<{ readonly nodeId: string | undefined; readonly request: Request }>
+}
+
+export function crewOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<Member>): Crew {
+  const tasks = members
+    .filter(({ service }) => !modeOf(service.Spec).startsWith("global"))
+    .flatMap((member) =>
+      tasksOf(reader, member).map((task) => ({ member, task, request: nodes.requestOf(reader, task) })),
+    )
+  return {
+    wanted: tasks
+      .filter(({ task }) => isDesiredRunning(task) && !isLeaving(task))
+      .map((entry) => ({ ...entry, home: homeOf(reader, entry.task), ...dataOf(reader, entry.task) })),
+    alive: tasks.filter(({ task }) => mayBeAlive(task)).map(({ task, request }) => ({ nodeId: task.NodeID, request })),
+  }
+}
+
+export const joinCrews = (crews: ReadonlyArray<Crew>): Crew => ({
+  wanted: crews.flatMap(({ wanted }) => wanted),
+  alive: crews.flatMap(({ alive }) => alive),
+})
+
+function homeOf(reader: Reader, task: Task): string | undefined {
+  const volume = boundVolumes(reader, task).find(({ Fixed }) => Fixed)
+  const isLeft = isLost(reader.get("nodes", volume?.Home ?? ""))
+  return (isLeft && volume?.Move?.To) || volume?.Home
+}
+
+function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> {
+  const writesToVolume = claimsOfTask(reader, task).some(({ mount, label }) => !mount.ReadOnly && label !== "per-node")
+  if (mayBeAlive(task))
+    return {
+      data: writesToVolume || writesToHost(specOf(reader, task)) ? task.NodeID : undefined,
+      preferred: undefined,
+    }
+
+  const preferred = preferredNodes(reader, task, new Map())[0]?.nodeId
+  const data = (writesToVolume ? preferred : undefined) ?? nodeWithFolder(reader, task)
+  return { data: isLost(reader.get("nodes", data ?? "")) ? undefined : data, preferred }
+}
+
+/** Whether the task could run on the node, if that were ready and empty. */
+export const suits = (info: NodeInfo, request: Request): boolean =>
+  new Pipeline(request).verdicts(info).every(({ filter, passes }) => passes || filter.varies || filter.name === "ready")
+
+/** The choices of one turn. Nodes reserve nothing for them before the next step, so they are counted here. */
+export class NodeChoice {
+  readonly #nodes: NodeIndex
+  readonly #isOverdue: (info: NodeInfo) => boolean
+  /** By node: the tasks that will come to it. */
+  readonly #promised = new Map<string, Array<Wanted>>()
+
+  constructor(nodes: NodeIndex, isOverdue: (info: NodeInfo) => boolean) {
+    this.#nodes = nodes
+    this.#isOverdue = isOverdue
+  }
+
+  /** The best node for a part of a group. Its own needs decide, then those of the whole group, then the load. */
+  *choose(part: Crew, group: Crew): Work<NodeInfo | undefined> {
+    let best: { readonly info: NodeInfo; readonly rank: ReadonlyArray<number> } | undefined
+    for (const info of this.#nodes.present()) {
+      yield group.wanted.length
+      if (!isCandidate(info, part)) continue
+      const rank = [
+        ...this.#fit(info, part),
+        -count(part, ({ preferred }) => preferred === info.id),
+        ...this.#fit(info, group),
+        -group.alive.filter(({ nodeId }) => nodeId === info.id).length,
+        count(group, ({ task, request }) => !mayBeAlive(task) && !new Pipeline(request).passes(info)),
+        Math.max(0, ...group.wanted.map(({ request }) => penaltyOf(request, info, this.#isOverdue(info)))),
+        info.tasks + (this.#promised.get(info.id)?.length ?? 0),
+      ]
+      if (best === undefined || compareRanks(rank, best.rank) < 0) best = { info, rank }
+    }
+    if (best === undefined) return undefined
+
+    const { id } = best.info
+    const coming = part.wanted.filter(({ task, home = id }) => !mayBeAlive(task) && home === id)
+    this.#promised.set(id, [...(this.#promised.get(id) ?? []), ...coming])
+    return best.info
+  }
+
+  /** Lower is better. */
+  #fit(info: NodeInfo, crew: Crew): ReadonlyArray<number> {
+    const promised = this.#promised.get(info.id) ?? []
+    return [
+      -count(crew, ({ home }) => home === info.id),
+      count(crew, ({ request }) => !suits(info, request)),
+      -count(crew, ({ data }) => data === info.id),
+      Number(!this.hasRoom(info, crew)),
+      -count(crew, (entry) => entry.task.NodeID === info.id || promised.includes(entry)),
+    ]
+  }
+
+  /** Whether all of these tasks fit, once those that they replace have stopped. */
+  hasRoom(info: NodeInfo, { wanted, alive }: Crew): boolean {
+    // A start-first update has two tasks in a slot, of which one stays.
+    const own = [...new Set(wanted.map(({ member }) => member))].flatMap((member) =>
+      wanted.filter((entry) => entry.member === member).slice(-replicasOf(member.service.Spec)),
+    )
+    const others = (this.#promised.get(info.id) ?? []).filter((entry) => !wanted.includes(entry))
+    const held = alive.filter(({ nodeId }) => nodeId === info.id)
+
+    const sum = (tasks: ReadonlyArray<{ readonly request: Request }>, key: "nanoCpus" | "memoryBytes"): number =>
+      tasks.reduce((total, { request }) => total + request[key], 0)
+    const fits = (key: "nanoCpus" | "memoryBytes", free: number): boolean =>
+      sum(own, key) === 0 || sum(own, key) <= free + sum(held, key) - sum(others, key)
+    const hasPort = (tasks: ReadonlyArray<{ readonly request: Request }>, port: string): boolean =>
+      tasks.some(({ request }) => request.hostPorts.includes(port))
+    const isFree = (port: string): boolean => (!info.hasHostPort(port) || hasPort(held, port)) && !hasPort(others, port)
+
+    return (
+      fits("nanoCpus", info.freeNanoCpus) &&
+      fits("memoryBytes", info.freeMemoryBytes) &&
+      own.every(({ request }) => request.hostPorts.every(isFree))
+    )
+  }
+}
+
+const count = ({ wanted }: Crew, test: (entry: Wanted) => boolean): number => wanted.filter(test).length
+
+/** A group stays on a node that is paused, or has yet to register with a new leader, unless it is better off elsewhere. */
+function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: Crew): boolean {
+  if (isOpen || isLost(node)) return isOpen
+  if (wanted.some(({ home }) => home === id)) return true
+  const canWait = node?.Status.State === "unknown" || wanted.every(({ task }) => task.Status.State !== "pending")
+  return canWait && wanted.some(({ task }) => task.NodeID === id)
+}

@@ -1,0 +1,177 @@
+// Groups that are on several nodes, and what unites them. A move stops services, so as a rule the user starts it.
+
+import { modeOf } from "../../core/model/defaults.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { isLost } from "../orchestrator/nodes.ts"
+import { isTaskDirty } from "../orchestrator/update/dirty.ts"
+import { writesToHost } from "../placement/host-folders.ts"
+import { compareRanks } from "../placement/ranking.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { bindingOf, canRunOn } from "../volumes/binding.ts"
+import { claimsOfService } from "../volumes/claims.ts"
+import { noteClaims } from "../volumes/homes.ts"
+import { reasonToLeave } from "../volumes/move-steps.ts"
+import { hostOf } from "../volumes/records.ts"
+import { type VolumeGroup, volumeGroupOf } from "../volumes/targets.ts"
+import { type Group, type Member, type Reach, servicesOf, TieGraph, tasksOf } from "./graph.ts"
+
+export interface ShownGroup {
+  readonly Services: ReadonlyArray<string>
+  /** Only in a preview: the release creates it, or changes its services or the reason for its split. */
+  readonly IsNew?: true
+  /** Only if they do not run on one node: a sentence that says why, and what unites them. */
+  readonly Split?: string
+  /** The commands in that sentence. */
+  readonly Commands?: ReadonlyArray<string>
+}
+
+/** Project files that nothing has written are the same on every node. */
+const neededTies: Reach = ({ kind }) => kind !== "path"
+
+/** The groups of these services that have more than one service. */
+export function showGroups(reader: Reader, services: ReadonlyArray<Service>): ReadonlyArray<ShownGroup> {
+  if (!policyOf(reader).honoursComposeKeys) return []
+  const graph = new TieGraph(reader)
+  const seen = new Set<Member>()
+  return services.flatMap((service) => {
+    const member = graph.memberOf({ service, slot: 1 })
+    if (seen.has(member)) return []
+    const group = graph.groupOf(member, neededTies)
+    for (const other of group.members) seen.add(other)
+
+    const Services = servicesOf(group).map(({ Spec }) => Spec.Name)
+    return Services.length > 1 ? { Services, ...splitOf(reader, group) } : []
+  })
+}
+
+/** The groups of a stack's specs, also before their tasks exist. It records their volumes, so roll the transaction back. */
+export function previewGroups(
+  tx: Transaction,
+  stack: string,
+  before: ReadonlyArray<ShownGroup> = [],
+): ReadonlyArray<ShownGroup> {
+  const services = tx.find("services", "stack", stack)
+  if (!hasThirdFormat(tx)) return []
+  for (const service of services) noteClaims(tx, service.Spec.Name, claimsOfService(tx, service, 1))
+  return showGroups(tx, services).map((group) => {
+    const isKnown = before.some(
+      ({ Services, Split }) => Services.join() === group.Services.join() && Split === group.Split,
+    )
+    return isKnown ? group : { ...group, IsNew: true }
+  })
+}
+
+/** The volumes that have a home, as they would move. */
+export function movingParts(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): ReadonlyArray<VolumeGroup> {
+  const parts: Array<VolumeGroup> = []
+  for (const record of volumes) {
+    const isCovered = parts.some((part) => part.volumes.some(({ ID }) => ID === record.ID))
+    if (record.Fixed && !isCovered) parts.push(volumeGroupOf(reader, record))
+  }
+  return parts
+}
+
+export const homeOfPart = ({ volumes }: VolumeGroup): string => volumes[0]?.Home ?? ""
+
+/** Whether a move has taken data from this node. To bring it back would undo what somebody has asked for. */
+export const wasLeft = (volumes: ReadonlyArray<VolumeRecord>, nodeId: string): boolean =>
+  volumes.some((record) => {
+    const { Home, LastMove } = record
+    return !isPath(record) && Home !== nodeId && LastMove?.Result === "moved" && LastMove.From === nodeId
+  })
+
+/** Written project files are small beside a database. */
+const isPath = ({ Origin }: VolumeRecord): boolean => Origin?.Kind === "path"
+
+/** How good a node is for these volumes to meet at. Lower is better. */
+export function meetingRank(
+  reader: Reader,
+  volumes: ReadonlyArray<VolumeRecord>,
+  nodeId: string,
+): ReadonlyArray<number> {
+  const here = volumes.filter(({ Home }) => Home === nodeId)
+  return [
+    -here.filter((record) => bindingOf(reader, record).policy === "stay").length,
+    Number(here.length === 0),
+    Number(wasLeft(volumes, nodeId)),
+    -here.filter((record) => !isPath(record)).length,
+  ]
+}
+
+/** Where a service of a group is. */
+interface Place {
+  readonly service: Service
+  readonly nodeId: string
+  /** It goes where a volume goes. */
+  readonly isBound: boolean
+  /** It has files there that no move takes along. */
+  readonly isRooted: boolean
+}
+
+function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Commands"> {
+  const services = servicesOf(group).filter(({ Spec }) => !modeOf(Spec).startsWith("global"))
+  const belong = `${services.map(({ Spec }) => Spec.Name).join(", ")} belong on one node`
+  const suitable = [...reader.all("nodes")].filter((node) => services.every((service) => canRunOn(service, node)))
+  const canEachRun = services.every((service) => [...reader.all("nodes")].some((node) => canRunOn(service, node)))
+  if (suitable.length === 0) return canEachRun ? { Split: `${belong}, but no node suits them all` } : {}
+
+  const parts = movingParts(reader, group.volumes)
+  const places = services.flatMap((service) => placesOf(reader, service, parts))
+  const nodeIds = [...new Set([...parts.map(homeOfPart), ...places.map(({ nodeId }) => nodeId)])]
+  const isUnderWay = (part: VolumeGroup): boolean =>
+    part.volumes.some(({ Move }) => Move) || reasonToLeave(reader, part) !== undefined
+  // A lost node is the problem, and a move would start nothing.
+  if (parts.some(isUnderWay) || nodeIds.some((id) => isLost(reader.get("nodes", id)))) return {}
+
+  const volumes = parts.flatMap((part) => part.volumes)
+  const rank = (id: string): ReadonlyArray<number> => {
+    const here = places.filter(({ nodeId }) => nodeId === id)
+    return [-here.filter(({ isRooted }) => isRooted).length, ...meetingRank(reader, volumes, id), -here.length]
+  }
+  const [target] = suitable
+    .flatMap((node) => (isLost(node) ? [] : node.ID))
+    .sort((a, b) => compareRanks(rank(a), rank(b)))
+  if (target === undefined || nodeIds.every((id) => id === target)) return {}
+
+  const host = hostOf(reader, target)
+  const hosts = nodeIds.map((id) => hostOf(reader, id)).sort()
+  const state = hosts.length > 1 ? `are on ${hosts.join(" and ")}` : `not all of them can run on ${hosts.join("")}`
+  const away = places.filter(({ nodeId }) => nodeId !== target)
+  const rooted = away.find(({ isRooted }) => isRooted)
+  if (rooted) {
+    const files = `${rooted.service.Spec.Name} has files on ${hostOf(reader, rooted.nodeId)} that no move takes along`
+    return { Split: `${belong}, but ${state}. ${files}: copy them to ${host}, and constrain it to that node` }
+  }
+
+  const Commands = [
+    ...parts.flatMap((part) =>
+      homeOfPart(part) === target ? [] : `drydock volume move ${part.volumes[0]?.ID} ${host}`,
+    ),
+    ...new Set(
+      away.flatMap(({ service, isBound }) => (isBound ? [] : `drydock service update --force ${service.Spec.Name}`)),
+    ),
+  ]
+  const advice = `To unite them, run ${Commands.map((command) => `'${command}'`).join(", then ")}`
+  return { Split: `${belong}, but ${state}. ${advice}`, Commands }
+}
+
+function placesOf(reader: Reader, service: Service, parts: ReadonlyArray<VolumeGroup>): ReadonlyArray<Place> {
+  const isHostWriter = writesToHost(service.Spec.TaskTemplate)
+  const own = parts.filter(({ users, guests }) => [...users, ...guests].some((user) => user.service.ID === service.ID))
+  if (own.length > 0)
+    return own.map((part) => ({ service, nodeId: homeOfPart(part), isBound: true, isRooted: isHostWriter }))
+
+  const isRooted =
+    isHostWriter ||
+    claimsOfService(reader, service, 1).some(({ mount, label }) => !mount.ReadOnly && label !== "per-node")
+  // A task that is about to be replaced, or that is a job, finds its group when it next starts.
+  return tasksOf(reader, { service })
+    .filter((task) => isDesiredRunning(task) && mayBeAlive(task) && task.JobIteration === undefined)
+    .filter((task) => isRooted || !isTaskDirty(reader, service, task))
+    .map(({ NodeID = "" }) => ({ service, nodeId: NodeID, isBound: false, isRooted }))
+}

@@ -1,0 +1,178 @@
+import { scan, type Work } from "../../core/files/work.ts"
+import { isTerminal, type Task } from "../../core/model/task.ts"
+import { mayHaveTies } from "../../core/model/together.ts"
+import type { Applied } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import type { CycleInput } from "../loop.ts"
+import type { IsOverdue } from "../placement/last-resort.ts"
+import type { NodeIndex } from "../placement/node-index.ts"
+import type { NodeInfo } from "../placement/node-info.ts"
+import { Pipeline } from "../placement/pipeline.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { mayHaveClaims } from "../volumes/claims.ts"
+import { awaitsSurvey } from "../volumes/preference.ts"
+import { firmTies, type Group, type Member, servicesOf, TieGraph } from "./graph.ts"
+import { type Crew, crewOf, joinCrews, NodeChoice, suits, type Wanted } from "./node-choice.ts"
+
+interface Turn {
+  readonly tx: Transaction
+  readonly nodes: NodeIndex
+  readonly graph: TieGraph
+  readonly choice: NodeChoice
+}
+
+/** A replica whose group has to be looked at. */
+type Replica = Pick<Task, "ServiceID" | "Slot">
+
+/**
+ * Keeps each group on one node. It gives pending tasks that node, which it chooses with the tasks in mind that still
+ * wait for others. It replaces those that run elsewhere and may follow. A task never leaves its data for its group.
+ */
+export class Together {
+  readonly #isOverdue: IsOverdue
+  /** One replica of each group that has a task which waits for room or for a node. As a rule there are none. */
+  #unsettled: Array<Replica> = []
+
+  constructor(isOverdue: IsOverdue = () => false) {
+    this.#isOverdue = isOverdue
+  }
+
+  *gather(input: CycleInput, nodes: NodeIndex): Work<void> {
+    const { tx, now } = input
+    const due = yield* this.#due(input)
+    if (due.length === 0 || !policyOf(tx).honoursComposeKeys) return
+
+    const graph = new TieGraph(tx)
+    const turn = { tx, nodes, graph, choice: new NodeChoice(nodes, ({ id }) => this.#isOverdue(now, id)) }
+    const seen = new Set<Member>()
+    const memberFor = ({ ServiceID, Slot }: Replica): Member | undefined => {
+      const service = tx.get("services", ServiceID)
+      return service && graph.memberOf({ service, slot: Slot })
+    }
+
+    const unsettled: Array<Replica> = []
+    for (const replica of due) {
+      yield
+      const member = memberFor(replica)
+      if (member === undefined || seen.has(member)) continue
+      const group = graph.groupOf(member)
+      for (const other of group.members) seen.add(other)
+      if (servicesOf(group).length > 1 && !(yield* gatherGroup(turn, group))) unsettled.push(replica)
+    }
+    const others = this.#unsettled.filter((replica) => {
+      const member = memberFor(replica)
+      return member !== undefined && !seen.has(member)
+    })
+    this.#unsettled = [...others, ...unsettled]
+  }
+
+  *#due({ tx, first, changes }: CycleInput): Work<ReadonlyArray<Replica>> {
+    const due: Array<Replica> = []
+    const noteTask = (task: Task): void => {
+      const service = tx.get("services", task.ServiceID)
+      if (service === undefined) return
+      if (mayHaveTies(service.Spec) || (isToBePlaced(task) && mayHaveClaims(tx, task))) due.push(task)
+    }
+    if (first) yield* scan(tx.all("tasks"), noteTask)
+    yield* scan(changes, ({ table, id, after }) => {
+      if (table === "tasks" && after) noteTask(after)
+      if (table === "services" && after && mayHaveTies(after.Spec)) due.push({ ServiceID: id, Slot: 1 })
+    })
+    return this.#unsettled.length > 0 && changes.some(mayChangeChoice) ? [...due, ...this.#unsettled] : due
+  }
+}
+
+const mayChangeChoice = ({ table, after }: Applied): boolean =>
+  table === "tasks"
+    ? after === undefined || isTerminal(after.Status.State)
+    : table === "nodes" || table === "volumes" || table === "services"
+
+const isToBePlaced = (task: Task): boolean =>
+  task.Status.State === "pending" && task.WaitsFor === undefined && isDesiredRunning(task)
+
+/** Returns whether nothing is left to do. */
+function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
+  const parts = partsOf(turn, group)
+  const whole = joinCrews(parts)
+  const movable = new Set(parts.flatMap((part) => movableIn(turn, part)))
+  for (const part of parts) if (isUnited(part.wanted)) for (const entry of part.wanted) noteTie(turn, entry)
+  if (movable.size === 0) return true
+
+  // Parts that have a place go first, so that the others know what room is left beside them.
+  const hasPlace = ({ wanted }: Crew): boolean => wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
+  for (const part of parts.toSorted((a, b) => Number(hasPlace(b)) - Number(hasPlace(a)))) {
+    const info = yield* turn.choice.choose(part, whole)
+    for (const entry of part.wanted) if (info && movable.has(entry)) bring(turn, entry, part, info)
+  }
+  return false
+}
+
+function partsOf({ tx, nodes, graph }: Turn, { members }: Group): ReadonlyArray<Crew> {
+  const parts: Array<Crew> = []
+  const left = new Set(members)
+  for (const member of left) {
+    const part = graph.groupOf(member, firmTies)
+    for (const other of part.members) left.delete(other)
+    parts.push(crewOf(tx, nodes, part.members))
+  }
+  return parts
+}
+
+const isUnited = (wanted: ReadonlyArray<Wanted>): boolean =>
+  wanted.every(({ task }) => mayBeAlive(task) && task.NodeID === wanted[0]?.task.NodeID)
+
+const hasTie = ({ graph }: Turn, { member }: Wanted, kind: "key" | "loopback"): boolean =>
+  graph.tiesOf(member.service).some((tie) => tie.kind === kind && tie.isFirm)
+
+/** The tasks without data that need a node, or have one and may be replaced for their group. */
+function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
+  const isSplit = !isUnited(wanted)
+  const isApartFromKey = (entry: Wanted): boolean => {
+    const { members } = turn.graph.groupOf(entry.member, ({ kind }) => kind === "key")
+    return !isUnited(wanted.filter(({ member }) => members.includes(member)))
+  }
+
+  return wanted.filter((entry) => {
+    const { task, home, data } = entry
+    if ((home ?? data) !== undefined) return false
+    if (!mayBeAlive(task)) return isToBePlaced(task)
+    // A job finishes where it is.
+    if (!isSplit || task.JobIteration !== undefined) return false
+    if (task.FollowsGroup && hasTie(turn, entry, "loopback")) return true
+    return hasTie(turn, entry, "key") && isApartFromKey(entry)
+  })
+}
+
+function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
+  const { tx, choice } = turn
+  const { task, request } = entry
+  if (task.NodeID === info.id || !suits(info, request)) return
+  const passes = new Pipeline(request).passes(info)
+
+  if (mayBeAlive(task)) {
+    // No task is stopped for a node that cannot take it.
+    if (passes && task.Status.State === "running") change(tx, task, { Moving: true })
+    return
+  }
+  // Only a key makes a task wait for room that may never come.
+  const mayWait = hasTie(turn, entry, "key") || (choice.hasRoom(info, part) && isAboutToFit(info, part))
+  if (!(passes || mayWait) || awaitsSurvey(tx, task)) return
+  change(tx, task, { NodeID: info.id })
+  noteTie(turn, entry)
+}
+
+/** The node has yet to register with a new leader, or a task that is replaced still holds its ports and reservations. */
+const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>
+  node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
+
+/** A loopback port moves only a task that it has placed or found beside its group, so a new tie restarts nothing. */
+function noteTie(turn: Turn, entry: Wanted): void {
+  const { task, home, data } = entry
+  const mayFollow = (home ?? data) === undefined && hasTie(turn, entry, "loopback")
+  if (mayFollow && !task.FollowsGroup) change(turn.tx, task, { FollowsGroup: true })
+}
+
+function change(tx: Transaction, task: Task, fields: Partial<Task>): void {
+  tx.update("tasks", { ...(tx.get("tasks", task.ID) ?? task), ...fields })
+}
