@@ -6,9 +6,9 @@ import { hostNames, Site, server, socket } from "./site.ts"
 
 /** Each is written once for the project, so that services share it by drawing the same one. */
 const mounts = {
-  a: "a:/a",
-  b: "b:/b",
-  c: "c:/c",
+  a: "rows:/rows",
+  b: "pages:/pages",
+  c: "uploads:/uploads",
   path: "./site:/site",
   anonymous: "/own",
   folder: "/srv/shop:/folder",
@@ -48,6 +48,7 @@ type Drawn<A> = A extends fc.Arbitrary<infer Value> ? Value : never
 type Service = Drawn<typeof services> & { readonly key: string; readonly command?: string; readonly version?: number }
 
 const targetOf = (name: MountName): string => mounts[name].replace(/.*:/, "")
+const isNamed = (name: MountName): boolean => /^\w+:/.test(mounts[name])
 const isFolder = (name: MountName): boolean => name === "folder" || name === "inner"
 const writes = ({ name, isReadOnly }: Service["mounts"][number]): boolean => !isReadOnly || name === "anonymous"
 
@@ -76,7 +77,7 @@ function areTied(a: Service, b: Service): boolean {
   return a.mounts.some((mine) =>
     b.mounts.some((theirs) => {
       if (isFolder(mine.name)) return isFolder(theirs.name) && (writes(mine) || writes(theirs))
-      return mine.name === theirs.name && mine.name.length === 1
+      return mine.name === theirs.name && isNamed(mine.name)
     }),
   )
 }
