@@ -1,6 +1,7 @@
 // Groups that are on several nodes, and what unites them. A move stops services, so as a rule the user starts it.
 
-import { modeOf } from "../../core/model/defaults.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasThirdFormat } from "../../core/store/cluster-format.ts"
@@ -115,9 +116,10 @@ interface Place {
 
 function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Commands"> {
   const services = servicesOf(group).filter(({ Spec }) => !modeOf(Spec).startsWith("global"))
+  if (services.length < 2) return {}
   const belong = `${services.map(({ Spec }) => Spec.Name).join(", ")} belong on one node`
-  const suitable = [...reader.all("nodes")].filter((node) => services.every((service) => canRunOn(service, node)))
-  const canEachRun = services.every((service) => [...reader.all("nodes")].some((node) => canRunOn(service, node)))
+  const suitable = [...reader.all("nodes")].filter((node) => suitsAll(services, node))
+  const canEachRun = services.every((service) => [...reader.all("nodes")].some((node) => suitsAll([service], node)))
   if (suitable.length === 0) return canEachRun ? { Split: `${belong}, but no node suits them all` } : {}
 
   const parts = movingParts(reader, group.volumes)
@@ -158,6 +160,17 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
   ]
   const advice = `To unite them, run ${Commands.map((command) => `'${command}'`).join(", then ")}`
   return { Split: `${belong}, but ${state}. ${advice}`, Commands }
+}
+
+/** Whether they could all run on the node if it had no other tasks. */
+function suitsAll(services: ReadonlyArray<Service>, node: Node): boolean {
+  const servers = services.filter(({ Spec }) => modeOf(Spec) === "replicated")
+  const fits = (resource: "NanoCPUs" | "MemoryBytes"): boolean =>
+    servers.reduce(
+      (sum, { Spec }) => sum + replicasOf(Spec) * (Spec.TaskTemplate.Resources?.Reservations?.[resource] ?? 0),
+      0,
+    ) <= node.Description.Resources[resource]
+  return services.every((service) => canRunOn(service, node)) && fits("NanoCPUs") && fits("MemoryBytes")
 }
 
 function placesOf(reader: Reader, service: Service, parts: ReadonlyArray<VolumeGroup>): ReadonlyArray<Place> {

@@ -147,19 +147,23 @@ function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
 function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
   const { tx, choice } = turn
   const { task, request } = entry
-  if (task.NodeID === info.id || !suits(info, request)) return
   const passes = new Pipeline(request).passes(info)
-
   if (mayBeAlive(task)) {
     // No task is stopped for a node that cannot take it.
-    if (passes && task.Status.State === "running") change(tx, task, { Moving: true })
+    if (task.NodeID !== info.id && passes && task.Status.State === "running") change(tx, task, { Moving: true })
     return
   }
-  // Only a key makes a task wait for room that may never come.
+  if (awaitsSurvey(tx, task)) return
+
+  // Only a key makes a task wait for room that may never come. Otherwise it is placed like any task, and `why` reports the split.
   const mayWait = hasTie(turn, entry, "key") || (choice.hasRoom(info, part) && isAboutToFit(info, part))
-  if (!(passes || mayWait) || awaitsSurvey(tx, task)) return
-  change(tx, task, { NodeID: info.id })
-  noteTie(turn, entry)
+  if (passes || (mayWait && suits(info, request))) {
+    if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
+    noteTie(turn, entry)
+  } else if (task.NodeID !== undefined) {
+    const { NodeID: _, ...unplaced } = task
+    tx.update("tasks", unplaced)
+  }
 }
 
 /** The node has yet to register with a new leader, or a task that is replaced still holds its ports and reservations. */

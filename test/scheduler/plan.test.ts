@@ -1,8 +1,12 @@
 import { describe, expect, it, vi } from "vitest"
 import { complete, each } from "../../core/files/work.ts"
+import { limits } from "../../core/limits.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { Portion, WorkMeter } from "../../core/portion.ts"
 import { Random } from "../../core/random.ts"
+import { ClusterStore } from "../../core/store/store.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { Together } from "../../scheduler/groups/together.ts"
 import { withNewSpec } from "../../scheduler/orchestrator/spec-versions.ts"
 import { NodeInfo } from "../../scheduler/placement/node-info.ts"
 import { planOf } from "../../scheduler/plan/plan.ts"
@@ -29,6 +33,43 @@ describe("a plan", () => {
     const before = world.store.encode()
     plan(world, image(id, "app:2"))
     expect(world.store.encode()).toEqual(before)
+  })
+
+  it("reads no more of its copy in one portion than a leader's other work does", () => {
+    const world = new World()
+    world.nodes(3)
+    const id = world.create("web", replicas(100))
+    world.run(10_000)
+    const work = planOf(world.store, world.now, new Random("plan"), (tx) => each([tx], image(id, "app:2")))
+    const portion = new Portion(new WorkMeter())
+    const reads = vi.spyOn(ClusterStore.prototype, "get")
+    let most = 0
+    for (let isDone = false; !isDone; portion.renew()) {
+      reads.mockClear()
+      isDone = portion.run(work) !== undefined
+      most = Math.max(most, reads.mock.calls.length)
+    }
+    reads.mockRestore()
+    expect(most).toBeLessThanOrEqual(limits.workPerPortion)
+  })
+
+  it("gives up soon if the control loops go in circles", () => {
+    const world = new World()
+    world.nodes(2)
+    world.create("web", replicas(1))
+    world.run(10_000)
+    // A fault that stops the task whenever it runs.
+    const turn = vi.spyOn(Together.prototype, "gather").mockImplementation(({ tx }) =>
+      each([...tx.all("tasks")], (task) => {
+        const isRunning = task.DesiredState === "running" && task.Status.State === "running"
+        if (isRunning) tx.update("tasks", { ...task, Status: { ...task.Status, State: "failed" } })
+      }),
+    )
+    const { Duration_ms } = plan(world, () => {})
+    const turns = turn.mock.calls.length
+    turn.mockRestore()
+    expect(Duration_ms).toBeUndefined()
+    expect(turns).toBeLessThan(1_000)
   })
 
   it("of a rolling update tells which tasks restart, one after the other, with the delays between", () => {

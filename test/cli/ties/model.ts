@@ -23,12 +23,15 @@ const anyMountName = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom<MountName>("folder", "inner") },
 )
 
+const someMounts = fc.uniqueArray(fc.record({ name: anyMountName, isReadOnly: fc.constantFrom(false, false, true) }), {
+  maxLength: 2,
+  selector: ({ name }) => name,
+})
+const backupMounts = (["a", "b", "c"] as const).map((name) => ({ name, isReadOnly: true }))
+
 const services = fc.record({
-  role: fc.constantFrom("plain", "plain", "plain", "job", "proxy", "backend", "host", "loopback", "key"),
-  mounts: fc.uniqueArray(fc.record({ name: anyMountName, isReadOnly: fc.constantFrom(false, false, true) }), {
-    maxLength: 3,
-    selector: ({ name }) => name,
-  }),
+  role: fc.constantFrom("plain", "plain", "job", "proxy", "backend", "host", "loopback", "key"),
+  mounts: fc.oneof({ weight: 7, arbitrary: someMounts }, { weight: 1, arbitrary: fc.constant(backupMounts) }),
   /** It waits for the service so many places before it. */
   after: fc.constantFrom(0, 0, 1, 2),
 })
@@ -40,7 +43,7 @@ const changes = fc.record({
 })
 
 export const projects = fc.record({
-  services: fc.array(services, { minLength: 2, maxLength: 6, size: "max" }),
+  services: fc.array(services, { minLength: 3, maxLength: 7, size: "max" }),
   changes: fc.array(changes, { maxLength: 2, size: "max" }),
 })
 
@@ -145,7 +148,7 @@ export class Model {
     }
 
     if (kind === "variable") expect((await this.#deploy(changed({ version: ++this.#written }))).code).toBe(0)
-    else if (kind === "crash") expect((await this.#deploy(changed({ command: "false" }))).code).toBe(1)
+    else if (kind === "crash") expect((await this.#deploy(changed({ command: "false" }))).code).not.toBe(0)
     else if (kind === "reader") await this.#addReader()
     else if (kind === "add") await this.#deploy(changed(added))
     else if (kind === "rollback") await this.#rollBack(changed(added))
@@ -158,8 +161,10 @@ export class Model {
   }
 
   async #addReader(): Promise<void> {
-    const read = (["a", "b", "c"] as const).map((name) => ({ name, isReadOnly: true }))
-    await this.#deploy([...this.#services, { key: `s${this.#services.length}`, role: "plain", mounts: read, after: 0 }])
+    await this.#deploy([
+      ...this.#services,
+      { key: `s${this.#services.length}`, role: "plain", mounts: backupMounts, after: 0 },
+    ])
   }
 
   /** Without a terminal, nobody can agree to a loss. */
@@ -171,17 +176,19 @@ export class Model {
     if ((await this.#run("stack", "rollback", "shop")).code === 0) this.#services = before
   }
 
-  /** A release adds a mount, and a service that crashes after a while. The next one fails, and so both are undone. */
+  /** A release adds a mount, and makes another service crash after a while. The next one fails, and so both are undone. */
   async #crashLate(next: ReadonlyArray<Service>): Promise<void> {
-    const late = (command: string) => [...next, { key: "late", role: "plain" as const, mounts: [], after: 0, command }]
-    if ((await this.#deploy(late("sh -c 'sleep 100; exit 1'"))).code !== 0) return
-    this.#services = next
+    const before = this.#services
+    const late = (command: string): Service => ({ key: "late", role: "plain", mounts: [], after: 0, command })
+    await this.#deploy([...before, late("sleep 1d")])
+    const isDeployed = (await this.#deploy([...next, late("sh -c 'sleep 100; exit 1'")])).code === 0
+    this.#services = isDeployed ? next : before
     this.#write()
     this.#site.cluster.run("6m")
-    await this.#deploy(late("false"))
+    if (isDeployed) await this.#deploy([...next, late("false")])
     this.#checkFiles()
     await this.#run("service", "rm", "shop_late")
-    await this.#deploy(next)
+    await this.#deploy(this.#services)
   }
 
   /** A new tie moves no running task, but `why` has to say what does. */

@@ -81,6 +81,20 @@ describe("a volume that follows", () => {
     expect(cluster.running("db")).toEqual(before)
   })
 
+  it("is halted and reported if its drain fails again and again, while its task runs on", () => {
+    const { cluster, volume, seen, move } = database("follow")
+    const before = cluster.running("db")
+    cluster.apply({ type: "disk", host: "worker2", full: true })
+    cluster.drain("worker1")
+    cluster.run(seconds(600))
+    expect(volume()?.Status).toMatch(/no space left.*not retried, because it has failed 8 times.*drydock volume move/)
+    expect(cluster.running("db")).toEqual(before)
+
+    cluster.apply({ type: "disk", host: "worker2" })
+    move()
+    expect(seen()).toEqual(["worker2: first"])
+  })
+
   it("stops its task at most three times, and then waits for the user to retry", () => {
     const { cluster, reaches, volume, seen, move } = database("follow")
     cluster.drain("worker1")
