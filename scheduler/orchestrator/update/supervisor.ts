@@ -139,7 +139,7 @@ export class UpdateSupervisor implements ControlLoop {
     if (service && outcome === "completed") completed(turn.tx, service)
     if (outcome !== "going-on") this.#drop(id)
     // If a new task was replaced before it ran, the old task may still be in its slot. Update such slots again.
-    if (service && outcome === "completed" && (yield* hasSurplus(turn.tx, service))) {
+    if (service && outcome === "completed" && (yield* hasUnfinishedSlot(turn.tx, service))) {
       yield* this.#consider(turn, turn.tx.get("services", id) ?? service)
       return
     }
@@ -169,9 +169,9 @@ function* isRefilled(tx: Transaction, { UpdateStatus, ...service }: Service, occ
   return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.length > occupied
 }
 
-/** Whether some slot has more than one task that is to run. */
-function* hasSurplus(tx: Transaction, service: Service): Work<boolean> {
-  return (yield* slotsOf(tx, service)).occupied.some((slot) => slot.length > 1)
+/** Whether some slot has more than one task that is to run, or one that was asked to move while its slot was being updated. */
+function* hasUnfinishedSlot(tx: Transaction, service: Service): Work<boolean> {
+  return (yield* slotsOf(tx, service)).occupied.some((slot) => slot.length > 1 || slot[0]?.Moving)
 }
 
 /** Whether the service's tasks may have to change. Writes that only record an update's progress do not count. */

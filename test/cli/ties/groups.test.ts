@@ -103,6 +103,14 @@ describe("a proxy without data follows the loopback port of its app", () => {
     expect([site.hosts().length, site.containers().length]).toEqual([1, 2])
   })
 
+  it("twice in a row, although its update still waits out its delay", async () => {
+    const { site } = await deployed({ ...services, proxy: { ...proxy, deploy: { update_config: { delay: "2m" } } } })
+    await site.follow(`'drydock volume move shop_data worker1'`)
+    await site.follow(`'drydock volume move shop_data worker2'`)
+    site.cluster.run("3m")
+    expect([site.hosts(), site.containers().length]).toEqual([["worker2"], 2])
+  })
+
   it("back to a node that was down", async () => {
     const { site } = await deployed(services)
     await site.follow(`'drydock volume move shop_data worker1'`)
