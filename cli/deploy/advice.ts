@@ -208,9 +208,7 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
   const data = volumes.map(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name))
   const written = writable.filter((name) => data.includes(scope(namespace, pathKey(name))))
 
-  const unable = nodes.filter(({ Description }) =>
-    /root|cannot see/.test(Description?.Engine?.Labels?.[copyErrorLabel] ?? ""),
-  )
+  const unable = nodes.filter(({ Description }) => Description?.Engine?.Labels?.[copyErrorLabel] !== undefined)
 
   return [
     ...rowFor("data", written, `keeps what was written, so its service ${waitsForNode}`),
@@ -222,7 +220,7 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
     ...rowFor(
       "warning",
       unable.length > 0 ? writable : [],
-      "read-only on nodes whose daemon cannot reach Docker's folder",
+      "some nodes cannot move written files. The copy is read-only where the daemon cannot reach Docker's folder",
     ),
   ]
 }
@@ -308,29 +306,19 @@ export function unnamedVolumes({ loaded, inspected }: BuiltDeployment, key: stri
 }
 
 function unnamedRows(deployment: BuiltDeployment, { changes, isComplete }: News): ReadonlyArray<Row> {
-  const { draft, namespace, inspected, deployed, volumes } = deployment
-  const temporary: Array<string> = []
-  const kept: Array<string> = []
-  const unknown: Array<string> = []
-  for (const spec of draft.services.filter((spec) => !isJobMode(modeOf(spec)))) {
-    const key = descope(namespace, spec.Name)
-    const recorded = volumes.flatMap(({ Origin }) =>
-      Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : [],
+  const { draft, namespace, deployed } = deployment
+  const temporary = draft.services
+    .filter((spec) => !isJobMode(modeOf(spec)))
+    .map(({ Name }) => descope(namespace, Name))
+    .filter((key) => changes(key, /Mounts.*\]$/))
+    .flatMap((key) =>
+      unnamedVolumes(deployment, key).flatMap((path) =>
+        useOf(imageVolume(path)).isDisposable ? `${path} of ${key}` : [],
+      ),
     )
-    for (const Target of unnamedVolumes(deployment, key)) {
-      const { isDisposable, policy } = useOf(imageVolume(Target), spec)
-      if (isDisposable) {
-        if (changes(key, /Mounts.*\]$/)) temporary.push(`${Target} of ${key}`)
-      } else if (changes(key, recorded.includes(Target) ? undefined : /./) && policy !== "per-node")
-        kept.push(`${Target} of ${key}`)
-    }
-    if (isComplete && !inspected.has(key)) unknown.push(key)
-  }
 
   const general: Row = ["data", "what a container stores outside its mounts and volumes is lost at each restart"]
   return [
-    ...rowFor("data", kept, `kept, so its service ${waitsForNode}`),
-    ...rowFor("data", unknown, `if its image declares a volume, that is kept, and the service ${waitsForNode}`),
     ...(isComplete || deployed.length === 0 ? [general] : []),
     ...rowFor("data", temporary, "renewed from the image at each restart"),
   ]

@@ -19,6 +19,7 @@ import { waitForProject } from "./outcome.ts"
 import { previewFor, projectPlanLines } from "./plan.ts"
 import { showSetAside } from "./set-aside.ts"
 import { buildAndShip } from "./shipments.ts"
+import { showWaiting } from "./waiting.ts"
 
 export const command = define({
   usage: "[OPTIONS] [SERVICE...]",
@@ -74,6 +75,7 @@ export const command = define({
       })
       if (dryRun) {
         showPlan(deployed)
+        await showWaiting(cli, built, deployed, true)
         return showEffects(cli, deployed)
       }
 
@@ -85,6 +87,7 @@ export const command = define({
         after: deployment.after,
       }
       await waitForProject(deadline, deployed, options)
+      await showWaiting(cli, built, deployed)
       await showSetAside(deadline.cli, specs.namespace, deployment.volumes)
       await showAddresses(deadline.cli, specs.namespace)
     })

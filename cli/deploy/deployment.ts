@@ -7,16 +7,15 @@ import { projectContainers } from "../../client/compose/state.ts"
 import type { Shipments } from "../../client/deploy/adapt.ts"
 import { singleFile } from "../../client/deploy/contents.ts"
 import { type ConvertedProject, convertProject, imageOf, type ProjectOptions } from "../../client/deploy/convert.ts"
-import { detachedVolumes } from "../../client/deploy/detached-volumes.ts"
 import { type DeployableProject, withDeviceBinds } from "../../client/deploy/load.ts"
 import type { ShippedFiles } from "../../client/deploy/mounts.ts"
 import { ownerLabels } from "../../client/deploy/mounts.ts"
+import { invalidNames } from "../../client/deploy/names.ts"
 import type { PathRefusal } from "../../client/deploy/path-error.ts"
 import type { Answers, ProjectPath } from "../../client/deploy/paths.ts"
 import { mayHaveRun, type PresentService, presentService } from "../../client/deploy/present.ts"
 import { separatedGroups } from "../../client/deploy/proxies.ts"
 import { withKeptReplicas } from "../../client/deploy/replicas.ts"
-import { separatedHomes, separatedWriters, surplusWriters } from "../../client/deploy/separated-data.ts"
 import { type Umasks, umaskLabels, umasksOf } from "../../client/deploy/umask.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
@@ -29,7 +28,8 @@ import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { scope } from "../../core/model/stack.ts"
-import { versionOfLabel } from "../../nodes/protocol/release.ts"
+import { dataFindings } from "../../nodes/manager/stacks/findings.ts"
+import { takesData, versionOfLabel } from "../../nodes/protocol/release.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
 import { checkFormerName } from "../compose/former-name.ts"
@@ -40,8 +40,7 @@ import { Deadline } from "../stack/deadline.ts"
 import { stackFilter } from "../stack/namespace.ts"
 import { type SubmitOptions, submitStack } from "../stack/submit.ts"
 import { volumesIfKnown } from "../volume/cluster.ts"
-import { withParts } from "../written.ts"
-import { exchangedVolumes } from "./exchanged-volumes.ts"
+import { dataQuestions } from "./data-questions.ts"
 import { type HeldTags, heldTags } from "./held-tags.ts"
 import { type ImageSources, planImages } from "./images.ts"
 import { withoutOwnImages } from "./moved-tags.ts"
@@ -66,6 +65,8 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly deployed: ReadonlyArray<ServiceSpec>
   /** The stack's last release when the command began. */
   readonly after: number
+  /** One of its releases has been good. */
+  readonly hasWorked: boolean
   readonly images: ImageSources
   /** The services to deploy. */
   readonly selected: ReadonlyArray<string>
@@ -81,11 +82,7 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
 const placeholder = `drydock.invalid/not/built:${"0".repeat(64)}`
 
 export async function prepareDeployment(caller: Cli, request: Request): Promise<Deployment> {
-  // Which files were read is news only if there are several, such as an override or a .env.
-  const err: Cli["err"] = (text) => {
-    if (!/^read [^,;]*$/.test(String(text))) caller.err(text)
-  }
-  const read = await readProject(withParts(caller, { err }), choiceOf(request), { forSwarm: true }, (input) =>
+  const read = await readProject(caller, choiceOf(request), { forSwarm: true, isBrief: true }, (input) =>
     Result.map(loadWith(request.services, input), (loaded) => ({ ...loaded, input })),
   )
   const { input, ...loaded } = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
@@ -130,7 +127,7 @@ async function prepare(
   const nodes = await api.listNodes(cli.engine)
   const present = await presentServices(cli, namespace)
   const deployed = present.map(({ spec }) => spec)
-  const { Volumes: volumes = [], Unrecorded: unrecorded } = (await volumesIfKnown(cli, namespace)) ?? {}
+  const { Volumes: volumes = [], Unrecorded: unrecorded = [] } = (await volumesIfKnown(cli, namespace)) ?? {}
 
   // A volume that has worked keeps its device, which may hold data on its node.
   const inUse = present.filter(mayHaveRun).flatMap(({ spec }) => mountsOf(spec).flatMap(({ Source }) => Source ?? []))
@@ -160,17 +157,20 @@ async function prepare(
     files: new Map([...planned.seeds, ...uploads.map((path) => [path.name, shippedFiles(path, placeholder)] as const)]),
   })
 
+  // The managers would refuse these too, but without a line or advice.
+  const misnamed = specs ? invalidNames(loaded, specs, deployed.length > 0) : []
+  if (misnamed.length > 0) throw new CliError(`${renderErrors(misnamed, "deploy")}\n\nNothing was built or changed.`)
+
+  const staying = deployed.filter(({ Name }) => !request.prune || specs?.services.some((spec) => spec.Name === Name))
+  const neverRan = present.filter((service) => !mayHaveRun(service)).map(({ spec }) => spec.Name)
+  const findings = specs ? dataFindings(specs.services, staying, { volumes, unrecorded, nodes, neverRan }) : []
   // A path that is refused is missing from the specs.
-  if (specs && refusals.length === 0)
-    refusals.push(...detachedVolumes(specs.services, { ...facts, volumes, unrecorded, flagged }))
-  if (specs && refusals.length === 0) refusals.push(...exchangedVolumes(specs.services, { ...facts, flagged }))
+  if (refusals.length === 0) refusals.push(...dataQuestions(findings, { ...facts, volumes, unrecorded, flagged }))
   const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
   if (specs)
     messages.push(
       ...separatedGroups(specs.services, nodes),
-      ...separatedHomes(specs.services, nodes, volumes),
-      ...separatedWriters(specs.services, nodes, volumes),
-      ...surplusWriters(specs.services, volumes),
+      ...findings.flatMap((finding) => (takesData(finding) ? [] : finding.Message)),
       ...selectionRefusals(loaded, specs, planned.paths, deployed),
       ...(await clusterRefusals(deadline, specs, request.prune)),
     )
@@ -183,7 +183,8 @@ async function prepare(
   const held = heldTags(loaded.project, specs, request.pull ? [] : present, volumes)
   const leakedSecrets = await storedBuildSecrets(cli, loaded)
   deadline.checkInterrupt()
-  return { ...options, after, volumes, images, held, leakedSecrets, draft: specs, ignored }
+  const hasWorked = Releases.some(({ Outcome }) => [undefined, "good", "failed later"].includes(Outcome?.State))
+  return { ...options, after, hasWorked, volumes, images, held, leakedSecrets, draft: specs, ignored }
 }
 
 async function presentServices({ engine, now }: Cli, stack: string): Promise<ReadonlyArray<PresentService>> {

@@ -112,7 +112,7 @@ const isRefusal = ({ status, message }: ResponseError): boolean =>
   [401, 403, 404].includes(status) || message.includes("no basic auth credentials")
 
 /** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
-async function findOnNodes(cli: Cli, image: string, nodes: ReadonlyArray<Node>): Promise<NodeImage | undefined> {
+export async function findOnNodes(cli: Cli, image: string, nodes: ReadonlyArray<Node>): Promise<NodeImage | undefined> {
   const ready = nodes.filter(({ Status }) => Status.State === "ready")
   for (let start = 0; start < ready.length; start += nodesAskedAtOnce) {
     const batch = ready.slice(start, start + nodesAskedAtOnce)

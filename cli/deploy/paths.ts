@@ -2,7 +2,7 @@
 
 import { type Contents, contentsOf, needsUpload } from "../../client/deploy/contents.ts"
 import type { DeployableProject } from "../../client/deploy/load.ts"
-import { hiddenWrites, incompleteCheckout, lostMounts } from "../../client/deploy/losses.ts"
+import { emptyReplacement, hiddenWrites, incompleteCheckout } from "../../client/deploy/losses.ts"
 import { innerMounts, type ShippedFiles } from "../../client/deploy/mounts.ts"
 import { isAnswer, PathError, type PathRefusal, pathFlag } from "../../client/deploy/path-error.ts"
 import { rememberedPaths } from "../../client/deploy/path-labels.ts"
@@ -77,7 +77,6 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
   const inner = own.flatMap((bind) => innerMounts(loaded.project.services.get(bind.service) ?? {}, bind, all))
   const sources = [...own, ...inner.map(({ path }) => path)].map(({ source }) => source)
   const decided = all.filter(({ source }) => sources.includes(source))
-  refusals.push(...updated.flatMap((spec) => lostMounts(loaded, decided, spec, known)))
   // A folder of another service may be data within one that is shipped now.
   const matters = ({ source = "" }: PathRefusal): boolean =>
     own.some((bind) => below(bind.source, source) !== undefined)
@@ -95,7 +94,10 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
 
   const paths = decided.map((path) => ({ ...path, extent: contents.get(path.name)?.extent }))
   for (const path of paths) {
-    const question = incompleteCheckout(path) ?? hiddenWrites(stack, path, all, written)
+    const question =
+      incompleteCheckout(path) ??
+      emptyReplacement(stack, path, updated, known) ??
+      hiddenWrites(stack, path, all, written)
     if (question && !(await isDeployed(cli, stack, path, contents))) refusals.push(pathRefusal(loaded, path, question))
   }
   return { paths, otherPaths: all.filter((path) => !decided.includes(path)), contents, seeds, lostVolumes }

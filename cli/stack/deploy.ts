@@ -2,6 +2,7 @@ import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
 import { ignoredText } from "../../compose/properties.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
+import { lossWarnings } from "../../nodes/manager/stacks/taken-data.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
 import { convertForCluster } from "./convert.ts"
@@ -9,7 +10,7 @@ import { Deadline } from "./deadline.ts"
 import { checkCompat, loadFiles } from "./files.ts"
 import { type ResolveImage, resolutions } from "./images.ts"
 import { checkStackName } from "./namespace.ts"
-import { showDryRun } from "./output.ts"
+import { linesOf, showDryRun } from "./output.ts"
 import { submitStack } from "./submit.ts"
 import { volumesAtRisk } from "./volumes-at-risk.ts"
 import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
@@ -71,6 +72,7 @@ export const command = define({
 
       const creations = deployed.Steps.filter(({ Kind, Action }) => Kind === "service" && Action === "create")
       const created = specs.services.filter((spec) => creations.some(({ Name }) => Name === spec.Name))
+      cli.err(linesOf(lossWarnings(deployed).map((line) => `Warning: ${line}`)))
       if (deployed.Refusals.length === 0) cli.err(await volumesAtRisk(cli, created, specs.services))
       if (flags["dry-run"]) return showDryRun(cli, deployed)
 

@@ -11,8 +11,9 @@ import { readHistory } from "./history.ts"
 import { LiveLines } from "./live-lines.ts"
 import { checkStackName } from "./namespace.ts"
 import { checkPlan, linesOf, showEffects } from "./output.ts"
-import { checkUnchanged, rollbackLines, targetOf, volumeWarnings } from "./plan/rollback.ts"
+import { checkUnchanged, rollbackLines, targetOf } from "./plan/rollback.ts"
 import { ProjectProgress } from "./progress.ts"
+import { rollbackWarnings } from "./rollback-findings.ts"
 import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
@@ -53,14 +54,16 @@ export const command = define({
       )
 
     const plan = await preview()
-    const warnings = volumeWarnings(stack, plan)
+    const warnings = await Deadline.within(cli, timeout_ms, (deadline) =>
+      rollbackWarnings(deadline.cli.engine, stack, plan),
+    )
     if (flags["dry-run"] || plan.Refusals.length > 0) checkPlan(cli, plan)
     cli.out(linesOf(rollbackLines(stack, plan)))
-    cli.err(linesOf(warnings))
+    cli.err(linesOf(warnings.lines))
     if (!IsSupervised) cli.err("The leader runs Drydock 0.5.0, so a migration or job in this plan runs again\n")
     if (flags["dry-run"]) return showEffects(cli, plan)
 
-    if (warnings.length > 0 && !flags["change-volumes"]) {
+    if (warnings.needConsent && !flags["change-volumes"]) {
       const canAsk = cli.isTerminal && cli.console?.isTerminal
       if (!canAsk || !(await confirmed(cli, "")))
         throw new CliError("Nothing was changed. To roll back onto other volumes, add --change-volumes")

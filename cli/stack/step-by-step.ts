@@ -94,6 +94,7 @@ async function readState(cli: Cli, stack: WantedStack, services: ReadonlyArray<S
       config: await filesOf("config", stack.Configs),
     },
     released: [],
+    data: { volumes: [], unrecorded: [], nodes: [] },
     isAtomic: false,
   }
 }

@@ -18,7 +18,7 @@ export async function needingHomes<A>(request: Promise<A>): Promise<A> {
 }
 
 /** Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
-export async function volumesIfKnown(cli: Cli, stack?: string): Promise<ClusterVolumes | undefined> {
+export async function volumesIfKnown(cli: Pick<Cli, "engine">, stack?: string): Promise<ClusterVolumes | undefined> {
   try {
     return await api.listClusterVolumes(cli.engine, stack ? { query: { stack } } : {})
   } catch (error) {

@@ -37,6 +37,8 @@ export type LoadChoices = Omit<
 > & {
   /** The files that were read are not told of. */
   readonly isQuiet?: boolean
+  /** They are named only if there are several, such as an override or a .env. */
+  readonly isBrief?: boolean
 }
 
 const fail = (message: string): never => {
@@ -119,7 +121,7 @@ type Load<T> = (input: ProjectInput) => Result.Result<T, ReadonlyArray<ComposeEr
 export async function readProject<T extends Pick<LoadedProject, "warnings" | "read">>(
   caller: ProjectReader,
   choice: ProjectChoice,
-  { isQuiet = false, ...choices }: LoadChoices,
+  { isQuiet = false, isBrief = false, ...choices }: LoadChoices,
   load: Load<T>,
   early: EarlyEnvironment = earlyEnvironment(caller, choice),
 ): Promise<Result.Result<T, ReadonlyArray<ComposeError>>> {
@@ -144,11 +146,14 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
   })
   if (Result.isFailure(loaded)) return loaded
   warn(caller, loaded.success.warnings)
-  if (!isQuiet)
+  const read = [...files.map((file) => file.path), ...loaded.success.read.filter((path) => !isEnvFile(path))]
+  const envFiles = [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)]
+  const isObvious = isBrief && read.length + envFiles.length === 1
+  if (!isQuiet && !isObvious)
     sayRead(
       caller,
-      [...files.map((file) => file.path), ...loaded.success.read.filter((path) => !isEnvFile(path))],
-      [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)].map((path) => shorter(caller, path)),
+      read,
+      envFiles.map((path) => shorter(caller, path)),
     )
   return loaded
 }

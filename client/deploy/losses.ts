@@ -1,18 +1,15 @@
-// Asks before a deploy takes files or data away from a service.
+// Asks before a path of this checkout replaces or hides files that the cluster has.
 
 import { cleanPath } from "../../core/go/path.ts"
-import type { Mount } from "../../core/model/container-spec.ts"
-import { sharedPathOf } from "../../core/model/kept-volumes.ts"
-import { mountsOf } from "../../core/model/mounts.ts"
-import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
+import { usesOf } from "../../core/model/mounts.ts"
+import { pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { descope, scope } from "../../core/model/stack.ts"
+import { scope } from "../../core/model/stack.ts"
 import { resolve } from "../../core/platform/path.ts"
 import { kindOf } from "./checkout.ts"
-import { type DeployableProject, refusalAt } from "./load.ts"
 import { isWithin, mayBeWritten } from "./mounts.ts"
-import { type PathError, type PathRefusal, some, undecided } from "./path-error.ts"
-import { type PathFacts, type ProjectPath, pathName } from "./paths.ts"
+import { type PathError, some, undecided } from "./path-error.ts"
+import type { PathFacts, ProjectPath } from "./paths.ts"
 
 /** The question about a shipped path, if this checkout lacks files that the last release may have had. */
 export function incompleteCheckout({
@@ -41,52 +38,27 @@ export function incompleteCheckout({
   ])
 }
 
-/** Refuses to detach the volume of a path, or to put an empty one in the place of any content, without an answer. */
-export function lostMounts(
-  loaded: DeployableProject,
-  paths: ReadonlyArray<ProjectPath>,
-  deployed: ServiceSpec,
-  facts: PathFacts,
-): ReadonlyArray<PathRefusal> {
-  const { project, directory } = loaded
-  const service = descope(project.name, deployed.Name)
-  const binds = loaded.binds
-    .filter((bind) => bind.isOfProject && bind.service === service)
-    .map(({ source, mount }) => ({ name: pathName(directory, source), target: cleanPath(mount.target ?? "") }))
-  const outer = paths.filter((path) => binds.some(({ name }) => name === path.name))
-  const inner = paths.filter((path) => outer.some((folder) => isWithin(folder, path)))
-  const stillMounted = [
-    ...[...binds, ...inner].map(({ name }) => scope(project.name, pathKey(name))),
-    ...(project.services.get(service)?.volumes ?? []).flatMap(
-      ({ source = "" }) => project.volumes.get(source)?.name ?? [],
-    ),
-  ]
+/** The question about a new path without files, in the place of other content. It may be missing from this checkout. */
+export function emptyReplacement(
+  stack: string,
+  path: ProjectPath,
+  deployed: ReadonlyArray<ServiceSpec>,
+  { flagged, remembered, volumes = [] }: PathFacts,
+): PathError | undefined {
+  if (flagged.has(path.name) || path.earlier || path.wasVolume || !["missing", "empty"].includes(path.kind))
+    return undefined
+  // The deploy asks whether to detach these.
+  const withData = [...remembered.values()].flatMap(({ treatment, volume = "" }) =>
+    treatment !== "ship" || volumes.includes(volume) ? volume : [],
+  )
 
-  const questionAbout = (mount: Mount): PathError | undefined => {
-    const { Source = sharedPathOf(mount) ?? "", Target = "" } = mount
-    const successor = binds.find(({ target }) => target === cleanPath(Target))?.name
-    if (stillMounted.includes(Source) || facts.flagged.has(successor ?? "")) return undefined
-
-    const [name = "", earlier] = [...facts.remembered].find(([, { volume }]) => volume === Source) ?? []
-    if (facts.flagged.get(name) === "detach") return undefined
-    if (earlier && (earlier.treatment !== "ship" || facts.volumes?.includes(Source))) {
-      const change = successor ? `is replaced by ${successor}` : "is no longer mounted"
-      const loss = `${service} would lose the data in the volume ${Source}`
-      return undecided(name, `${change}, so ${loss}. To keep it, mount ${name} again`, ["detach"])
-    }
-
-    const path = paths.find((path) => path.name === successor)
-    if (!path || path.earlier || path.wasVolume || !["missing", "empty"].includes(path.kind)) return undefined
-    if (!Source && !filesImageOf(mount)) return undefined
-    return undecided(path.name, `has no files, and would replace what ${service} has in ${Target}`, ["empty"])
+  for (const { service, mount } of path.binds) {
+    const uses = deployed.filter(({ Name }) => Name === scope(stack, service)).flatMap(usesOf)
+    const old = uses.find(({ target }) => target === cleanPath(mount.target ?? ""))
+    if (old?.kind === "files" || (old?.volume !== undefined && !withData.includes(old.volume)))
+      return undecided(path.name, `has no files, and would replace what ${service} has in ${old.target}`, ["empty"])
   }
-
-  return mountsOf(deployed)
-    .flatMap((mount) => questionAbout(mount) ?? [])
-    .map(({ message, hint, question }) => ({
-      ...refusalAt(loaded, ["services", service, "volumes"], `${question?.path} ${message}`, hint),
-      question,
-    }))
+  return undefined
 }
 
 /** The question about a path whose new volume would hide written files. `written`: the shared paths that have some. */

@@ -4,14 +4,11 @@ import type { Service } from "../../compose/spec/types.ts"
 import { bool, listOf, struct, text } from "../../core/go/json/types.ts"
 import { JsonLabel } from "../../core/model/carried/json-label.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
-import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
+import { filesImageOf, pathKey, treatmentLabel } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import type { DeployableProject } from "./load.ts"
 import { type EarlierPath, type ProjectPath, pathName, treatments } from "./paths.ts"
-
-/** With a path's name, the label that has its treatment. Release 0.5.0 reads it too, and takes it for an answer. */
-const treatmentLabel = "drydock.path:"
 
 const Details = struct("Path", {
   Name: text,

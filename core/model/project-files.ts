@@ -1,5 +1,7 @@
 import { createHash } from "../platform/crypto.ts"
 import type { Mount } from "./container-spec.ts"
+import type { ServiceSpec } from "./service.ts"
+import { scope, stackNameOf } from "./stack.ts"
 
 /**
  * The label of a volume mount that is filled from a shipped image. A mount without a name gets its own copy for each
@@ -27,3 +29,12 @@ export function pathKey(name: string): string {
     .match(/[a-z0-9]+/g) ?? ["project"]
   return [...words, createHash("sha256").update(name).digest("hex").slice(0, 6)].join("-")
 }
+
+/** With a path's name, the service label that has its treatment. Release 0.5.0 takes it for an answer. */
+export const treatmentLabel = "drydock.path:"
+
+/** The volumes that a service has in the place of folders of its project. */
+export const dataFoldersOf = (spec: ServiceSpec): ReadonlyArray<string> =>
+  Object.entries(spec.Labels ?? {})
+    .filter(([key, treatment]) => key.startsWith(treatmentLabel) && treatment !== "ship")
+    .map(([key]) => scope(stackNameOf(spec) ?? "", pathKey(key.slice(treatmentLabel.length))))

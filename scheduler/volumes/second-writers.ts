@@ -4,6 +4,8 @@ import { type Claim, claimsOfSpec } from "./claims.ts"
 
 /** A new service would write to a volume beside one that is not part of the same deploy. */
 export interface SecondWriter {
+  readonly services: readonly [added: string, earlier: string]
+  readonly volume: string
   /** Both have the same image or mount point, so the new one is probably the old one under another name. */
   readonly isRenamed: boolean
   readonly message: string
@@ -29,21 +31,11 @@ export function secondWriters(
       earlier
         .filter(({ claim }) => claim.name === name)
         .map((other) => ({
+          services: [spec.Name, other.spec.Name] as const,
+          volume: name,
           isRenamed: other.claim.mount.Target === mount.Target || repository(other.spec) === repository(spec),
           message: `${spec.Name} and ${other.spec.Name} would both write to volume ${name}`,
         })),
     )
   })
-}
-
-/** Why a stack is not deployed without pruning. `present`: the stack's services. */
-export function renameError(
-  wanted: ReadonlyArray<ServiceSpec>,
-  present: ReadonlyArray<ServiceSpec>,
-): string | undefined {
-  const renamed = secondWriters(wanted, present).filter(({ isRenamed }) => isRenamed)
-  if (renamed.length === 0) return undefined
-  const advice =
-    "If you have renamed the service, remove the old one first, as --prune does. If both should run, keep both in the file"
-  return `${renamed.map(({ message }) => message).join("; ")}. Nothing was changed. ${advice}`
 }

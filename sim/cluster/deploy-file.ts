@@ -15,6 +15,7 @@ import {
   stackOf,
 } from "../../compose/index.ts"
 import { resolve } from "../../core/platform/path.ts"
+import { lossWarnings } from "../../nodes/manager/stacks/taken-data.ts"
 import {
   type ClusterRequest,
   convertLoaded,
@@ -80,6 +81,7 @@ export function deployStack(
     ...(specs.notes ?? []),
     ...deployed.Unapplied,
     ...deployed.Warnings,
+    ...lossWarnings(deployed),
     ...(dryRun ? deployed.Steps.flatMap(previewLines) : []),
   ]
 }

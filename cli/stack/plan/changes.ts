@@ -5,14 +5,14 @@ import { displayName } from "../../../core/image-name.ts"
 import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
+import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
-import { anchorFolder } from "../../../core/model/mounts.ts"
+import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import type { ShownStep } from "../../../nodes/protocol/release.ts"
 import { mayFinishLabel } from "../../../scheduler/orchestrator/restart-policy.ts"
 import type { Change } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
-import { describeVolumeChange, mountPath, volumeChangeOf } from "./volumes.ts"
 
 export const shownImage = (image: string): string => withShortImages(displayName(image))
 
@@ -84,13 +84,29 @@ function describeFile(change: Change, isRollback: boolean): string {
   return typeof name === "string" ? `${kind} ${withoutVersion(name)} ${verbOf(change)}` : describeSetting(change)
 }
 
+/** Has the target of a mount, and the field that changes unless the whole mount is added or removed. */
+export const mountPath: RegExp = /^TaskTemplate\.ContainerSpec\.Mounts\.\[(.*?)\](?:\.(.*))?$/s
+
 function describeMount(change: Change): string | undefined {
-  const [, Target = "", field] = mountPath.exec(change.path) ?? []
-  if (Target.startsWith(`${anchorFolder}/`)) return undefined
-  const volume = volumeChangeOf(change)
-  if (volume) return describeVolumeChange(volume)
-  if (field?.endsWith(filesLabel)) return `files at ${Target} changed`
-  return `mount at ${Target} ${field ? "changed" : verbOf(change)}`
+  const [, target = "", field] = mountPath.exec(change.path) ?? []
+  if (target.startsWith(`${anchorFolder}/`)) return undefined
+  const [from, to] = [change.before, change.after].map((value) => volumeIn(field, value))
+  // A copy of shipped files that becomes writable is no other volume.
+  const becomesShared = field?.endsWith(sharedPathLabel) && !(from && to)
+  if (from !== to && !becomesShared) return `volume at ${target}: ${from ?? "none"} -> ${to ?? "none"}`
+  if (field?.endsWith(filesLabel)) return `files at ${target} changed`
+  return `mount at ${target} ${field ? "changed" : verbOf(change)}`
+}
+
+/** What the value of a mount, or of one of its fields, says about its volume. */
+function volumeIn(field: string | undefined, value: unknown): string | undefined {
+  const text = typeof value === "string" ? value : undefined
+  if (field === "Source" || field?.endsWith(sharedPathLabel)) return text
+  if (field === "VolumeOptions" || field === "VolumeOptions.Subpath")
+    return `subpath ${text ?? Object(value).Subpath ?? "."}`
+  if (field !== undefined || value === undefined) return undefined
+  const { kind, volume } = useOf(Object(value))
+  return kind === "anonymous" ? "an anonymous volume" : volume
 }
 
 /** The compose keys of fields whose names differ. */

@@ -1,12 +1,9 @@
 // What the command and the screen show before a rollback.
 
 import { CliError } from "../../../client/errors.ts"
-import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
-import { descope } from "../../../core/model/stack.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import { changesStack } from "../../../nodes/protocol/release.ts"
 import { changeRows, planLines } from "./rows.ts"
-import { volumeChangeOf } from "./volumes.ts"
 
 export function rollbackLines(
   stack: string,
@@ -26,20 +23,6 @@ export function rollbackLines(
 /** The `to` that commits a previewed rollback. To name a release would also undo what the leader's rollback has kept. */
 export const targetOf = ({ Restores, AlreadyUndone }: Deployed): number | undefined =>
   AlreadyUndone === undefined ? Restores : undefined
-
-/** A sentence for each place where a service would find other data than it has now. */
-export const volumeWarnings = (stack: string, { Steps }: Deployed): ReadonlyArray<string> =>
-  Steps.flatMap(({ Name, Changes = [] }) =>
-    Changes.flatMap((change) => volumeChangeOf(change) ?? [])
-      .filter(
-        ({ target, mayHoldData }) =>
-          mayHoldData && !target.startsWith(anchorFolder) && !useOf({ Target: target }).isDisposable,
-      )
-      .map(({ target, before }) => {
-        const kept = before ? `, which stays in ${before}` : ""
-        return `Warning: ${descope(stack, Name)} would no longer see its present data in ${target}${kept}`
-      }),
-  )
 
 /** A confirmation holds only for the plan that was shown. */
 export function checkUnchanged(shown: Deployed, present: Deployed): void {

@@ -1,7 +1,7 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
-import { useOf } from "../../../core/model/mounts.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import type { Deployed, ShownStep } from "../../../nodes/protocol/release.ts"
@@ -64,8 +64,8 @@ function describeStep(step: ShownStep, specs: ReadonlyArray<ServiceSpec>, isRoll
 
 function describeCreated(spec: ServiceSpec | undefined): string {
   if (spec === undefined) return "is created"
-  const { Image = "", Secrets = [], Mounts = [] } = spec.TaskTemplate.ContainerSpec ?? {}
-  const volumes = Mounts.filter((mount) => mount.Type === "volume" && mount.Source && useOf(mount).kind !== "anchor")
+  const { Image = "", Secrets = [] } = spec.TaskTemplate.ContainerSpec ?? {}
+  const volumes = usesOf(spec).flatMap(({ kind, volume }) => ((kind === "named" || kind === "driver") && volume) || [])
   const mode = modeOf(spec)
   return [
     shownImage(Image),
@@ -73,6 +73,6 @@ function describeCreated(spec: ServiceSpec | undefined): string {
     ...(mode.startsWith("global") ? ["on every node"] : []),
     ...(mode === "replicated" && replicasOf(spec) !== 1 ? [`${replicasOf(spec)} replicas`] : []),
     ...Secrets.map(({ SecretName }) => `secret ${withoutVersion(SecretName)}`),
-    ...volumes.map(({ Source }) => `volume ${Source}`),
+    ...volumes.map((name) => `volume ${name}`),
   ].join(", ")
 }

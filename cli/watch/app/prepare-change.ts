@@ -8,7 +8,8 @@ import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.t
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { prepareImage } from "../../service/distribution.ts"
-import { checkUnchanged, rollbackLines, targetOf, volumeWarnings } from "../../stack/plan/rollback.ts"
+import { checkUnchanged, rollbackLines, targetOf } from "../../stack/plan/rollback.ts"
+import { rollbackWarnings } from "../../stack/rollback-findings.ts"
 import { planLines } from "../dry-run.ts"
 import { listed, withoutDigest } from "../words.ts"
 import type { Change } from "./changes.ts"
@@ -69,10 +70,11 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
   }
 
   const plan = await send(engine, { preview: "effects" })
+  const warnings = await rollbackWarnings(engine, stack, plan)
   const effects = plan.Effects ? planLines(plan.Effects) : []
   return {
     // The warnings come first, because a long plan has to be scrolled.
-    lines: [...volumeWarnings(stack, plan), ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
+    lines: [...warnings.lines, ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
     async apply(current) {
       checkUnchanged(plan, await send(current, { preview: "steps" }))
       await send(current, { to: targetOf(plan), ...(await originOf(process.env)) })

@@ -1,8 +1,15 @@
 import type { Work } from "../../../core/files/work.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
 import { creationOrder, hasPlainVolume } from "../../../scheduler/volumes/claims.ts"
-import { renameError, secondWriters } from "../../../scheduler/volumes/second-writers.ts"
-import { changesStack, type PlanOptions, type StackPlan, type WantedStack } from "../../protocol/release.ts"
+import { secondWriters } from "../../../scheduler/volumes/second-writers.ts"
+import {
+  changesStack,
+  type DataConflict,
+  type PlanOptions,
+  type StackPlan,
+  type WantedStack,
+} from "../../protocol/release.ts"
+import { dataFindings } from "./findings.ts"
 import { planFiles } from "./plan-files.ts"
 import { planNetworks } from "./plan-networks.ts"
 import { planServices, portRefusals } from "./plan-services.ts"
@@ -10,8 +17,8 @@ import type { ClusterState, PresentService } from "./state.ts"
 import type { Remarks, Step } from "./steps.ts"
 
 /**
- * What a deploy changes: the steps from the cluster's state to the wanted stack, in docker's order. Deploys, rollbacks
- * and their previews all ask this function, whatever the cluster. It has no effects.
+ * What a deploy changes: the steps from the cluster's state to the wanted stack, in docker's order, and what they do to
+ * data. Deploys, rollbacks and their previews all ask this function, whatever the cluster. It has no effects.
  */
 export function* planStack(wanted: WantedStack, state: ClusterState, options: PlanOptions): Work<StackPlan<Step>> {
   const remarks: Remarks = { Unapplied: [], Warnings: [], Refusals: [] }
@@ -23,7 +30,8 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   for (const { Spec } of options.prune ? [] : leftOver)
     remarks.Warnings.push(`service ${descope(wanted.Name, Spec.Name)} is not in the files; use --prune to remove it`)
   const staying = state.services.filter((service) => !pruned.has(service))
-  checkWriters(wanted, staying, remarks)
+  const own = staying.map(({ Spec }) => Spec).filter((spec) => stackNameOf(spec) === wanted.Name)
+  const Findings = [...checkWriters(wanted, staying, remarks), ...dataFindings(wanted.Services, own, state.data)]
 
   const networks = planNetworks(wanted, state, remarks)
   const files = yield* planFiles(wanted, state, options, remarks)
@@ -34,7 +42,7 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   const removals = [...pruned].map(({ ID, Spec }): Step => ({ Action: "remove", Kind: "service", Name: Spec.Name, ID }))
   const Steps = [...removals, ...networks, ...files.steps, ...services]
   // Old versions wait for a deploy that changes something else, so that a repeated deploy stays empty.
-  return { Steps: Steps.some(changesStack) ? [...Steps, ...files.obsolete] : Steps, ...remarks }
+  return { Steps: Steps.some(changesStack) ? [...Steps, ...files.obsolete] : Steps, ...remarks, Findings }
 }
 
 /** Refuses to run a renamed service beside its former self, and warns of other second writers of a volume. */
@@ -42,11 +50,25 @@ function checkWriters(
   { Name, Services, Skipped }: WantedStack,
   staying: ReadonlyArray<PresentService>,
   remarks: Remarks,
-): void {
-  if (!Services.some(({ TaskTemplate }) => hasPlainVolume(TaskTemplate))) return
+): ReadonlyArray<DataConflict> {
+  if (!Services.some(({ TaskTemplate }) => hasPlainVolume(TaskTemplate))) return []
   const specs = staying.map(({ Spec }) => Spec).filter((spec) => !Skipped?.includes(spec.Name))
-  const own = specs.filter((spec) => stackNameOf(spec) === Name)
-  const Message = renameError(Services, own)
-  if (Message !== undefined) remarks.Refusals.push({ Message })
-  else for (const { message } of secondWriters(Services, specs)) remarks.Warnings.push(`Warning: ${message}`)
+  const own = specs.filter((spec) => stackNameOf(spec) === Name).map((spec) => spec.Name)
+  const writers = secondWriters(Services, specs)
+
+  const renamed = writers.filter(({ isRenamed, services: [, earlier] }) => isRenamed && own.includes(earlier))
+  if (renamed.length > 0) {
+    const advice =
+      "If you have renamed the service, remove the old one first, as --prune does. If both should run, keep both in the file"
+    remarks.Refusals.push({
+      Message: `${renamed.map(({ message }) => message).join("; ")}. Nothing was changed. ${advice}`,
+    })
+  } else remarks.Warnings.push(...writers.map(({ message }) => `Warning: ${message}`))
+
+  return writers.map(({ services, volume, message }) => ({
+    Kind: "second writer",
+    Services: services,
+    Volume: volume,
+    Message: message,
+  }))
 }

@@ -21,6 +21,7 @@ import type { ControlContext } from "../controlapi/context.ts"
 import { renderNetwork } from "../controlapi/render-network.ts"
 import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
+import { anonymousSince, dataFactsOf } from "./known-data.ts"
 import { removalRefusals } from "./migrations.ts"
 import { guardedServices, recordOutsideChanges } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
@@ -82,7 +83,7 @@ export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Wo
   const { tx } = control
   const { Stack: stack, Release } = failed
   const conclude = (Undo: Undo): void => void setOutcome(tx, failed, { State: "failed", ...Release.Outcome, Undo })
-  const found = undoTarget(tx, failed)
+  const found = yield* undoTarget(tx, failed)
   if (Result.isFailure(found)) return conclude({ State: "refused", Reason: found.failure })
 
   const { Number: Restores, Commit } = found.success.Release
@@ -161,7 +162,8 @@ function* planFor(
   if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
 
   const wanted = wantedBy(tx, target.success)
-  const plan = yield* planStack(wanted, state, { prune: true, rerunJobs: request.rerunJobs === true })
+  const data = { ...state.data, addedSince: anonymousSince(tx, target.success) }
+  const plan = yield* planStack(wanted, { ...state, data }, { prune: true, rerunJobs: request.rerunJobs === true })
   const { Number: Restores, Commit = "" } = target.success.Release
   const Warnings = [...removedFiles(tx, target.success), ...plan.Warnings]
   return { ...plan, Warnings, Restores, Commit, ...(isPreview && { Restored: wanted.Services.map(renderServiceSpec) }) }
@@ -176,6 +178,7 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
     localNetworks,
     files: { secret: yield* collect(reader.all("secrets")), config: yield* collect(reader.all("configs")) },
     released: releasesOf(reader, stack).flatMap(({ Services }) => Services),
+    data: yield* dataFactsOf(reader, stack),
     isAtomic: true,
   }
 }

@@ -2,6 +2,8 @@ import type { Endpoint } from "../../../core/model/endpoint.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
 import type { Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { NodeAttributes } from "../../../scheduler/placement/constraint.ts"
+import type { ClusterVolumes, ShownVolume } from "../../../scheduler/volumes/view.ts"
 import type { FileKind } from "../../protocol/release.ts"
 
 export interface PresentService {
@@ -9,6 +11,17 @@ export interface PresentService {
   readonly Spec: ServiceSpec
   readonly PreviousSpec?: ServiceSpec
   readonly Endpoint?: Endpoint
+}
+
+/** What is known of the data of a stack's services. */
+export interface DataFacts {
+  readonly volumes: ReadonlyArray<ShownVolume>
+  readonly unrecorded: NonNullable<ClusterVolumes["Unrecorded"]>
+  readonly nodes: ReadonlyArray<NodeAttributes>
+  /** Services whose every task was refused by its node, so that they have written nothing. */
+  readonly neverRan?: ReadonlyArray<string>
+  /** For a rollback: the anonymous volumes that the restored release did not have, so that its images may lack them. */
+  readonly addedSince?: ReadonlyArray<string>
 }
 
 /** What the planner knows of a cluster. A manager reads it from its store, and a client from the Engine API. */
@@ -25,6 +38,7 @@ export interface ClusterState {
   readonly files: Readonly<Record<FileKind, ReadonlyArray<Secret>>>
   /** The specs of the stack's kept releases. */
   readonly released: ReadonlyArray<ServiceSpec>
+  readonly data: DataFacts
   /** Whether all steps are committed together. Otherwise each must be valid at its turn. */
   readonly isAtomic: boolean
 }

@@ -1,48 +1,61 @@
 // What an automatic rollback returns to, and what it leaves alone.
 
 import * as Result from "effect/Result"
+import type { Work } from "../../../core/files/work.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
+import { anonymousSince, dataFactsOf } from "./known-data.ts"
 import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
+import { wantedBy } from "./rollback.ts"
+import { takenData } from "./taken-data.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
   new Map(specs.map((spec) => [spec.Name, spec]))
 
 /** The last good release, or why only a user may decide to return to it. */
-export function undoTarget(reader: Reader, failed: ReleaseRecord): Result.Result<ReleaseRecord, string> {
+export function* undoTarget(reader: Reader, failed: ReleaseRecord): Work<Result.Result<ReleaseRecord, string>> {
   const { Stack } = failed
   const earlier = releasesOf(reader, Stack).slice(0, -1)
   const target = earlier.findLast(isGood)
   if (target === undefined)
     return Result.fail(`there is no good release to return to. Its logs: drydock stack logs ${Stack}`)
 
-  const effect = furtherEffect(target, earlier.slice(earlier.indexOf(target) + 1), failed)
+  const effect = yield* furtherEffect(reader, target, earlier.slice(earlier.indexOf(target) + 1), failed)
   if (effect === undefined) return Result.succeed(target)
   const command = `drydock stack rollback --to ${target.Release.Number} ${Stack}`
   return Result.fail(`the last good release would also ${effect}. To return to it: ${command}`)
 }
 
 /** The releases `between` are not good, but parts of them may have served for long. */
-function furtherEffect(
+function* furtherEffect(
+  reader: Reader,
   target: ReleaseRecord,
   between: ReadonlyArray<ReleaseRecord>,
   failed: ReleaseRecord,
-): string | undefined {
+): Work<string | undefined> {
   const before = between.at(-1)
   if (before === undefined) return undefined
   const [wanted, had] = [byName(target.Services), byName(before.Services)]
   const { Skipped = [], UndoFor = [] } = trialOf(failed)
 
+  // What only the failed release has added goes with it.
+  const ofFailed = anonymousSince(reader, before)
+  const addedSince = anonymousSince(reader, target).filter((name) => !ofFailed.includes(name))
+  const facts = { ...(yield* dataFactsOf(reader, failed.Stack)), addedSince }
+  const taken = takenData(before.Services, wantedBy(reader, target).Services, facts).find(
+    ({ Stake }) => Stake !== "files",
+  )
+  if (taken) return `change the volumes of ${taken.Service}`
+
   for (const [name, spec] of had) {
     const old = wanted.get(name)
     if (old === undefined) {
       if (between.some((record) => mayHaveServed(record, name))) return `remove ${name}`
-    } else if (volumesOf(old) !== volumesOf(spec)) return `change the volumes of ${name}`
-    else if (secretsOf(old) !== secretsOf(spec)) return `change the secrets of ${name}`
+    } else if (secretsOf(old) !== secretsOf(spec)) return `change the secrets of ${name}`
     else if (Skipped.includes(name) && !UndoFor.includes(name) && !isSameButForScale(old, spec)) return `change ${name}`
   }
   const removed = [...wanted.keys()].find((name) => !had.has(name))
@@ -54,15 +67,6 @@ function mayHaveServed({ Services, Release: { Outcome } }: ReleaseRecord, name: 
   if (spec === undefined || isRunOnce(spec)) return false
   return Outcome?.State === "failed later" || !Outcome?.Failures?.some(({ Name }) => Name === name)
 }
-
-/** Shipped files are mounted read-only, and belong to their release. */
-const volumesOf = ({ TaskTemplate }: ServiceSpec): string =>
-  (TaskTemplate.ContainerSpec?.Mounts ?? [])
-    .flatMap(({ Source, Target, ReadOnly, VolumeOptions }) =>
-      Source && !ReadOnly ? `${Source}/${VolumeOptions?.Subpath ?? ""}:${Target}` : [],
-    )
-    .sort()
-    .join()
 
 const secretsOf = ({ TaskTemplate }: ServiceSpec): string =>
   (TaskTemplate.ContainerSpec?.Secrets ?? [])

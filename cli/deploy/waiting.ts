@@ -1,0 +1,124 @@
+// Says which services stop with a node, because they wait for their data there.
+
+import * as api from "../../client/api/index.ts"
+import { imageOf } from "../../client/deploy/convert.ts"
+import { ifAnswered } from "../../client/errors.ts"
+import { taggedImage } from "../../core/image-name.ts"
+import { modeOf } from "../../core/model/defaults.ts"
+import { anchorFolder, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
+import { pathKey } from "../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { descope, scope } from "../../core/model/stack.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { Deployed } from "../../nodes/protocol/release.ts"
+import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
+import type { Cli } from "../cli.ts"
+import { stackFilter } from "../stack/namespace.ts"
+import { linesOf } from "../stack/output.ts"
+import { listed } from "../watch/words.ts"
+import { tagOf } from "./held-tags.ts"
+import { findOnNodes } from "./moved-tags.ts"
+import type { BuiltDeployment } from "./shipments.ts"
+
+/**
+ * Prints one line about what is new. Call it after the release, when a node has pulled each image and knows its volumes.
+ *
+ * @param isComplete - Also repeats what earlier deploys have said.
+ */
+export async function showWaiting(
+  cli: Cli,
+  built: BuiltDeployment,
+  { Steps }: Deployed,
+  isComplete = false,
+): Promise<void> {
+  const { specs, nodes, namespace } = built
+  // A deploy that has failed has not come this far.
+  const deployed = isComplete || !built.hasWorked ? [] : built.deployed
+  const isKept = (name: string): boolean => Steps.some((step) => step.Name === name && step.Action === "keep")
+  // A service that is constrained to one node cannot fail over with any label.
+  const isPinned = ({ TaskTemplate }: ServiceSpec): boolean =>
+    nodes.length > 1 && nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), node)).length < 2
+  const candidates = specs.services.filter(
+    (spec) => modeOf(spec) === "replicated" && !isPinned(spec) && !(deployed.length > 0 && isKept(spec.Name)),
+  )
+  if (candidates.length === 0) return
+
+  const declared = await declaredVolumes(cli, built, candidates)
+  const phrases = candidates.flatMap((spec) => {
+    const before = deployed.find(({ Name }) => Name === spec.Name)
+    const known = before ? awaitedData(before, recordedTargets(built, before), deployed, built) : []
+    const awaited = awaitedData(spec, declared.get(spec.Name) ?? [], specs.services, built)
+    const isNews = awaited.some((name) => !known.includes(name))
+
+    const mayDeclare = !declared.has(spec.Name) && !before && spec.Labels?.[volumeLabel] !== "per-node"
+    const data = [...(isNews ? awaited : []), ...(mayDeclare ? ["any volume that its image declares"] : [])]
+    return data.length > 0 ? `${descope(namespace, spec.Name)} waits for ${listed(data)}` : []
+  })
+  if (phrases.length === 0) return
+  const advice = `To let a service fail over without its data, add "${volumeLabel}: per-node" to its deploy.labels`
+  cli.err(linesOf([`If its node is lost, ${phrases.join("; ")}. ${advice}`]))
+}
+
+/** By the name of the service. One is missing if neither the builder nor a node has its image. */
+async function declaredVolumes(
+  cli: Cli,
+  { inspected, namespace, nodes }: BuiltDeployment,
+  specs: ReadonlyArray<ServiceSpec>,
+): Promise<ReadonlyMap<string, ReadonlyArray<string>>> {
+  // A node knows an image that it has pulled by digest only under that digest.
+  const services = (await ifAnswered(api.listServices(cli.engine, { filters: [stackFilter(namespace)] }))) ?? []
+  const pulledAs = (spec: ServiceSpec): string => {
+    const present = services.find(({ Spec }) => Spec.Name === spec.Name && tagOf(Spec) === taggedImage(imageOf(spec)))
+    return imageOf(present?.Spec ?? spec)
+  }
+
+  const declared = new Map<string, ReadonlyArray<string>>()
+  const pulled = specs.filter(({ Name }) => !inspected.has(descope(namespace, Name)))
+  await Promise.all(
+    [...new Set(pulled.map(pulledAs))].map(async (image) => {
+      const found = await findOnNodes(cli, image, nodes)
+      for (const spec of pulled) if (found && pulledAs(spec) === image) declared.set(spec.Name, found.Volumes)
+    }),
+  )
+  for (const [key, { Config }] of inspected) declared.set(scope(namespace, key), Object.keys(Config?.Volumes ?? {}))
+  return declared
+}
+
+const recordedTargets = ({ volumes }: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> =>
+  volumes.flatMap(({ Origin }) => (Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : []))
+
+/** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
+function awaitedData(
+  spec: ServiceSpec,
+  declared: ReadonlyArray<string>,
+  stack: ReadonlyArray<ServiceSpec>,
+  { volumes }: BuiltDeployment,
+): ReadonlyArray<string> {
+  const own = usesOf(spec)
+  const ofImage = declared.map((path) => useOf(imageVolume(`/${path}`), spec))
+  const unmounted = ofImage.filter(({ target }) => !own.some((use) => use.target === target))
+
+  const nameIfAwaited = ({ kind, volume = "", target, isDisposable, isWritable }: MountUse): string | false => {
+    switch (kind) {
+      case "anonymous":
+        return !isDisposable && target
+      case "path": {
+        // At a volume of the image, it counts as written from the start.
+        const isWritten = volumes.some(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
+        return (isWritten || (isWritable && ofImage.some((use) => use.target === target))) && target
+      }
+      case "named": {
+        // One service's label counts for all that share the volume.
+        const policies = stack.flatMap(usesOf).flatMap((use) => (use.volume === volume && use.policy) || [])
+        const recorded = volumes.flatMap(({ Name, Policy }) => (Name === volume ? Policy : []))
+        return [...policies, ...recorded].some((policy) => policy !== "per-node") && volume
+      }
+      case "host":
+        return own.some((use) => use.target === `${anchorFolder}/${pathKey(volume)}`) && volume
+      default:
+        return false
+    }
+  }
+  const bound = [...own, ...unmounted].filter(({ policy }) => policy !== "per-node")
+  return [...new Set(bound.flatMap((use) => nameIfAwaited(use) || []))]
+}

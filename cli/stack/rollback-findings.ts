@@ -1,0 +1,42 @@
+import * as api from "../../client/api/index.ts"
+import type { Engine } from "../../client/engine-client.ts"
+import { filesLabel } from "../../core/model/project-files.ts"
+import { descope } from "../../core/model/stack.ts"
+import { dataFindings } from "../../nodes/manager/stacks/findings.ts"
+import { describeTaken } from "../../nodes/manager/stacks/taken-data.ts"
+import { type DataFinding, type Deployed, takesData } from "../../nodes/protocol/release.ts"
+import { volumesIfKnown } from "../volume/cluster.ts"
+import { stackFilter } from "./namespace.ts"
+import { mountPath } from "./plan/changes.ts"
+
+export interface DataWarnings {
+  readonly lines: ReadonlyArray<string>
+  /** A service would find other data than it has now, so the user has to agree. */
+  readonly needConsent: boolean
+}
+
+/** Nobody has written the edit that a rollback makes, so it asks whatever is at stake. */
+export async function rollbackWarnings(engine: Engine, stack: string, plan: Deployed): Promise<DataWarnings> {
+  const findings = plan.Findings ?? (await findForOlderLeader(engine, stack, plan))
+  const taken = findings.filter(takesData).map((finding) => describeTaken(finding, descope(stack, finding.Service)))
+  // The managers warn of second writers themselves.
+  const apart = findings.flatMap((finding) => (finding.Kind === "apart" ? finding.Message : []))
+  return { lines: [...taken, ...apart].map((line) => `Warning: ${line}`), needConsent: taken.length > 0 }
+}
+
+async function findForOlderLeader(engine: Engine, stack: string, plan: Deployed): Promise<ReadonlyArray<DataFinding>> {
+  if (plan.Restored === undefined) return changedMounts(plan)
+  const services = await api.listServices(engine, { filters: [stackFilter(stack)] })
+  const staying = services
+    .map(({ Spec }) => Spec)
+    .filter(({ Name }) => plan.Restored?.some((spec) => spec.Name === Name))
+  const { Volumes: volumes = [], Unrecorded: unrecorded = [] } = (await volumesIfKnown({ engine }, stack)) ?? {}
+  return dataFindings(plan.Restored, staying, { volumes, unrecorded, nodes: await api.listNodes(engine) })
+}
+
+/** Drydock 0.5.0 does not show the specs that it would restore, so any change of a mount counts, except new files. */
+const changedMounts = ({ Steps }: Deployed): ReadonlyArray<DataFinding> =>
+  Steps.flatMap(({ Name, Changes = [] }) => {
+    const targets = Changes.flatMap(({ path }) => (!path.endsWith(filesLabel) && mountPath.exec(path)?.[1]) || [])
+    return [...new Set(targets)].map((Target) => ({ Kind: "loses", Service: Name, Target, Stake: "possible data" }))
+  })

@@ -1,0 +1,26 @@
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { DataFinding } from "../../protocol/release.ts"
+import { separatedHomes, separatedWriters, surplusWriters } from "./separated-data.ts"
+import type { DataFacts } from "./state.ts"
+import { takenData } from "./taken-data.ts"
+
+/**
+ * What a change of a stack does to its data. A client also asks this itself, because a leader with Drydock 0.6.0 finds
+ * nothing.
+ *
+ * @param staying - The stack's present services, without those that the change removes.
+ */
+export function dataFindings(
+  wanted: ReadonlyArray<ServiceSpec>,
+  staying: ReadonlyArray<ServiceSpec>,
+  facts: DataFacts,
+): ReadonlyArray<DataFinding> {
+  const names = new Set(wanted.map(({ Name }) => Name))
+  const untouched = staying.filter(({ Name }) => !names.has(Name))
+  return [
+    ...takenData(staying, [...wanted, ...untouched], facts),
+    ...separatedHomes(wanted, facts),
+    ...separatedWriters(wanted, facts),
+    ...surplusWriters(wanted, facts),
+  ]
+}

@@ -1,0 +1,77 @@
+// Finds the services that their data or their constraints keep from running as their specs say.
+
+import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import { imageVolume, useOf, usesOf } from "../../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { groupsAmong } from "../../../core/model/together.ts"
+import { volumeLabel } from "../../../core/model/volume-labels.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
+import type { DataConflict } from "../../protocol/release.ts"
+import type { DataFacts } from "./state.ts"
+
+type Specs = ReadonlyArray<ServiceSpec>
+
+const nodesFor = (specs: Specs, nodes: DataFacts["nodes"]): DataFacts["nodes"] =>
+  nodes.filter((node) => specs.every(({ TaskTemplate }) => nodeMatches(constraintsOf(TaskTemplate), node)))
+
+const namesOf = (specs: Specs): ReadonlyArray<string> => specs.map(({ Name }) => Name)
+
+/** The update would stop one of these services, and neither its new task nor that of a rollback could start. */
+export const separatedWriters = (specs: Specs, { nodes, volumes }: DataFacts): ReadonlyArray<DataConflict> =>
+  volumes.flatMap(({ Name, Origin }) => {
+    if (Origin?.Kind !== "path") return []
+    const users = specs.filter((spec) =>
+      usesOf(spec).some(
+        ({ kind, volume, policy }) => kind === "path" && volume === Origin.Path && policy !== "per-node",
+      ),
+    )
+    if (users.length < 2 || nodesFor(users, nodes).length > 0) return []
+
+    const Services = namesOf(users)
+    const advice = `For a copy on each node, set ${volumeLabel}.PATH=per-node in deploy.labels`
+    const Message = `${Services.join(", ")} share the written files in volume ${Name}, but no node meets all their constraints. ${advice}`
+    return { Kind: "apart", Services, Volume: Name, Message }
+  })
+
+/** The managers would run one replica, and keep the others waiting until the deploy times out. */
+export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyArray<DataConflict> =>
+  specs
+    .filter((spec) => modeOf(spec) === "replicated" && replicasOf(spec) > 1)
+    .flatMap((spec) =>
+      volumes.flatMap(({ Name, Policy, Home, SingleWriters = [] }) => {
+        const use = usesOf(spec).find(({ mount, isWritable }) => mount.Source === Name && isWritable)
+        if (!use || !Home || Policy === "per-node" || use.policy === "per-node") return []
+        if (use.policy === undefined && !SingleWriters.includes(spec.Name)) return []
+
+        const advice = `add the constraint node.hostname==${Home}, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
+        const Message = `only one replica of ${spec.Name} can run, because volume ${Name} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`
+        return { Kind: "second writer", Services: [spec.Name], Volume: Name, Message }
+      }),
+    )
+
+/** A move stops its services, so the user decides when it happens. */
+export const separatedHomes = (specs: Specs, { nodes, volumes }: DataFacts): ReadonlyArray<DataConflict> =>
+  groupsAmong(specs.map((Spec) => ({ Spec }))).flatMap((group) => {
+    const members = group.map(({ Spec }) => Spec)
+    const suitable = nodesFor(members, nodes).map(({ ID }) => ID)
+    const own = volumes.filter((volume) => volume.Home && members.some((spec) => staysWith(spec, volume)))
+    const target =
+      own.find(({ Policy }) => Policy === "stay") ?? own.findLast(({ HomeID = "" }) => suitable.includes(HomeID))
+    const apart = own.find(({ Policy, HomeID }) => Policy === "follow" && HomeID !== target?.HomeID)
+    if (target === undefined || apart === undefined) return []
+
+    const Services = namesOf(members)
+    const command = `drydock volume move ${apart.Name} ${target.Home}`
+    const Message = `${Services.join(", ")} must run on one node, but have data on ${apart.Home} and ${target.Home}. First run '${command}'`
+    return { Kind: "apart", Services, Volume: apart.Name, Message }
+  })
+
+function staysWith(spec: ServiceSpec, { Name, Origin, Policy, Services }: ShownVolume): boolean {
+  if (Policy === "per-node" || !Services.includes(spec.Name)) return false
+  const use =
+    Origin?.Kind === "anonymous"
+      ? useOf(imageVolume(Origin.Target), spec)
+      : usesOf(spec).find(({ volume }) => volume === (Origin?.Path ?? Name))
+  return use !== undefined && use.policy !== "per-node"
+}

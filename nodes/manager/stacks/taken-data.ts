@@ -1,0 +1,153 @@
+// Compares the mounts of services before and after a change, and finds the data that they would no longer see.
+
+import { cleanPath } from "../../../core/go/path.ts"
+import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../../core/model/mounts.ts"
+import { dataFoldersOf } from "../../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
+import { type StackPlan, type Stake, type TakenData, takesData } from "../../protocol/release.ts"
+import type { DataFacts } from "./state.ts"
+
+type Specs = ReadonlyArray<ServiceSpec>
+
+/** A mount with what the cluster knows of its data. */
+interface Place extends MountUse {
+  /** The volumes or the folder behind it. An anonymous mount has one for each replica. */
+  readonly names: ReadonlyArray<string>
+  /** "protected": the cluster keeps it with its services, or should. "known": a task has used or written it. */
+  readonly data: "protected" | "known" | "unknown"
+}
+
+interface Context extends DataFacts {
+  /** The volumes that stand for folders of the project. */
+  readonly folders: ReadonlyArray<string>
+  /** The volumes that some service writes to after the change. */
+  readonly written: ReadonlyArray<string | undefined>
+}
+
+/** `after`: all of the stack's services after the change, also those that it leaves alone. */
+export function takenData(before: Specs, after: Specs, facts: DataFacts): ReadonlyArray<TakenData> {
+  const written = after.flatMap(usesOf).flatMap(({ isWritable, volume }) => (isWritable ? volume : []))
+  const context = { ...facts, folders: before.flatMap(dataFoldersOf), written }
+  const byName = new Map(after.map((spec) => [spec.Name, spec]))
+  return before.flatMap((spec) => {
+    const next = byName.get(spec.Name)
+    return next ? takenFrom(spec, next, context) : []
+  })
+}
+
+function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): ReadonlyArray<TakenData> {
+  if (!context.addedSince?.length && isEqualSpec(mountsOf(before), mountsOf(after))) return []
+
+  // The volumes that the image declares are in no spec, so only their records show them.
+  const declared = anonymousOf(before, context).flatMap(({ Name, Target }) =>
+    usesOf(before).some(({ target }) => target === Target) ? [] : { Name, Target },
+  )
+  const hasSameImage = before.TaskTemplate.ContainerSpec?.Image === after.TaskTemplate.ContainerSpec?.Image
+  const stillDeclared = declared.filter(({ Name }) => hasSameImage || !context.addedSince?.includes(Name))
+  const had = placesOf(before, declared, context)
+  const has = placesOf(after, stillDeclared, context)
+
+  return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target) => {
+    const [old, next] = [had.get(Target), has.get(Target)]
+    if (describe(old) === describe(next)) return []
+    const isStranded = old !== undefined && strands(old, [...has.values()], context)
+    const Stake = isStranded ? "data" : stakeOf(old, next, !context.neverRan?.includes(before.Name))
+    if (Stake === undefined) return []
+
+    const change = next ? ({ Kind: "swaps", With: describe(next) ?? "a mount without a name" } as const) : loses
+    const finding = { ...change, Service: before.Name, Target, Stake }
+    return old?.names.length ? old.names.map((Volume) => ({ ...finding, Volume })) : finding
+  })
+}
+
+const loses = { Kind: "loses" } as const
+
+/** Whether data that the cluster has would be left behind. A folder of the project belongs to each of its services. */
+function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: Context): boolean {
+  const { kind, volume, data, isWritable } = old
+  if (kind === "anonymous") return data === "protected"
+  if (volume === undefined || next.some((place) => place.volume === volume)) return false
+  if (kind === "path") return data !== "unknown"
+  if (folders.includes(volume)) return true
+  return kind === "named" && data === "protected" && isWritable && !written.includes(volume)
+}
+
+/** For a place that changes without leaving data behind. Undefined if that does not matter. */
+function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
+  if ([old, next].some((place) => place && holdsNoData(place))) return undefined
+  if (mayBeWritten(old) && next && hasRun && old?.kind !== "anonymous") return "data"
+  if (mayBeWritten(old) || mayBeWritten(next)) return "possible data"
+  if (old === undefined || next === undefined) return (old ?? next)?.isWritable ? "files" : undefined
+
+  // Shipped files that nobody has written to may be shared or private.
+  return [old, next].some(({ kind }) => kind === "files") && [old, next].some(({ kind }) => kind === "path")
+    ? undefined
+    : "files"
+}
+
+const holdsNoData = ({ kind, isDisposable, target }: Place): boolean =>
+  kind === "anchor" || isDisposable || target.endsWith(".sock")
+
+/** The nodes report on mounts without a name. Of the others, nobody knows what they hold. */
+const mayBeWritten = (place: Place | undefined): boolean =>
+  place?.isWritable === true && (Boolean(place.mount.Source) || place.data !== "unknown")
+
+/** Two mounts have the same text if they show the same data. Undefined for what belongs to the task alone. */
+function describe(place: Place | undefined): string | undefined {
+  if (place?.kind === "anonymous") return "an anonymous volume"
+  if (place?.volume === undefined) return undefined
+  const name = place.kind === "path" ? place.names[0] : place.volume
+  return cleanPath(`${name}/${place.mount.VolumeOptions?.Subpath ?? ""}`)
+}
+
+/** By their targets. A mount of the spec covers a volume of the image. */
+function placesOf(
+  spec: ServiceSpec,
+  declared: ReadonlyArray<{ readonly Target: string }>,
+  facts: DataFacts,
+): ReadonlyMap<string, Place> {
+  const uses = [...declared.map(({ Target }) => useOf(imageVolume(Target), spec)), ...usesOf(spec)]
+  return new Map(uses.map((use) => [use.target, { ...use, ...dataAt(use, spec, facts) }]))
+}
+
+function dataAt(use: MountUse, spec: ServiceSpec, facts: DataFacts): Pick<Place, "names" | "data"> {
+  if (use.kind === "anonymous") {
+    const own = anonymousOf(spec, facts).filter(({ Target }) => Target === use.target)
+    if (own.length === 0) return { names: [], data: "unknown" }
+    return {
+      names: own.map(({ Name }) => Name),
+      data: own.some(({ isProtected }) => isProtected) ? "protected" : "known",
+    }
+  }
+  if (use.volume === undefined) return { names: [], data: "unknown" }
+
+  const name = claimsOfSpec(spec).find(({ mount }) => mount === use.mount)?.name ?? use.volume
+  const record =
+    facts.volumes.find(({ Name }) => Name === name) ??
+    facts.volumes.find(({ Origin }) => use.kind === "path" && Origin?.Kind === "path" && Origin.Path === name)
+  if (record === undefined) return { names: [use.volume], data: "unknown" }
+  const names = [use.kind === "path" ? record.Name : use.volume]
+  return { names, data: record.Home && record.Policy !== "per-node" ? "protected" : "known" }
+}
+
+function anonymousOf(spec: ServiceSpec, { volumes, unrecorded }: DataFacts) {
+  const all = [
+    ...volumes.map(({ Name, Origin, Policy }) => ({ Name, Origin, isProtected: Policy !== "per-node" })),
+    ...unrecorded.map(({ Name, Origin }) => ({ Name, Origin, isProtected: true })),
+  ]
+  return all.flatMap(({ Name, Origin, isProtected }) =>
+    Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? { Name, Target: Origin.Target, isProtected } : [],
+  )
+}
+
+/** Says what becomes of the data. `service`: its name as the user knows it. */
+export function describeTaken(finding: TakenData, service = finding.Service): string {
+  const kept = finding.Volume ? `, which stays in ${finding.Volume}` : ""
+  return `${service} would no longer see its present data in ${finding.Target}${kept}`
+}
+
+/** For `stack deploy`, which asks nothing, as in Docker. */
+export const lossWarnings = ({ Findings = [] }: StackPlan): ReadonlyArray<string> =>
+  Findings.filter(takesData).flatMap((finding) => (finding.Stake === "data" ? describeTaken(finding) : []))
