@@ -4,6 +4,7 @@ import { type DeployableProject, refusalAt } from "../../client/deploy/load.ts"
 import { type PathRefusal, undecided } from "../../client/deploy/path-error.ts"
 import { rememberedPaths } from "../../client/deploy/path-labels.ts"
 import { type Answers, pathName } from "../../client/deploy/paths.ts"
+import { InvariantViolation } from "../../core/errors.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
@@ -25,13 +26,16 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
   const paths = [...rememberedPaths(loaded, deployed)]
 
   return findings.filter(takesData).flatMap((finding) => {
-    const { Target, Volume = "", Stake } = finding
+    const { Target, Volume, Stake } = finding
+    if (Stake !== "data") return []
+    if (Volume === undefined) throw new InvariantViolation("data is at stake, but no volume has it", finding)
+
     const service = descope(loaded.project.name, finding.Service)
     const origin = volumes.find(({ Name }) => Name === Volume)?.Origin
     const shared = origin?.Kind === "path" ? origin.Path : Volume
     const [path] = paths.find(([, { volume }]) => volume === shared) ?? []
     const name = path ?? Volume
-    if (Stake !== "data" || flagged.get(asPath(name)) === "detach") return []
+    if (flagged.get(asPath(name)) === "detach") return []
 
     // What becomes of a path of the project has been decided already.
     const binds = loaded.binds.filter((bind) => bind.service === service && bind.isOfProject)

@@ -15,7 +15,6 @@ import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint
 import type { Cli } from "../cli.ts"
 import { stackFilter } from "../stack/namespace.ts"
 import { linesOf } from "../stack/output.ts"
-import { listed } from "../watch/words.ts"
 import { tagOf } from "./held-tags.ts"
 import { findOnNodes } from "./moved-tags.ts"
 import type { BuiltDeployment } from "./shipments.ts"
@@ -52,7 +51,7 @@ export async function showWaiting(
 
     const mayDeclare = !declared.has(spec.Name) && !before && spec.Labels?.[volumeLabel] !== "per-node"
     const data = [...(isNews ? awaited : []), ...(mayDeclare ? ["any volume that its image declares"] : [])]
-    return data.length > 0 ? `${descope(namespace, spec.Name)} waits for ${listed(data)}` : []
+    return data.length > 0 ? `${descope(namespace, spec.Name)} waits for ${data.join(", ")}` : []
   })
   if (phrases.length === 0) return
   const advice = `To let a service fail over without its data, add "${volumeLabel}: per-node" to its deploy.labels`

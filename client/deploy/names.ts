@@ -4,15 +4,16 @@ import type { StackSpecs } from "../../compose/convert.ts"
 import type { ComposeError } from "../../compose/errors.ts"
 import { limits } from "../../core/limits.ts"
 import { descope, scope } from "../../core/model/stack.ts"
+import { fileNameError } from "../../nodes/manager/controlapi/secrets-and-configs.ts"
 import { nameError } from "../../nodes/manager/controlapi/validate-service.ts"
 import { type DeployableProject, refusalAt } from "./load.ts"
 
 const length_max = limits.serviceNameLength
 
-/** Refuses each such service and network at its line. `isDeployed`: another project name would mean other volumes. */
+/** Refuses each such service, network, secret and config at its line. `isDeployed`: another project name would mean other volumes. */
 export function invalidNames(
   loaded: DeployableProject,
-  { namespace, services, networks }: StackSpecs,
+  { namespace, services, networks, secrets, configs }: StackSpecs,
   isDeployed: boolean,
 ): ReadonlyArray<ComposeError> {
   const { project } = loaded
@@ -31,25 +32,31 @@ export function invalidNames(
     if ((canShorten && !isDeployed) || !renamed.startsWith(scope(namespace, "")))
       return refuse(`give the project a shorter name, such as with -p ${shorterProject || "app"}`)
 
-    const [network] = service.networks?.keys() ?? []
-    const alias = `. To keep its DNS name, give it "networks: { ${network}: { aliases: [${key}] } }"`
-    return refuse(`rename it to ${descope(namespace, renamed)}, also in depends_on and links${network ? alias : ""}`)
+    const aliases = [...(service.networks?.keys() ?? [])].map((network) => `${network}: { aliases: [${key}] }`)
+    const keepName = aliases.length > 0 ? `. To keep its DNS name, give it "networks: { ${aliases.join(", ")} }"` : ""
+    return refuse(`rename it to ${descope(namespace, renamed)}, also in depends_on and links${keepName}`)
   })
 
-  const used = new Set(networks.map(({ name }) => name))
-  const ofNetworks = [...project.networks].flatMap(([key, { name = "" }]) => {
-    const given = [name, name.replaceAll(".", "-")].find((spelling) => used.has(spelling))
-    if (given === undefined || nameError(given) === undefined) return []
-    const hint = `under the top-level key networks, write "${key}: { name: ${unusedName(given, used)} }"`
-    return refusalAt(loaded, ["networks", key], `network ${key}: ${whyInvalid(given)}`, hint)
+  const others = [
+    ["network", project.networks, networks.map(({ name }) => name), nameError],
+    ["secret", project.secrets, secrets.map(({ Name }) => Name), fileNameError],
+    ["config", project.configs, configs.map(({ Name }) => Name), fileNameError],
+  ] as const
+  const ofOthers = others.flatMap(([kind, declared, names, errorIn]) => {
+    const used = new Set(names)
+    return [...declared].flatMap(([key, { name = "" }]) => {
+      // A bridge network has got hyphens for its dots.
+      const given = [name, name.replaceAll(".", "-")].find((spelling) => names.includes(spelling))
+      if (given === undefined || errorIn(given) === undefined) return []
+      const hint = `give it "name: ${unusedName(given, used)}" under the top-level key ${kind}s`
+      return refusalAt(loaded, [`${kind}s`, key], `${kind} ${key}: ${whyInvalid(given)}`, hint)
+    })
   })
-  return [...ofServices, ...ofNetworks]
+  return [...ofServices, ...ofOthers]
 }
 
 const whyInvalid = (name: string): string =>
-  name.length > length_max
-    ? `its name on the cluster, ${name}, has more than ${length_max} characters`
-    : "a name on a cluster has no dots, and ends with a letter or a digit"
+  name.length > length_max ? `the name ${name} is too long for a cluster` : `a cluster does not allow the name ${name}`
 
 const validName = (name: string, length: number): string =>
   name

@@ -58,7 +58,7 @@ export function createData(
 export function fileError(table: DataTable, spec: DataSpec): ApiError | undefined {
   const { kind, maxBytes } = kinds[table]
   return (
-    nameError(spec.Name) ??
+    fileNameError(spec.Name) ??
     ("Driver" in spec && spec.Driver ? driverError(spec.Driver.Name) : dataError(kind, spec.Data, maxBytes))
   )
 }
@@ -108,7 +108,7 @@ const namePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-_.]*[a-zA-Z0-9])?$/
 const badName =
   "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]"
 
-function nameError(name: string): ApiError | undefined {
+export function fileNameError(name: string): ApiError | undefined {
   if (name === "") return rpcError("InvalidArgument", "name must be provided")
   return name.length > 64 || !namePattern.test(name) ? rpcError("InvalidArgument", badName) : undefined
 }

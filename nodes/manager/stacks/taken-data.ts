@@ -56,13 +56,13 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
     const Stake = isStranded ? "data" : stakeOf(old, next, !context.neverRan?.includes(before.Name))
     if (Stake === undefined) return []
 
-    const change = next ? ({ Kind: "swaps", With: describe(next) ?? "a mount without a name" } as const) : loses
-    const finding = { ...change, Service: before.Name, Target, Stake }
+    const common = { Service: before.Name, Target, Stake }
+    const finding: TakenData = next
+      ? { Kind: "swaps", ...common, With: describe(next) ?? "a mount without a name" }
+      : { Kind: "loses", ...common }
     return old?.names.length ? old.names.map((Volume) => ({ ...finding, Volume })) : finding
   })
 }
-
-const loses = { Kind: "loses" } as const
 
 /** Whether data that the cluster has would be left behind. A folder of the project belongs to each of its services. */
 function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: Context): boolean {
@@ -78,13 +78,12 @@ function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: C
 function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
   if ([old, next].some((place) => place && holdsNoData(place))) return undefined
   if (mayBeWritten(old) && next && hasRun && old?.kind !== "anonymous") return "data"
-  if (mayBeWritten(old) || mayBeWritten(next)) return "possible data"
+  // A new volume may cover files that the cluster knows nothing of.
+  if (mayBeWritten(old) || (next?.isWritable && next.mount.Source)) return "possible data"
   if (old === undefined || next === undefined) return (old ?? next)?.isWritable ? "files" : undefined
 
-  // Shipped files that nobody has written to may be shared or private.
-  return [old, next].some(({ kind }) => kind === "files") && [old, next].some(({ kind }) => kind === "path")
-    ? undefined
-    : "files"
+  const areShared = old.kind === "path" && next.kind === "path"
+  return areShared || old.mount.Source || next.mount.Source ? "files" : undefined
 }
 
 const holdsNoData = ({ kind, isDisposable, target }: Place): boolean =>

@@ -1,0 +1,54 @@
+import { expect, it } from "vitest"
+import { Checkout, sleeper } from "./project.ts"
+
+const onWorker = { placement: { constraints: ["node.role==worker"] } }
+const server = { ...sleeper, restart: "always", deploy: onWorker }
+/** Its image declares the volume /data. */
+const cache = { ...server, image: "redis:alpine" }
+const db = { ...server, volumes: ["rows:/rows"] }
+const volumes = { rows: {} }
+
+const waitingIn = (text: string) => /^If its node is lost, (.*)\. To let/m.exec(text)?.[1]
+
+it("a deploy names the services that wait for a node, when that is new", async () => {
+  const shop = new Checkout({ workers: 2 })
+  shop.save({ cache, web: server })
+  expect(waitingIn(await shop.deploys())).toBe("cache waits for /data")
+
+  shop.save({ cache: { ...cache, environment: { A: 1 } }, web: { ...server, volumes: ["/srv/a:/a"] }, db }, { volumes })
+  expect(waitingIn(await shop.deploys())).toBe("db waits for shop_rows; web waits for /srv/a")
+  expect(waitingIn(await shop.deploys())).toBeUndefined()
+  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toContain("cache waits for /data; db waits")
+})
+
+it("the label in that line lets the services fail over, and ends the line", async () => {
+  const shop = new Checkout({ workers: 2 })
+  shop.save({ cache, db }, { volumes })
+  const [, key = "", value] = /add "(\S+): (\S+)" to its deploy.labels/.exec(await shop.deploys()) ?? []
+  const deploy = { ...onWorker, labels: { [key]: value } }
+  shop.save({ cache: { ...cache, deploy }, db: { ...db, deploy } }, { volumes })
+  await shop.deploys()
+  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toBeUndefined()
+
+  for (const name of ["shop_cache", "shop_db"]) {
+    const hosts = () => shop.cluster.running(name).map((task) => shop.cluster.hostOf(task))
+    const [lost = ""] = hosts()
+    shop.cluster.act({ do: "crash", host: lost })
+    shop.cluster.run("1m")
+    expect(hosts()).toEqual([lost === "worker1" ? "worker2" : "worker1"])
+    shop.cluster.act({ do: "restart", host: lost })
+    shop.cluster.run("1m")
+  }
+})
+
+it("a deploy says so if no node has pulled the image yet", async () => {
+  const shop = new Checkout({ workers: 2 })
+  shop.save({ cache })
+  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toBe("cache waits for any volume that its image declares")
+})
+
+it("a service that may run on only one node is not told to fail over", async () => {
+  const shop = new Checkout({ workers: 1 })
+  shop.save({ cache })
+  expect(waitingIn(await shop.deploys())).toBeUndefined()
+})
