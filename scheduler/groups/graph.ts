@@ -31,6 +31,9 @@ export const allTies: Reach = () => true
 /** The part of a group that moves as one. Readers and jobs connect no parts, so they block no move. */
 export const firmTies: Reach = ({ isFirm }) => isFirm
 
+/** What the user has asked for with a label. */
+export const keyTies: Reach = ({ kind }) => kind === "key"
+
 type Vertex = Member | VolumeRecord
 
 interface Edge extends Tie {

@@ -12,7 +12,7 @@ import { Pipeline } from "../placement/pipeline.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { mayHaveClaims } from "../volumes/claims.ts"
 import { awaitsSurvey } from "../volumes/preference.ts"
-import { firmTies, type Group, type Member, servicesOf, TieGraph } from "./graph.ts"
+import { firmTies, type Group, keyTies, type Member, servicesOf, TieGraph } from "./graph.ts"
 import { type Crew, crewOf, joinCrews, NodeChoice, suits, type Wanted } from "./node-choice.ts"
 
 interface Turn {
@@ -129,7 +129,7 @@ const hasTie = ({ graph }: Turn, { member }: Wanted, kind: "key" | "loopback"): 
 function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
   const isSplit = !isUnited(wanted)
   const isApartFromKey = (entry: Wanted): boolean => {
-    const { members } = turn.graph.groupOf(entry.member, ({ kind }) => kind === "key")
+    const { members } = turn.graph.groupOf(entry.member, keyTies)
     return !isUnited(wanted.filter(({ member }) => members.includes(member)))
   }
 

@@ -8,7 +8,7 @@ import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { asksForHomes, labelledPolicy, volumeLabel, volumeLabelError } from "../../../core/model/volume-labels.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
-import { companionsOf } from "../../../scheduler/groups/graph.ts"
+import { groupOf, keyTies, servicesOf } from "../../../scheduler/groups/graph.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { acceptsNode, bindingOf, isSpread, liveUsers, recordsOf } from "../../../scheduler/volumes/binding.ts"
 import { claimsOfService, claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
@@ -112,7 +112,8 @@ function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
 function apartFromGroup(reader: Reader, service: Service): ReadonlyArray<string> {
   const volumesOf = (member: Service) =>
     recordsOf(reader, claimsOfService(reader, member, 1)).filter(({ Fixed }) => Fixed)
-  const theirs = companionsOf(reader, service).flatMap(volumesOf)
+  const companions = servicesOf(groupOf(reader, { service }, keyTies))
+  const theirs = companions.length > 1 ? companions.flatMap(volumesOf) : []
   const own = theirs.length > 0 ? volumesOf(service)[0]?.Home : undefined
   const apart = theirs.find(({ Home = "" }) => (own ? Home !== own : !acceptsNode(service, reader.get("nodes", Home))))
   if (apart === undefined) return []
