@@ -10,7 +10,9 @@ import { SimulatedSide } from "../sim/fidelity/simulated-side.ts"
 import { randomRuns } from "../support/runs.ts"
 
 const seed = 1
-const projects = sampleProjects(seed, Math.min(20, Number(process.env.DRYDOCK_PROJECTS ?? randomRuns(3))))
+const count = Math.min(20, Number(process.env.DRYDOCK_PROJECTS ?? randomRuns(3)))
+// The simulated side has neither the laptop's images nor the hosts' ports.
+const projects = sampleProjects(seed, count).map((project) => ({ ...project, proxy: undefined, isBuilt: false }))
 
 it.skipIf(missingDockerd() !== undefined)(
   "what works or survives in generated projects under real compose does so on a simulated cluster",

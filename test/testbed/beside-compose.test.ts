@@ -27,6 +27,14 @@ describe("the generator of compose projects", () => {
   })
 })
 
+it("the generator has shared volumes, builds and each kind of proxy among 30 projects", () => {
+  const all = sampleProjects(1, 30)
+  expect(new Set(all.map(({ proxy }) => proxy))).toEqual(
+    new Set([undefined, "socket", "loopback port", "published port"]),
+  )
+  expect([all.some(({ isBuilt }) => isBuilt), all.some(({ sharesVolume }) => sharesVolume)]).toEqual([true, true])
+})
+
 describe("the judge of compose and the cluster", () => {
   const [sample = expect.unreachable()] = sampleProjects(1, 1)
 

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process"
 import { lchownSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { composeFile } from "./compose-file.ts"
+import { builtFile, composeFile } from "./compose-file.ts"
 import { hasMount, mountKinds, type Project } from "./project.ts"
 import type { Step } from "./steps.ts"
 
@@ -16,13 +16,27 @@ export function editCheckout(folder: string, project: Project, step: Step): void
   if (step === "first deploy") create(folder, project)
   if (step === "changed variable") write(folder, "compose.yaml", composeFile(project, 2))
   if (step === "changed files") changeFiles(folder, project)
+  if (step === "next release") checkOut(folder, project, 3, "third version")
+  if (step === "rollback") checkOut(folder, project, 2, "second version")
 }
+
+function checkOut(folder: string, project: Project, release: number, text: string): void {
+  write(folder, "compose.yaml", composeFile(project, release))
+  const paths = ["token", "site/index", ...builtPaths(project)]
+  for (const path of paths) write(folder, path, text)
+  if (project.git === "committed") commit(folder, paths)
+}
+
+const builtPaths = ({ isBuilt }: Project): ReadonlyArray<string> => (isBuilt ? ["image/version"] : [])
 
 function create(folder: string, project: Project): void {
   write(folder, "compose.yaml", composeFile(project, 1))
   write(folder, ".gitignore", "/local\n/missing\n/device\nlogs\nnode_modules\n*.local")
   for (const path of ["app.conf", "token", "site/index", "site/notes", "site/old", `site/${project.oddName}`])
     write(folder, path, "first version")
+  for (const path of builtPaths(project)) write(folder, path, "first version")
+  if (project.isBuilt)
+    write(folder, "image/Dockerfile", `FROM local/${project.services[0]?.image}\nCOPY version ${builtFile}`)
   write(folder, "site/uploads/.gitkeep", "")
   write(folder, "site/key", "private", 0o600)
   write(folder, "site/run", "#!/bin/sh", 0o755)
@@ -41,7 +55,15 @@ function create(folder: string, project: Project): void {
 }
 
 function changeFiles(folder: string, project: Project): void {
-  const paths = ["app.conf", "token", "site/index", "site/new/page", "site/uploads/logo", "empty/added"]
+  const paths = [
+    "app.conf",
+    "token",
+    "site/index",
+    "site/new/page",
+    "site/uploads/logo",
+    "empty/added",
+    ...builtPaths(project),
+  ]
   for (const path of paths) write(folder, path, "second version")
   rmSync(join(folder, "site/old"))
   if (project.git === "committed") commit(folder, [...paths, "site/old"])

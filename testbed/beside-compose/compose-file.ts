@@ -1,12 +1,16 @@
 // The compose file of a generated project. Each side sets the variables IMAGES and HOST_FOLDER.
-import { hasMount, type Mount, mountKinds, type Project, type Script, type Service } from "./project.ts"
+import { hasMount, type Mount, mountKinds, type Project, portOf, type Script, type Service } from "./project.ts"
 
 /** A folder of the image that everybody can write to. */
 export const ownFolder = "/scratch"
 /** The script adds a line each time it runs. */
 export const scriptLog = "/script/runs"
 
-export const requestTo = (host: string): string => `timeout 5 wget -q -O /dev/null http://${host}:8080/passwd`
+/** The build copies a file of the project here. */
+export const builtFile = "/built"
+
+export const requestTo = (host: string, port = 8080): string =>
+  `timeout 5 wget -q -O /dev/null http://${host}:${port}/passwd`
 
 export function composeFile(project: Project, release: number): string {
   const { name, services, script } = project
@@ -16,6 +20,7 @@ export function composeFile(project: Project, release: number): string {
     services: {
       ...Object.fromEntries(services.map((service) => [service.name, serviceKeys(project, service, release)])),
       ...(script && { script: scriptKeys(script) }),
+      ...(project.proxy && { proxy: proxyKeys(project) }),
     },
     volumes: { data: {}, db: {}, script: {}, ...(hasMount(services, "device") && { device }) },
     secrets: { token: { file: "./token" } },
@@ -36,7 +41,8 @@ function serviceKeys(project: Project, service: Service, release: number): objec
   ]
 
   return {
-    image: `$IMAGES/${service.image}`,
+    ...(isApp && project.isBuilt ? { build: "./image" } : { image: `$IMAGES/${service.image}` }),
+    ...(isApp && backendKeys(project)),
     command: ["sh", "-c", command.join("; ")],
     user: service.user,
     restart: service.restart,
@@ -51,6 +57,20 @@ function serviceKeys(project: Project, service: Service, release: number): objec
     ...(service.replicas > 1 && { deploy: { replicas: service.replicas } }),
   }
 }
+
+function backendKeys(project: Project): object {
+  if (project.proxy === "socket") return { labels: { "traefik.enable": "true" } }
+  const address = project.proxy === "loopback port" ? "127.0.0.1:" : ""
+  return project.proxy ? { ports: [`${address}${portOf(project)}:8080`] } : {}
+}
+
+/** It gets no real socket: the probe asks its engine instead. */
+const proxyKeys = ({ proxy }: Project): object => ({
+  image: "$IMAGES/plain",
+  command: ["sh", "-c", "trap 'exit 0' TERM; sleep 86400 & wait"],
+  restart: "always",
+  ...(proxy === "socket" ? { volumes: ["/dev/null:/var/run/docker.sock:ro"] } : { network_mode: "host" }),
+})
 
 function conditionsOfApp({ services: [, db], appDependsOnDb, script }: Project): ReadonlyMap<string, string> {
   const conditions = new Map<string, string>()

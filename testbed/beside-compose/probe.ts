@@ -1,5 +1,5 @@
 // One shell script reports what works inside a container, and leaves data for the later steps to find.
-import { ownFolder, requestTo, scriptLog } from "./compose-file.ts"
+import { builtFile, ownFolder, requestTo, scriptLog } from "./compose-file.ts"
 import { imageVolume, type Mount, mountKinds, type Service } from "./project.ts"
 import { hasReached, type Step } from "./steps.ts"
 
@@ -47,17 +47,23 @@ export function probeScript(step: Step, { service, replica, host, peers }: Probe
     functions,
     'fact has user "$(id -u):$(id -g)"; fact has ODD "$ODD"; fact has RELEASE "$RELEASE"',
     `[ -e ${scriptLog} ] && fact counts "runs of the script" "$(wc -l <${scriptLog})"`,
+    `look ${builtFile}`,
     service.hasSecret ? "look /run/secrets/token" : "",
     // Compose does not order restarts, so only the first start says whether dependencies were ready.
     step === "first deploy" ? "look /tmp/ready" : "",
-    ...peers.map(
-      (peer) => `for try in 1 2 3 4 5; do ${requestTo(peer)} && fact reaches ${peer} && break; sleep 2; done`,
-    ),
+    ...peers.filter((peer) => peer !== "proxy").map((peer) => reach(peer, requestTo(peer))),
     ...folders.map((folder) => `look ${folder}; create ${folder}`),
     ...service.mounts.flatMap((mount) => probeMount(step, mount, host)),
     "fact runs",
   ].join("\n")
 }
+
+const reach = (peer: string, request: string): string =>
+  `for try in 1 2 3 4 5; do ${request} && fact reaches ${peer} && break; sleep 2; done`
+
+/** For a proxy on the host's network. `port`: that of the app, if it runs. */
+export const proxyScript = (port: number | undefined): string =>
+  [functions, port === undefined ? "" : reach("app", requestTo("127.0.0.1", port)), "fact runs"].join("\n")
 
 function probeMount(step: Step, { kind, use }: Mount, host: string): ReadonlyArray<string> {
   const { target } = mountKinds[kind]

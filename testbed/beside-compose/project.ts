@@ -53,7 +53,22 @@ export interface Script {
   readonly condition: "service_started" | "service_completed_successfully"
 }
 
-export interface Project {
+/**
+ * What ties `app` to a proxy. "socket": the proxy reads the engine's containers. The others put it on the host's
+ * network, where it reaches a port that `app` publishes on 127.0.0.1 or on all addresses.
+ */
+export type Proxy = "socket" | "loopback port" | "published port"
+
+/** They are drawn apart from the rest, so that a new one changes no other part of a sample. */
+export interface Extras {
+  readonly proxy?: Proxy | undefined
+  /** `app` has a Dockerfile. */
+  readonly isBuilt?: boolean
+  /** `app` and `db` write to one named volume. */
+  readonly sharesVolume?: boolean
+}
+
+export interface Project extends Extras {
   readonly name: string
   /** `app`, and perhaps `db`. */
   readonly services: ReadonlyArray<Service>
@@ -136,11 +151,41 @@ function avoidRefusals(service: Service): Service {
   return { ...service, mounts: [...new Map(mounts.map((mount) => [mount.kind, mount])).values()] }
 }
 
+const extras: fc.Arbitrary<Extras> = fc.record({
+  proxy: pick(undefined, undefined, "socket", "loopback port", "published port"),
+  isBuilt: pick(false, false, true),
+  sharesVolume: fc.boolean(),
+})
+
 /** Named p1, p2 and so on. A project depends on the seed and its number, but not on the count. */
-export const sampleProjects = (seed: number, count: number): ReadonlyArray<Project> =>
-  fc
-    .sample(projects, { seed, numRuns: count, unbiased: true })
-    .map((project, index) => ({ name: `p${index + 1}`, ...project }))
+export function sampleProjects(seed: number, count: number): ReadonlyArray<Project> {
+  const options = { seed, numRuns: count, unbiased: true }
+  const more = fc.sample(extras, options)
+  return fc
+    .sample(projects, options)
+    .map((project, index) => withExtras({ name: `p${index + 1}`, ...project }, more[index]))
+}
+
+function withExtras(project: Project, { proxy, isBuilt = false, sharesVolume }: Extras = {}): Project {
+  const { services } = project
+  // Under compose, two replicas cannot publish one port.
+  const isSingle = services[0]?.replicas === 1
+  const canShare = sharesVolume === true && isSingle && services.length > 1
+  const sharing = (service: Service): Service => ({
+    ...service,
+    mounts: [...service.mounts.filter(({ kind }) => kind !== "named"), { kind: "named", use: "written" }],
+  })
+  return {
+    ...project,
+    services: canShare ? services.map(sharing) : services,
+    proxy: isSingle || proxy === "socket" ? proxy : undefined,
+    isBuilt,
+    sharesVolume: canShare,
+  }
+}
+
+/** The port on which `app` is published. The projects of a batch share their hosts. */
+export const portOf = ({ name }: Project): number => 20_000 + Number(name.replace(/\D/g, ""))
 
 export const hasMount = (services: ReadonlyArray<Service>, kind: MountKind): boolean =>
   services.some((service) => service.mounts.some((mount) => mount.kind === kind))

@@ -29,12 +29,25 @@ const someMounts = fc.uniqueArray(fc.record({ name: anyMountName, isReadOnly: fc
 })
 const backupMounts = (["a", "b", "c"] as const).map((name) => ({ name, isReadOnly: true }))
 
-const services = fc.record({
-  role: fc.constantFrom("plain", "plain", "job", "proxy", "backend", "host", "loopback", "key"),
-  mounts: fc.oneof({ weight: 7, arbitrary: someMounts }, { weight: 1, arbitrary: fc.constant(backupMounts) }),
-  /** It waits for the service so many places before it. */
-  after: fc.constantFrom(0, 0, 1, 2),
-})
+const roles = ["plain", "job", "proxy", "backend", "host", "loopback", "key"] as const
+type Role = (typeof roles)[number]
+
+/** Few kinds of ties in one project meet more often than many. */
+const casts = fc.constantFrom<ReadonlyArray<Role>>(
+  ["plain", "plain", "job"],
+  ["plain", "proxy", "backend"],
+  ["plain", "host", "loopback"],
+  ["plain", "key", "job"],
+  roles,
+)
+
+const servicesIn = (cast: ReadonlyArray<Role>) =>
+  fc.record({
+    role: fc.constantFrom(...cast),
+    mounts: fc.oneof({ weight: 7, arbitrary: someMounts }, { weight: 1, arbitrary: fc.constant(backupMounts) }),
+    /** It waits for the service so many places before it. */
+    after: fc.constantFrom(0, 0, 1, 2),
+  })
 
 const changes = fc.record({
   kind: fc.constantFrom("variable", "crash", "add", "late crash", "rollback", "reader"),
@@ -43,12 +56,16 @@ const changes = fc.record({
 })
 
 export const projects = fc.record({
-  services: fc.array(services, { minLength: 3, maxLength: 7, size: "max" }),
+  services: casts.chain((cast) => fc.array(servicesIn(cast), { minLength: 3, maxLength: 7, size: "max" })),
   changes: fc.array(changes, { maxLength: 2, size: "max" }),
 })
 
 type Drawn<A> = A extends fc.Arbitrary<infer Value> ? Value : never
-type Service = Drawn<typeof services> & { readonly key: string; readonly command?: string; readonly version?: number }
+type Service = Drawn<ReturnType<typeof servicesIn>> & {
+  readonly key: string
+  readonly command?: string
+  readonly version?: number
+}
 
 const targetOf = (name: MountName): string => mounts[name].replace(/.*:/, "")
 const isNamed = (name: MountName): boolean => /^\w+:/.test(mounts[name])

@@ -32,6 +32,11 @@ export class SimulatedSide implements Side {
     const folder = join(shop.folder, project.name)
     editCheckout(folder, project, step)
 
+    if (step === "rollback") {
+      const { code, text: output } = await shop.run("stack", "rollback", project.name)
+      return { outcome: code === 0 ? "deployed" : "failed", output }
+    }
+
     const flags = new Set(uploadFlags(project, step))
     for (;;) {
       const { code, text: output } = await shop.run(

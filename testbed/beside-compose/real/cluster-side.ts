@@ -44,6 +44,7 @@ export class ClusterSide implements Side {
 
   async deploy(project: Project, step: Step): Promise<Deployment> {
     editCheckout(this.#folderOf(project), project, step)
+    if (step === "rollback") return this.#rollBack(project)
     const flags = new Set(uploadFlags(project, step))
     for (;;) {
       const deployment = await this.#deployWith(project, [...flags])
@@ -107,6 +108,11 @@ export class ClusterSide implements Side {
 
   async remove(project: Project): Promise<void> {
     await this.#drydock(["stack", "rm", project.name])
+  }
+
+  async #rollBack({ name }: Project): Promise<Deployment> {
+    const { code, text: output } = await this.#drydock(["stack", "rollback", "--timeout", `${timeout_ms}ms`, name])
+    return { outcome: code === 0 ? "deployed" : "failed", output }
   }
 
   async #deployWith(project: Project, flags: ReadonlyArray<string>): Promise<Deployment> {

@@ -23,7 +23,7 @@ export class ComposeSide implements Side {
     const folder = this.#folderOf(project)
     editCheckout(folder, project, step)
     writeFileSync(`${folder}.env`, `IMAGES=local\nHOST_FOLDER=${folder}-host\n`)
-    return { outcome: "deployed", output: await this.#compose(project, "up", "--detach") }
+    return { outcome: "deployed", output: await this.#compose(project, "up", "--detach", "--build") }
   }
 
   async disturb(step: Step): Promise<void> {

@@ -9,8 +9,8 @@ import { makeRootfs } from "../../images.ts"
 import { type ContainerView, containersOf, createdId } from "../../views.ts"
 import { owner } from "../checkout.ts"
 import { ownFolder } from "../compose-file.ts"
-import { type Fact, parseFacts, probeScript } from "../probe.ts"
-import { images, imageVolume, type Project, serviceOf } from "../project.ts"
+import { type Fact, parseFacts, probeScript, proxyScript } from "../probe.ts"
+import { images, imageVolume, type Project, portOf, serviceOf } from "../project.ts"
 import type { Step } from "../steps.ts"
 
 export interface Replica {
@@ -58,9 +58,11 @@ export async function probe(
   running: ReadonlyArray<string>,
 ): Promise<ReadonlyArray<Fact>> {
   const service = project.services.find((service) => service.name === serviceOf(name))
-  if (service === undefined) throw new Error(`${project.name} has no replica ${name}`)
   const peers = [...new Set(running.map(serviceOf))]
-  const script = probeScript(step, { service, replica: name, host: basename(engine.folder), peers })
+  if (service === undefined && project.proxy === "socket") return backendsOn(engine, project, running)
+  const script = service
+    ? probeScript(step, { service, replica: name, host: basename(engine.folder), peers })
+    : proxyScript(peers.includes("app") ? portOf(project) : undefined)
 
   // With a terminal, the output comes as plain text instead of frames.
   const exec = { Cmd: ["sh", "-c", script], AttachStdout: true, Tty: true }
@@ -69,6 +71,21 @@ export async function probe(
   const facts = parseFacts(output.replaceAll("\r\n", "\n"))
   if (facts === undefined) throw new Error(`the probe of ${project.name} ${name} was cut short: ${output.slice(-200)}`)
   return facts
+}
+
+/** What a proxy would find through its engine's socket. */
+async function backendsOn(
+  engine: Dockerd,
+  { name }: Project,
+  running: ReadonlyArray<string>,
+): Promise<ReadonlyArray<Fact>> {
+  const labelled = await runningContainers(engine, "traefik.enable=true")
+  const found = labelled.filter(({ Labels }) => Labels["com.docker.compose.project"] === name)
+  const hasApp = running.map(serviceOf).includes("app")
+  return [
+    ...(hasApp ? [{ verb: "lists", subject: "backends", value: String(found.length) }] : []),
+    { verb: "runs", subject: "", value: "" },
+  ]
 }
 
 const inspected = Schema.decodeUnknownSync(
