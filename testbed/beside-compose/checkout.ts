@@ -95,8 +95,9 @@ function git(cwd: string, ...args: ReadonlyArray<string>): void {
 /** The flags with which the user uploads files that git does not track. */
 export function uploadFlags({ services, uploadsLocalData, git }: Project, step: Step): ReadonlyArray<string> {
   // Without this, a folder that was empty stays a volume, and the plan names the flag.
-  if (step === "changed files" && git !== "committed" && hasMount(services, "emptyFolder"))
-    return [`--path=${mountKinds.emptyFolder.source}=ship`]
+  const wereEmpty = (["emptyFolder", "innerFolder"] as const).filter((kind) => hasMount(services, kind))
+  if (step === "changed files" && git !== "committed")
+    return wereEmpty.map((kind) => `--path=${mountKinds[kind].source}=ship`)
   if (step !== "first deploy") return []
 
   const choices = [

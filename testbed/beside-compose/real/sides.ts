@@ -12,7 +12,10 @@ export async function withRealSides<A>(use: (sides: Sides) => Promise<A>): Promi
     workers: 1,
     // There is no registry, so the nodes already have what they would pull.
     prepare: (engines) => Promise.all(engines.map((engine) => importProjectImages(engine, "pulled"))),
-    settings: () => ({ env: { DOCKER_SERVICE_PREFER_OFFLINE_IMAGE: "1", DRYDOCK_ALLOW: "host-namespaces" } }),
+    settings: () => ({
+      flags: ["--publish-addr", "::"],
+      env: { DOCKER_SERVICE_PREFER_OFFLINE_IMAGE: "1", DRYDOCK_ALLOW: "host-namespaces" },
+    }),
   })
 
   let laptop: Dockerd | undefined
