@@ -45,7 +45,8 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
     const replacement =
       finding.Kind === "swaps" ? `, and get ${successor ? asPath(successor) : finding.With} there` : ""
     const isUnrecorded = unrecorded.some(({ Name }) => Name === Volume)
-    const advice = isUnrecorded ? "first deploy once without this change" : howToMount(name, path !== undefined)
+    const unchanged = finding.Kind === "swaps" ? "without the new mount" : "with the old mount"
+    const advice = isUnrecorded ? `first deploy once ${unchanged}` : howToMount(name, path !== undefined)
     const loss = `${service} would lose its data in ${Target}${replacement}. To keep it, ${advice}`
     const { message, hint, question } = undecided(name, loss, ["detach"])
     return { ...refusalAt(loaded, ["services", service, "volumes"], message, hint), question }

@@ -60,7 +60,11 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
     const finding: TakenData = next
       ? { Kind: "swaps", ...common, With: describe(next) ?? "a mount without a name" }
       : { Kind: "loses", ...common }
-    return old?.names.length ? old.names.map((Volume) => ({ ...finding, Volume })) : finding
+    if (!old?.names.length) return finding
+
+    // An anonymous volume stays if the new mount gives its name.
+    const taken = old.names.filter((name) => old.kind !== "anonymous" || name !== describe(next))
+    return taken.map((Volume) => ({ ...finding, Volume }))
   })
 }
 

@@ -36,7 +36,7 @@ it("the label in that line lets the services fail over, and ends the line", asyn
     shop.cluster.act({ do: "crash", host: lost })
     shop.cluster.run("1m")
     expect(hosts()).toEqual([lost === "worker1" ? "worker2" : "worker1"])
-    shop.cluster.act({ do: "restart", host: lost })
+    shop.cluster.act({ do: "start", host: lost })
     shop.cluster.run("1m")
   }
 })
