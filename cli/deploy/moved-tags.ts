@@ -75,7 +75,7 @@ async function examineTag(
   const images: Array<string> = []
   for (const image of others) {
     // Without a digest in the spec, only a node knows which version it has pulled.
-    const pulled = image === tag ? await findOnNodes(cli, image, nodes) : undefined
+    const pulled = image === tag ? (await findOnNodes(cli, [image], nodes)).get(image) : undefined
     if (image !== tag || pulled?.RepoDigests.some(isPresent) === false) images.push(image)
   }
   // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
@@ -86,8 +86,7 @@ async function examineTag(
   if (!(await needsLogin(cli, tag))) return mayHaveData
 
   // A database in a private mirror needs a login too, but declares the folder of its data.
-  const described = await Promise.all(others.map((image) => findOnNodes(cli, image, nodes)))
-  const known = described.flatMap((image) => image ?? [])
+  const known = [...(await findOnNodes(cli, others, nodes)).values()]
   if (known.length === 0) return keptFor("as no node can tell whether that declares a volume")
   return known.some(({ Volumes }) => Volumes.length > 0) ? mayHaveData : { state: "own" }
 }
@@ -112,17 +111,29 @@ const isRefusal = ({ status, message }: ResponseError): boolean =>
   [401, 403, 404].includes(status) || message.includes("no basic auth credentials")
 
 /** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
-export async function findOnNodes(cli: Cli, image: string, nodes: ReadonlyArray<Node>): Promise<NodeImage | undefined> {
+export async function findOnNodes(
+  cli: Cli,
+  images: ReadonlyArray<string>,
+  nodes: ReadonlyArray<Node>,
+): Promise<ReadonlyMap<string, NodeImage>> {
+  const found = new Map<string, NodeImage>()
   const ready = nodes.filter(({ Status }) => Status.State === "ready")
   for (let start = 0; start < ready.length; start += nodesAskedAtOnce) {
     const batch = ready.slice(start, start + nodesAskedAtOnce)
-    const answers = await Promise.all(
-      batch.map(({ ID }) => ask(cli, (engine) => api.inspectNodeImage(engine, ID, image))),
+    const missing = [...new Set(images)].filter((image) => !found.has(image))
+    if (missing.length === 0) break
+
+    await ask(cli, (engine) =>
+      Promise.all(
+        missing.map(async (image) => {
+          const answers = await Promise.all(batch.map(({ ID }) => ifAnswered(api.inspectNodeImage(engine, ID, image))))
+          const answer = answers.find((described) => described !== undefined)
+          if (answer) found.set(image, answer)
+        }),
+      ),
     )
-    const found = answers.find((answer) => answer !== undefined)
-    if (found) return found
   }
-  return undefined
+  return found
 }
 
 /** Undefined after an error or a long silence. Only ctrl-C ends the command. */

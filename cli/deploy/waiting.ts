@@ -8,7 +8,7 @@ import { modeOf } from "../../core/model/defaults.ts"
 import { anchorFolder, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { descope, scope } from "../../core/model/stack.ts"
+import { descope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
@@ -42,14 +42,14 @@ export async function showWaiting(
   )
   if (candidates.length === 0) return
 
-  const declared = await declaredVolumes(cli, built, candidates)
+  const declaredBy = await declaredVolumes(cli, built, candidates)
   const phrases = candidates.flatMap((spec) => {
     const before = deployed.find(({ Name }) => Name === spec.Name)
     const known = before ? awaitedData(before, recordedTargets(built, before), deployed, built) : []
-    const awaited = awaitedData(spec, declared.get(spec.Name) ?? [], specs.services, built)
+    const awaited = awaitedData(spec, declaredBy(spec) ?? [], specs.services, built)
     const isNews = awaited.some((name) => !known.includes(name))
 
-    const mayDeclare = !declared.has(spec.Name) && !before && spec.Labels?.[volumeLabel] !== "per-node"
+    const mayDeclare = !declaredBy(spec) && !before && spec.Labels?.[volumeLabel] !== "per-node"
     const data = [...(isNews ? awaited : []), ...(mayDeclare ? ["any volume that its image declares"] : [])]
     return data.length > 0 ? `${descope(namespace, spec.Name)} waits for ${data.join(", ")}` : []
   })
@@ -58,12 +58,12 @@ export async function showWaiting(
   cli.err(linesOf([`If its node is lost, ${phrases.join("; ")}. ${advice}`]))
 }
 
-/** By the name of the service. One is missing if neither the builder nor a node has its image. */
+/** Looks up the images of these services. A service's volumes are undefined if neither the builder nor a node has its image. */
 async function declaredVolumes(
   cli: Cli,
   { inspected, namespace, nodes }: BuiltDeployment,
   specs: ReadonlyArray<ServiceSpec>,
-): Promise<ReadonlyMap<string, ReadonlyArray<string>>> {
+): Promise<(spec: ServiceSpec) => ReadonlyArray<string> | undefined> {
   // A node knows an image that it has pulled by digest only under that digest.
   const services = (await ifAnswered(api.listServices(cli.engine, { filters: [stackFilter(namespace)] }))) ?? []
   const pulledAs = (spec: ServiceSpec): string => {
@@ -71,16 +71,12 @@ async function declaredVolumes(
     return imageOf(present?.Spec ?? spec)
   }
 
-  const declared = new Map<string, ReadonlyArray<string>>()
-  const pulled = specs.filter(({ Name }) => !inspected.has(descope(namespace, Name)))
-  await Promise.all(
-    [...new Set(pulled.map(pulledAs))].map(async (image) => {
-      const found = await findOnNodes(cli, image, nodes)
-      for (const spec of pulled) if (found && pulledAs(spec) === image) declared.set(spec.Name, found.Volumes)
-    }),
-  )
-  for (const [key, { Config }] of inspected) declared.set(scope(namespace, key), Object.keys(Config?.Volumes ?? {}))
-  return declared
+  const builtAs = ({ Name }: ServiceSpec) => inspected.get(descope(namespace, Name))
+  const pulled = await findOnNodes(cli, specs.filter((spec) => !builtAs(spec)).map(pulledAs), nodes)
+  return (spec) => {
+    const image = builtAs(spec)
+    return image ? Object.keys(image.Config?.Volumes ?? {}) : pulled.get(pulledAs(spec))?.Volumes
+  }
 }
 
 const recordedTargets = ({ volumes }: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> =>
