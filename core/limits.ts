@@ -80,6 +80,8 @@ export const limits = {
   packedChunkBytes: 1040 * 1024,
   /** A shipped layer is smaller than this, so that its size fits into a tar header. */
   layerBytes: 8 * 1024 ** 3,
+  /** Entries in the listing of a project's path, which the leader compares in one piece. Clients ship about half as many. */
+  listedFiles: 40_000,
   /** How long an uploaded image waits for its release. The other images of the project may still have to be built. */
   uploadKept_ms: 3_600_000,
   /** What layers leave free on a manager's disk, or a quarter of a small disk: a full store's log, rows and two snapshots. */

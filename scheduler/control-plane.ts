@@ -8,6 +8,8 @@ import { NodeAllocator } from "./allocator/nodes.ts"
 import { ServiceAllocator } from "./allocator/services.ts"
 import { TaskAllocator } from "./allocator/tasks.ts"
 import { DependencyGate } from "./dependencies/gate.ts"
+import { FileTimer } from "./file-timer.ts"
+import { HostnameKeeper } from "./hostnames.ts"
 import { ImageReaper } from "./image-reaper.ts"
 import { checkWrite } from "./invariants.ts"
 import type { ControlLoop } from "./loop.ts"
@@ -75,6 +77,8 @@ export class ControlPlane {
       new FirstHomes(),
       allocator.nodes,
       new ConstraintEnforcer(),
+      new FileTimer(),
+      new HostnameKeeper(),
       new Reaper(),
       new ImageReaper(),
     ]

@@ -4,11 +4,12 @@ import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { readProject } from "../../client/compose/read-project.ts"
 import { projectContainers } from "../../client/compose/state.ts"
+import { ownPathFinder } from "../../client/deploy/absolute-paths.ts"
 import type { Shipments } from "../../client/deploy/adapt.ts"
 import { singleFile } from "../../client/deploy/contents.ts"
 import { type ConvertedProject, convertProject, imageOf, type ProjectOptions } from "../../client/deploy/convert.ts"
 import { detachedVolumes } from "../../client/deploy/detached-volumes.ts"
-import { type DeployableProject, withDeviceBinds } from "../../client/deploy/load.ts"
+import { type DeployableProject, withOwnPaths } from "../../client/deploy/load.ts"
 import type { ShippedFiles } from "../../client/deploy/mounts.ts"
 import { ownerLabels } from "../../client/deploy/mounts.ts"
 import type { PathRefusal } from "../../client/deploy/path-error.ts"
@@ -134,7 +135,7 @@ async function prepare(
 
   // A volume that has worked keeps its device, which may hold data on its node.
   const inUse = present.filter(mayHaveRun).flatMap(({ spec }) => mountsOf(spec).flatMap(({ Source }) => Source ?? []))
-  const loaded = withDeviceBinds(given, inUse)
+  const loaded = withOwnPaths(given, inUse, ownPathFinder(given, { present, volumes: volumes.map(({ Name }) => Name) }))
   const selected = [...new Set(request.services.length > 0 ? request.services : loaded.project.services.keys())]
   const facts = { loaded, namespace, nodes, present, deployed, selected, umasks: umasksOf(loaded.directory, deployed) }
   const refusals: Array<PathRefusal> = []

@@ -13,6 +13,7 @@ import { changeRows, planLines, type Row } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
 import { adviceRows, rowFor, unnamedVolumes } from "./advice.ts"
 import type { BuiltDeployment } from "./shipments.ts"
+import { writeCostRows } from "./write-costs.ts"
 
 /** The scheduler's preview copies the cluster, and is needed only to tell where there is no room. */
 export const previewFor = ({ services }: StackSpecs): "steps" | "effects" =>
@@ -28,6 +29,7 @@ export function projectPlanLines(built: BuiltDeployment, plan: Deployed, isCompl
       ...replicaRows(built, plan, isComplete),
       ...rowFor("updates", stoppingFirst(built, plan), "each task stops before its replacement starts"),
       ...adviceRows(built, plan, isComplete),
+      ...writeCostRows(built),
     ],
   )
 }

@@ -11,6 +11,9 @@ import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { DeployableProject } from "./load.ts"
 import { mayHaveRun, type PresentService } from "./present.ts"
 
+/** The name of the anchor for a folder of the node. */
+export const anchorOf = (namespace: string, folder: string): string => scope(namespace, `host-${pathKey(folder)}`)
+
 /**
  * Lets nodes create a service's absolute paths. On another node, a service would then start on an empty folder. So all
  * users of a writable folder mount an "anchor": an empty volume with the policy `stay`, which keeps them on one node.
@@ -40,7 +43,7 @@ export function withHostFolders(
     const target = `${anchorFolder}/${key}`
     anchors.set(key, {
       Type: "volume",
-      Source: scope(namespace, `host-${key}`),
+      Source: anchorOf(namespace, Source),
       Target: target,
       ...(ReadOnly && { ReadOnly }),
     })

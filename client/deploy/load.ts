@@ -14,7 +14,7 @@ export interface Bind {
   readonly mount: Mount
   /** Absolute. */
   readonly source: ClientPath
-  /** The file names it relative to the project. Any other path means that of the node. */
+  /** The file names it relative to the project, or `withOwnPaths` has found it there. Any other path is the node's. */
   readonly isOfProject: boolean
 }
 
@@ -51,17 +51,28 @@ export const loadDeployable = (input: ProjectInput): Result.Result<DeployablePro
 /**
  * A volume with `o: bind` and a relative `device` is a folder of the project under another name. This makes bind mounts
  * of such volumes, except those in `onNodes`, whose folders are known to be on the nodes.
+ *
+ * @param ownPath - Finds the absolute paths that are the project's too, in devices and in bind mounts.
  */
-export function withDeviceBinds(loaded: DeployableProject, onNodes: ReadonlyArray<string>): DeployableProject {
+export function withOwnPaths(
+  loaded: DeployableProject,
+  onNodes: ReadonlyArray<string>,
+  ownPath: (path: ClientPath) => ClientPath | undefined,
+): DeployableProject {
   const folders = new Map<string, string>()
   for (const [key, { name = "", driver = "local", driver_opts }] of loaded.project.volumes) {
     const device = driver_opts?.get("device")
     if (!device || driver !== "local" || !/(^|,)r?bind(,|$)/.test(driver_opts?.get("o") ?? "")) continue
-    if (!onNodes.includes(name) && isRelative(loaded, ["volumes", key, "driver_opts", "device"], device))
-      folders.set(key, resolve(loaded.directory, device))
+    if (onNodes.includes(name)) continue
+    const path = resolve(loaded.directory, device)
+    const folder = isRelative(loaded, ["volumes", key, "driver_opts", "device"], device) ? path : ownPath(path)
+    if (folder !== undefined) folders.set(key, folder)
   }
 
-  const binds = [...loaded.binds]
+  const binds = loaded.binds.map((bind) => {
+    const source = bind.isOfProject ? undefined : ownPath(bind.source)
+    return source === undefined ? bind : { ...bind, source, isOfProject: true }
+  })
   const project = mapServices(loaded.project, (settings, service) => {
     const volumes = settings.volumes?.map((given, index) => {
       const { volume, source: key = "", ...rest } = given

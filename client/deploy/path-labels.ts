@@ -1,9 +1,8 @@
 // Service labels remember what became of each path, so that every checkout deploys it in the same way.
 
 import type { Service } from "../../compose/spec/types.ts"
-import { bool, listOf, struct, text } from "../../core/go/json/types.ts"
-import { JsonLabel } from "../../core/model/carried/json-label.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
+import { detailsLabel } from "../../core/model/path-details.ts"
 import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -12,15 +11,6 @@ import { type EarlierPath, type ProjectPath, pathName, treatments } from "./path
 
 /** With a path's name, the label that has its treatment. Release 0.5.0 reads it too, and takes it for an answer. */
 const treatmentLabel = "drydock.path:"
-
-const Details = struct("Path", {
-  Name: text,
-  IsChosen: bool,
-  WithIgnored: bool,
-  Ignored: listOf(text),
-  Absent: listOf(text),
-})
-const detailsLabel = new JsonLabel("drydock.paths", listOf(Details), [], () => undefined)
 
 export function withPathLabels(service: Service, key: string, paths: ReadonlyArray<ProjectPath>): Service {
   const own = paths.filter(({ binds }) => binds.some((bind) => bind.service === key))

@@ -116,14 +116,10 @@ export function decidePaths(
     const wasVolume = earlier
       ? earlier.volume
       : volumes.find((volume) => volume === scope(loaded.project.name, pathKey(name)))
-    return {
-      name,
-      source,
-      binds: own.filter((bind) => bind.source === source),
-      kind: kindOf(source),
-      earlier,
-      wasVolume,
-    }
+    const binds = own.filter((bind) => bind.source === source)
+    // A path that nothing writes to any more can leave its written copy behind.
+    const isDetached = flagged.get(name) === "detach" && binds.every(({ mount }) => mount.read_only)
+    return { name, source, binds, kind: kindOf(source), earlier, wasVolume: isDetached ? undefined : wasVolume }
   })
 
   const decided = mapPaths(loaded, found, refusals, (path): ProjectPath => {

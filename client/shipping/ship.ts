@@ -1,3 +1,4 @@
+import type { FileListing } from "../../core/model/file-times.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { shippedPrefix } from "../../core/model/shipped-image.ts"
 import type { KnownImages } from "../../nodes/protocol/shipping.ts"
@@ -6,6 +7,7 @@ import type * as api from "../api/index.ts"
 import { findShippedImages } from "../api/shipping.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
+import { listFiles } from "./listing.ts"
 import { knownImage, type LocalImage, readImage } from "./local-image.ts"
 import { type EngineImage, readNewLayers } from "./new-layers.ts"
 import { inspectForPlatform } from "./platform.ts"
@@ -58,12 +60,12 @@ export function shipFiles(
   options: ShipOptions & { readonly platform?: ImagePlatform },
 ): Promise<Shipped> {
   const parts = filesImage(tar, options.platform ?? { OS: "linux", Architecture: "amd64" })
-  return ship(() => parts, options)
+  return ship(() => parts, { ...options, listing: listFiles(tar) })
 }
 
 async function ship(
   source: ImageSource,
-  options: ShipOptions,
+  options: ShipOptions & { readonly listing?: FileListing },
   origin?: Pick<EngineImage, "engine" | "image">,
 ): Promise<Shipped> {
   const { isLocal = false, signal, dryRun } = options
@@ -82,11 +84,9 @@ async function ship(
   const readNew =
     origin && ((sink: LayerSink) => readNewLayers({ ...origin, known: known.Layers, isLocal, signal }, sink))
   try {
-    return await uploadImage(
-      await readImage(source, repository, known.Layers, { spool, readNew, onRead }),
-      known,
-      options,
-    )
+    const local = await readImage(source, repository, known.Layers, { spool, readNew, onRead })
+    const image = { ...local.image, ...(options.listing && { Files: options.listing }) }
+    return await uploadImage({ ...local, image }, known, options)
   } finally {
     spool?.close()
   }

@@ -30,16 +30,19 @@ export interface TaskVolume {
   readonly Path?: string
   /** The first file that was written to that copy, or "." for the copy as a whole. From then on it is data. */
   readonly Written?: string
+  /** Where containers have written: folders without shipped files, each with a final slash, and other entries. */
+  readonly Places?: ReadonlyArray<string>
   /** Written files that this task's release has replaced, and where they are now. */
   readonly SetAside?: string
 }
 
 export const taskVolumes_max = 100
+export const places_max = 8
 export const volumeText_max = 500
 
 /** What a node knows about a task's volumes only grows, so the report with more facts is the later one. */
 export const factsIn = (volumes: ReadonlyArray<TaskVolume> = []): number =>
-  volumes.reduce((count, volume) => count + Object.keys(volume).length, 0)
+  volumes.reduce((count, volume) => count + Object.keys(volume).length + (volume.Places?.length ?? 0), 0)
 
 /** What a recorded volume stands for, if no spec names it. */
 export type VolumeOrigin = { readonly Stack?: string | undefined } & (
@@ -49,6 +52,7 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
       readonly Kind: "path" | "stray" | "merged"
       readonly Path: string
       readonly Written: string
+      readonly Places?: ReadonlyArray<string> | undefined
       /** Files that were set aside, or why the merge fails. */
       readonly Note?: string | undefined
     }

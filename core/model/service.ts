@@ -117,6 +117,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly After?: ReadonlyArray<string>
   /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
   readonly RollbackRun?: Version
+  /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
+  readonly Hostnames?: Readonly<Record<string, string>>
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>
 }

@@ -1,5 +1,6 @@
 import { hooksOf } from "./carried/hooks.ts"
 import type { Meta } from "./common.ts"
+import type { FileListing, FileTimes } from "./file-times.ts"
 import { filesImageOf } from "./project-files.ts"
 import type { TaskSpec } from "./task-spec.ts"
 
@@ -32,6 +33,8 @@ export interface ShippedImage {
   readonly Config: ImagePart
   /** The lowest first. */
   readonly Layers: ReadonlyArray<ShippedLayer>
+  /** Only for a project's files. */
+  readonly Files?: FileListing
 }
 
 /** Its ID is the image's name. It is written before the upload, so every chunk that is worth keeping has a record. */
@@ -43,6 +46,10 @@ export interface ImageRecord extends Meta {
   readonly Holders: ReadonlyArray<number>
   /** Why managers cannot store it. */
   readonly Problems: ReadonlyArray<{ readonly Member: number; readonly Message: string }>
+  /** The times that containers see. Absent until these files have replaced others. */
+  readonly Times?: FileTimes
+  /** The mounts that have got these files last, each as "SERVICE TARGET". */
+  readonly MountedAt?: ReadonlyArray<string>
 }
 
 export const chunksOf = ({ Config, Layers }: ShippedImage): ReadonlyArray<string> =>

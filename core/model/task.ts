@@ -69,6 +69,8 @@ export interface Task extends Meta {
     readonly Image: string
     readonly Files?: ReadonlyArray<UpcomingFiles>
   }
+  /** Counts how often its project's files have got other times (not shown by the Engine API). */
+  readonly Retimed?: number
   /** Why it was created, and why it was told to stop (not shown by the Engine API). */
   readonly Cause?: Cause
   readonly StopCause?: Cause

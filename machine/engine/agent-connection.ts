@@ -140,6 +140,9 @@ export class AgentConnection {
       case "unpack":
         // Simulated files take no time to copy.
         return { op: "unpack" }
+      case "retime":
+        this.projectFiles.retime(command.containerId, command.mounts)
+        return { op: "retime" }
       case "start":
         return this.projectFiles.renew(command.containerId, "start") ?? requests.execute(now, command)
       case "stop":

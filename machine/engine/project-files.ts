@@ -1,10 +1,13 @@
 import type { Folder } from "../../core/files/entry.ts"
 import { complete } from "../../core/files/work.ts"
+import type { Instant } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
+import type { MountTimes } from "../../core/model/file-times.ts"
 import { sharedPathOf, type TaskVolume } from "../../core/model/kept-volumes.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { filesFolder, filesImageOf } from "../../core/model/project-files.ts"
 import type { ContainerRequest, EngineReply } from "../../nodes/engine/engine.ts"
-import { checkCopy, commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../nodes/engine/kept/copies.ts"
+import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../nodes/engine/kept/copies.ts"
 import { applyRelease } from "../../nodes/engine/kept/merge.ts"
 import {
   copyLabel,
@@ -14,6 +17,8 @@ import {
   reportedVolume,
   withMounts,
 } from "../../nodes/engine/kept/mounts.ts"
+import { retime } from "../../nodes/engine/kept/retime.ts"
+import { checkCopy, mayLearnMore } from "../../nodes/engine/kept/writes.ts"
 import type { Disks } from "../files/disks.ts"
 import { SystemError } from "../files/error.ts"
 import { userOf } from "../files/users.ts"
@@ -29,6 +34,8 @@ export interface FileStores {
   readonly images: ImageStore
   readonly disks: Disks
   readonly outbox: Outbox
+  readonly now: () => Instant
+  readonly wallOffset?: (() => number) | undefined
   readonly lifecycle: Pick<ContainerLifecycle, "volumes" | "volumeMarks" | "removeVolume">
 }
 
@@ -50,12 +57,12 @@ const volumesOf = (container: SimulatedContainer): ReadonlyArray<readonly [Mount
 export class ProjectFiles {
   readonly files: SimulatedFiles
   readonly #engine: FileStores
-  /** The unwritten copies of paths, each with its files when they were last compared. */
-  readonly #watched = new Map<string, Folder | undefined>()
+  /** The copies of paths whose writes are reported, each with its files and its written places when it was last compared. */
+  readonly #watched = new Map<string, { readonly files?: Folder; readonly places: number }>()
 
   constructor(engine: FileStores) {
     this.#engine = engine
-    this.files = new SimulatedFiles(engine.disks, engine.lifecycle)
+    this.files = new SimulatedFiles(engine.disks, engine.lifecycle, () => engine.now() + (engine.wallOffset?.() ?? 0))
   }
 
   /** Creates a task's container, and fills its new volumes. */
@@ -112,10 +119,24 @@ export class ProjectFiles {
     return undefined
   }
 
+  retime(containerId: string, mounts: ReadonlyArray<MountTimes>): void {
+    const container = this.#engine.containers.get(containerId)
+    for (const [mount, volume] of container ? volumesOf(container) : []) {
+      const times = mounts.find(({ target }) => target === useOf(mount).target)?.times
+      try {
+        if (times) complete(retime(this.files, volume, times))
+      } catch (error) {
+        // As on a real node, a full disk does not stop the task here.
+        if (!(error instanceof SystemError)) throw error
+      }
+    }
+  }
+
   /** A container's volumes that no spec names. From now on, the first write to a path is reported. */
   observe(container: SimulatedContainer): { readonly volumes?: ReadonlyArray<TaskVolume> } {
     const volumes = volumesOf(container).flatMap(([mount, name]) => reportedVolume(mount, name, this.files))
-    for (const { Name, Path, Written } of volumes) if (Path && !Written) this.#watched.set(Name, undefined)
+    for (const volume of volumes)
+      if (volume.Path && mayLearnMore(volume)) this.#watched.set(volume.Name, { places: volume.Places?.length ?? 0 })
     return volumes.length > 0 ? { volumes } : {}
   }
 
@@ -123,11 +144,12 @@ export class ProjectFiles {
     const { disks, outbox, lifecycle } = this.#engine
     for (const [Name, before] of this.#watched) {
       const present = lifecycle.volumes.has(Name) ? disks.volume(Name).snapshot() : undefined
-      if (present && present === before) continue
-      const Written = present && complete(checkCopy(this.files, Name))
-      if (present && !Written) this.#watched.set(Name, present)
+      if (present && present === before.files) continue
+      const writes = present && complete(checkCopy(this.files, Name))
+      const places = writes?.Places?.length ?? 0
+      if (present && mayLearnMore(writes)) this.#watched.set(Name, { files: present, places })
       else this.#watched.delete(Name)
-      if (Written) outbox.emitBeforeExits({ type: "volume", volume: { Name, Written } })
+      if (writes && places > before.places) outbox.emitBeforeExits({ type: "volume", volume: { Name, ...writes } })
     }
   }
 

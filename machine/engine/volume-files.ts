@@ -11,8 +11,10 @@ type Volumes = Pick<ContainerLifecycle, "volumes" | "volumeMarks">
 export class SimulatedFiles implements VolumeFiles {
   readonly #disks: Disks
   readonly #engine: Volumes
+  readonly now: () => number
 
-  constructor(disks: Disks, engine: Volumes) {
+  constructor(disks: Disks, engine: Volumes, now: () => number) {
+    this.now = now
     this.#disks = disks
     this.#engine = engine
   }

@@ -6,7 +6,8 @@ import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "
 import type { MovePeer } from "../../core/model/volume-orders.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { manifestFile } from "../../nodes/engine/kept/manifest.ts"
-import { mergeStray } from "../../nodes/engine/kept/merge.ts"
+import { packAside, unpackAside } from "../../nodes/engine/kept/set-aside.ts"
+import { mergeStray } from "../../nodes/engine/kept/strays.ts"
 import {
   type Inspected,
   type MarksListed,
@@ -30,6 +31,7 @@ export interface Parcel extends VolumeJob {
   readonly isLast: boolean
   /** Only the copy of a project's path has one. */
   readonly manifest?: Uint8Array
+  readonly aside?: Uint8Array
 }
 
 /** The target's reply to a parcel. */
@@ -222,7 +224,10 @@ export class SimulatedVolumes {
     if (volume === undefined) return `volume ${name} does not exist`
 
     const path = `${name}/${manifestFile}`
-    const beside = engine.volumeFolder.stat(path) && { manifest: engine.volumeFolder.read(path) }
+    const beside = engine.volumeFolder.stat(path) && {
+      manifest: engine.volumeFolder.read(path),
+      aside: packAside(engine.volumeFolder, name),
+    }
     const parcel = { name, id, isLast, files: engine.volumeFiles(name), labels: volume.Labels, ...beside }
 
     const Size = bytesBetween(folder(), parcel.files)
@@ -264,6 +269,7 @@ export class SimulatedVolumes {
         files.entries.size > 0 && ancestorDigest(engine.volumeMarks.get(name), mark) !== digestOf(files)
       if (isSetAside) engine.putVolume(plainVolume(aside, now()), files)
       engine.putVolume(old ?? plainVolume(name, now(), copy.labels), copy.files)
+      if (copy.aside) unpackAside(engine.volumeFolder, name, copy.aside)
       if (copy.manifest) engine.volumeFolder.write(`${name}/${manifestFile}`, "file", copy.manifest)
       this.#mark(engine, name, mark)
       installed = { isSetAside }

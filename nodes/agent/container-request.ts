@@ -48,7 +48,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
   const payloads = expandPayloads({ spec: containerSpec, secrets, configs }, context)
   if (Result.isFailure(payloads)) return Result.fail(payloads.failure)
 
-  const hostname = containerSpec.Hostname
+  const hostname = assignment.hostname ?? containerSpec.Hostname
   const networks = containerNetworks(assignment)
   const lost = assignment.spec.Networks?.find(({ Target }) => !networks.some(({ id }) => id === Target))
   if (lost) return Result.fail(`network ${lost.Target} not found`)

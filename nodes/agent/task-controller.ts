@@ -69,6 +69,8 @@ export class TaskController {
   readonly #stopDelay = new StopDelay()
   #retryAt: Instant | undefined
   readonly #mountCheck = new MountCheck()
+  /** The container and the task's `Retimed` for which the times of files were last set. */
+  #retimed: string | undefined
 
   private constructor(options: ControllerOptions, taskId: string, status: TaskStatus, found: Container | undefined) {
     this.taskId = taskId
@@ -396,6 +398,8 @@ export class TaskController {
   /** Starts the container, once it may use its mounts and its `pre_start` steps have succeeded. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
     const { timing, node } = this.#options
+    const retime = this.#retime(containerId)
+    if (retime !== undefined) return retime
     const assignment = this.#needAssignment()
     const own = { name: this.#name, mounts: this.#mounts, containerId }
     const mayStart = this.#mountCheck.passes(now, this.#options, assignment, own)
@@ -409,6 +413,14 @@ export class TaskController {
     return this.#hooks.startFailure ? this.#fail(now, this.#hooks.startFailure) : step
   }
 
+  #retime(containerId: string): EngineCommand | undefined {
+    const { task, fileTimes } = this.#needAssignment()
+    const wanted = `${containerId} ${task.Retimed}`
+    if (fileTimes === undefined || this.#retimed === wanted) return undefined
+    this.#retimed = wanted
+    return { op: "retime", containerId, mounts: fileTimes }
+  }
+
   get #mounts(): MountingTask["mounts"] {
     if (this.#assignment === undefined) return undefined
     const mounts = taskMounts(this.#assignment, this.#options.node)
@@ -419,7 +431,7 @@ export class TaskController {
     if (this.#container?.state !== "running") return this.#ended(now)
     if (this.#container.health === "unhealthy") return this.#stop(now)
     const reason = replacementReason(this.#container, this.#needAssignment().spec)
-    if (reason === undefined) return undefined
+    if (reason === undefined) return this.#retime(this.#container.id)
 
     // Its replacement would lose the anonymous volumes that the managers do not keep yet.
     if ((this.status.Volumes ?? []).every(({ Name }) => this.#options.volumes?.isTracked(Name)))

@@ -1,7 +1,8 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
-import { always, int64, listOf, struct, text } from "../../core/go/json/types.ts"
+import { always, int64, listOf, pointer, struct, text } from "../../core/go/json/types.ts"
 import { limits } from "../../core/limits.ts"
+import { digest_chars } from "../../core/model/file-times.ts"
 import { type ImagePart, isChunkHash, isShipped, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
 import type { Gateway, Uploads } from "./backend.ts"
@@ -11,11 +12,13 @@ import { type Route, route } from "./route.ts"
 
 const hashes = always(listOf(text))
 const part = { Digest: always(text), Size: always(int64), Chunks: hashes }
+const Run = struct("TimeRun", { Count: always(int64), Time: always(int64) })
 const Image = struct("ShippedImage", {
   Name: always(text),
   Fingerprint: always(text),
   Config: always(struct("ImagePart", part)),
   Layers: always(listOf(struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text }))),
+  Files: pointer(struct("FileListing", { Digests: always(text), Times: always(listOf(Run)) })),
 })
 const Search = struct("ImageSearch", { Repository: always(text), Layers: hashes })
 const Query = struct("UploadQuery", { Name: always(text), Chunks: hashes })
@@ -61,7 +64,9 @@ function uploadsOf({ uploads, local }: Gateway): Effect.Effect<Uploads, ApiError
   return Effect.fail(error ?? apiError(501, "this host cannot store images"))
 }
 
-function imageError({ Name, Config, Layers }: ShippedImage): string | undefined {
+function imageError({ Name, Config, Layers, Files }: ShippedImage): string | undefined {
+  if (Files && (Files.Digests.length % digest_chars !== 0 || Files.Digests.length > limits.listedFiles * digest_chars))
+    return `the listing must have ${digest_chars} characters for each of at most ${limits.listedFiles} files`
   if (![Config, ...Layers].every(isValidPart))
     return "the config or a layer has an invalid digest, size or list of chunks"
   if (!isShipped(Name) || Name.includes("@") || !Name.endsWith(Config.Digest.slice("sha256".length)))

@@ -1,6 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Hook } from "../../core/model/carried/hooks.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
+import type { MountTimes } from "../../core/model/file-times.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { UpcomingFiles } from "../../core/model/project-files.ts"
@@ -27,6 +28,8 @@ export type EngineCommand =
   /** Unpacks files for a running task's replacement. This only saves time: `create` unpacks whatever is missing. */
   | { readonly op: "unpack"; readonly taskId: string; readonly files: UpcomingFiles }
   | { readonly op: "create"; readonly container: ContainerRequest }
+  /** Sets the times of the project's files that a container mounts, before its start or while it runs. */
+  | { readonly op: "retime"; readonly containerId: string; readonly mounts: ReadonlyArray<MountTimes> }
   | { readonly op: "start"; readonly containerId: string }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
@@ -130,6 +133,7 @@ export interface ContainerSummary {
 export type EngineReply =
   | { readonly op: "pull" }
   | { readonly op: "unpack" }
+  | { readonly op: "retime" }
   /** `volumes`: those that the spec does not name. Unless they are kept, they may come only with the start. */
   | { readonly op: "create"; readonly containerId: string; readonly volumes?: ReadonlyArray<TaskVolume> }
   /**

@@ -1,5 +1,6 @@
 import type { Labels } from "../../core/model/common.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
+import type { MountTimes } from "../../core/model/file-times.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription, NodeProblem, Role } from "../../core/model/node.ts"
@@ -193,6 +194,10 @@ export interface Assignment {
   readonly prefetchAuth?: string
   /** Present if its service keeps unnamed volumes: those that are recorded on this node. */
   readonly volumes?: ReadonlyArray<TaskVolume>
+  /** For the mounts of project files that have replaced others. */
+  readonly fileTimes?: ReadonlyArray<MountTimes>
+  /** The host name that its replica has had so far. */
+  readonly hostname?: string
   /** Shown in container names and labels. */
   readonly serviceName: string
   readonly serviceLabels?: Labels

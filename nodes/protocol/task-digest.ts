@@ -11,7 +11,9 @@ export const isEndedByAgent = (state: TaskState): boolean => endedByAgent.has(st
  * so anything else in an assignment must either be constant or be added here.
  */
 export const assignedRevision = (task: Task): string =>
-  `${task.DesiredState} ${task.SpecVersion.Index}${task.Prefetch ? ` ${task.Prefetch.Revision}` : ""}`
+  `${task.DesiredState} ${task.SpecVersion.Index}` +
+  (task.Prefetch ? ` ${task.Prefetch.Revision}` : "") +
+  (task.Retimed ? ` t${task.Retimed}` : "")
 
 /**
  * A digest of a node's tasks, in any order. If the node's equals the leader's, they need not be sent in a new session.

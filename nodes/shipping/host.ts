@@ -25,6 +25,7 @@ export interface ImageLoad {
 
 /** The images of a node's engine. */
 export interface EngineImages {
+  /** Whether the engine has the image, and shows its config. */
   readonly has: (image: string, done: Done<boolean>) => void
   /** The diff IDs of the images that may share layers with this one. */
   readonly layers: (image: string, done: Done<ReadonlyArray<ReadonlyArray<string>>>) => void

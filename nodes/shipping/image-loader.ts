@@ -49,7 +49,7 @@ export class ImageLoader {
   }
 
   *#pull(name: string, reload: boolean): Routine<void> {
-    if (!reload && (yield* call<boolean>((done) => this.#images.has(name, done)))) return
+    if (!reload && (yield* this.#has(name))) return
     const image = yield* this.fetcher.describe(name, this.#sources)
     yield* call<void>((done) => {
       if (this.#turns.push(done) === 1) done(Result.succeed(undefined))
@@ -59,13 +59,19 @@ export class ImageLoader {
       this.#whole.delete(name)
       const shared = reload ? 0 : yield* this.#sharedLayers(image)
       // The shared layers may have been pruned meanwhile, or belong to an image that was never unpacked.
-      if (shared > 0 && Result.isSuccess(yield* attempt(this.#loadFrom(image, shared)))) return
+      const isLoaded = shared > 0 && Result.isSuccess(yield* attempt(this.#loadFrom(image, shared)))
+      // Some engines accept such a load, and then hide the image's user and volumes.
+      if (isLoaded && (yield* this.#has(name))) return
       yield* this.#loadFrom(image, 0)
       this.#whole.add(name)
     } finally {
       this.#turns.shift()
       this.#turns[0]?.(Result.succeed(undefined))
     }
+  }
+
+  #has(name: string): Routine<boolean> {
+    return call((done) => this.#images.has(name, done))
   }
 
   /** With how many of the image's layers some image of the engine begins. */

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
+import { ownPathFinder } from "../../client/deploy/absolute-paths.ts"
 import { convertProject } from "../../client/deploy/convert.ts"
-import { type DeployableProject, withDeviceBinds } from "../../client/deploy/load.ts"
+import { type DeployableProject, withOwnPaths } from "../../client/deploy/load.ts"
 import { pathFlag } from "../../client/deploy/path-error.ts"
 import { decidePaths, pathName } from "../../client/deploy/paths.ts"
 import { imageOf, mapServices } from "../../compose/engine/project.ts"
@@ -21,7 +22,7 @@ export function asDeployed(
   namespace: string,
   readFile: ReadFile,
 ): Result.Result<AsDeployed, ReadonlyArray<ComposeError>> {
-  const loaded = withDeviceBinds(given, [])
+  const loaded = withOwnPaths(given, [], ownPathFinder(given, { present: [], volumes: [] }))
   const own = loaded.binds.filter(({ isOfProject }) => isOfProject)
   // The real cluster remembers the answers, and a checkout may lack files.
   const decided = decidePaths(loaded, { flagged: new Map(), remembered: new Map() }, [])

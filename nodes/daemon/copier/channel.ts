@@ -14,7 +14,11 @@ const Message = Schema.Union([
   /** `needed`: bytes on disk of the whole volume. */
   message("pass", { isLast: Schema.Boolean, verify: Schema.Boolean, needed: Count, engine: Schema.String }),
   /** `isComplete`: there is nothing to copy, because the copy is sealed or both nodes have the same engine. */
-  message("ready", { isComplete: Schema.Boolean, compares: Schema.optionalKey(Schema.Boolean) }),
+  message("ready", {
+    isComplete: Schema.Boolean,
+    compares: Schema.optionalKey(Schema.Boolean),
+    takesAside: Schema.optionalKey(Schema.Boolean),
+  }),
   /** Only to a target that `compares`, between passes. The payload has paths and shapes, each ended by a zero byte. */
   message("compare", {}),
   /** The payload has those of the paths whose copies differ. */
@@ -40,6 +44,8 @@ const Message = Schema.Union([
   message("pass-end", {}),
   /** The payload is a part of the manifest of a project's path. */
   message("manifest", {}),
+  /** Only to a target that `takesAside`. The payload is a part of the archive of what is set aside beside that path. */
+  message("aside", {}),
   message("seal", { digest: Schema.String, labels: Schema.Record(Schema.String, Schema.String) }),
   message("sealed", {}),
   message("error", { error: Schema.String, isPermanent: Schema.optionalKey(Schema.Boolean) }),

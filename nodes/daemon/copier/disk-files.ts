@@ -111,6 +111,10 @@ export class DiskFiles implements VolumeFiles {
     return typeof mark === "object" && mark.left !== undefined
   }
 
+  now(): number {
+    return Date.now()
+  }
+
   /** `handle` leads to the entry that has this type, even if a container replaces it with a link meanwhile. */
   #opened<A>(path: string, act: (handle: string, type: FileFacts["type"], place: Buffer) => A): A {
     return atPath(this.root, path, (place) => {
@@ -123,3 +127,9 @@ export class DiskFiles implements VolumeFiles {
     })
   }
 }
+
+/** The engine's folder and the name of the volume that has its files at this path. */
+export const volumeAt = (data: string): readonly [files: DiskFiles, volume: string] => [
+  new DiskFiles(dirname(dirname(data))),
+  basename(dirname(data)),
+]

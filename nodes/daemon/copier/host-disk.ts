@@ -2,10 +2,10 @@ import fs from "node:fs"
 import { join } from "node:path"
 import { setImmediate as nextTurn } from "node:timers/promises"
 import type { Work } from "../../../core/files/work.ts"
-import { checkCopy, markWritten } from "../../engine/kept/copies.ts"
-import { isWritten, readManifest } from "../../engine/kept/manifest.ts"
+import { readManifest, type Writes } from "../../engine/kept/manifest.ts"
 import type { VolumeDisk } from "../../engine/kept/volume-disk.ts"
-import { dataOf, entriesOf, within } from "../../engine/kept/volume-files.ts"
+import { dataOf, within } from "../../engine/kept/volume-files.ts"
+import { checkCopy, mayLearnMore, WriteFinder } from "../../engine/kept/writes.ts"
 import { DiskFiles } from "./disk-files.ts"
 import { readMark } from "./marks.ts"
 import { flush } from "./programs.ts"
@@ -17,12 +17,14 @@ const turn_ms = 5
 const check_ms = 60_000
 
 interface Watch {
-  onWritten: (name: string) => void
+  onWritten: (writes: Writes) => void
+  /** How many places were reported. */
+  reported?: number
   readonly timer: NodeJS.Timeout
   readonly watchers: Array<fs.FSWatcher>
 }
 
-/** Works on the copies of projects' paths in a Docker engine's folder, and notices the first write to each. */
+/** Works on the copies of projects' paths in a Docker engine's folder, and notices where each is written. */
 export class HostDisk implements VolumeDisk {
   readonly files: DiskFiles
   readonly #warn: (message: string) => void
@@ -48,7 +50,7 @@ export class HostDisk implements VolumeDisk {
     return typeof readMark(join(this.files.root, dataOf(volume))) === "object"
   }
 
-  async watch(volume: string, onWritten: (name: string) => void): Promise<void> {
+  async watch(volume: string, onWritten: (writes: Writes) => void): Promise<void> {
     const known = this.#watches.get(volume)
     if (known) {
       known.onWritten = onWritten
@@ -83,22 +85,24 @@ export class HostDisk implements VolumeDisk {
   /** A change is judged at once, so that it is reported before the exit of the container that made it. */
   *#watchFolders(volume: string, watch: Watch): Work<void> {
     const { files } = this
-    let manifest = readManifest(files, volume)
-    if (manifest.written !== undefined) return
+    let finder = new WriteFinder(files, volume)
+    if (!mayLearnMore(finder.writes)) return
 
     const judge = (name: string): void => {
       try {
-        if (!isWritten(files, volume, manifest, name)) return
+        if (!finder.isNews(name)) return
         // The daemon itself may have changed the owner.
-        manifest = readManifest(files, volume)
-        if (manifest.image !== undefined && isWritten(files, volume, manifest, name))
-          this.#report(volume, markWritten(files, volume, name))
+        finder = new WriteFinder(files, volume)
+        if (!finder.isNews(name)) return
+        finder.mark(name)
+        finder = new WriteFinder(files, volume)
+        if (finder.writes) this.#report(volume, finder.writes)
       } catch (error) {
         this.#complain(volume, error)
       }
     }
 
-    for (const [folder, { type }] of entriesOf(files, volume)) {
+    for (const [folder, { type }] of readManifest(files, volume).entries) {
       yield
       if (this.#watches.get(volume) !== watch) return
       if (type !== "folder") continue
@@ -112,10 +116,13 @@ export class HostDisk implements VolumeDisk {
     }
   }
 
-  #report(volume: string, written: string): void {
+  #report(volume: string, writes: Writes): void {
     const watch = this.#watches.get(volume)
-    this.unwatch(volume)
-    watch?.onWritten(written)
+    const places = writes.Places?.length ?? 0
+    if (!mayLearnMore(writes)) this.unwatch(volume)
+    if (watch === undefined || watch.reported === places) return
+    watch.reported = places
+    watch.onWritten(writes)
   }
 
   #complain(volume: string, error: unknown): void {

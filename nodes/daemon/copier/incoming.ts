@@ -26,6 +26,8 @@ export class IncomingFolder {
   readonly blocks: string
   /** Only the copy of a project's path has this file. */
   readonly manifest: string
+  /** The archive of what is set aside beside such a copy. */
+  readonly aside: string
   readonly #seal: string
 
   constructor(path: string) {
@@ -33,6 +35,7 @@ export class IncomingFolder {
     this.data = join(path, "data")
     this.blocks = join(path, "blocks")
     this.manifest = join(path, manifestFile)
+    this.aside = join(path, "set-aside.tar")
     this.#seal = join(path, "seal.json")
   }
 

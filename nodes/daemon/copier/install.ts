@@ -2,7 +2,9 @@ import fs from "node:fs"
 import { dirname, join } from "node:path"
 import { ancestorDigest, judgeCopy } from "../../../core/model/volume-mark.ts"
 import { manifestFile } from "../../engine/kept/manifest.ts"
+import { unpackAside } from "../../engine/kept/set-aside.ts"
 import { receiveError, type VolumeCommand } from "../../engine/volumes.ts"
+import { volumeAt } from "./disk-files.ts"
 import type { EngineVolumes } from "./engine-volumes.ts"
 import { flushFolder, type IncomingFolder } from "./incoming.ts"
 import { readMark, removeMark, writeMark } from "./marks.ts"
@@ -40,6 +42,7 @@ async function replace(engine: Engine, copy: IncomingFolder, data: string, comma
   if (error !== undefined) throw new Error(error)
   // After a power cut, the old mark must not vouch for other files.
   removeMark(data)
+  if (fs.existsSync(copy.aside)) unpackAside(...volumeAt(data), fs.readFileSync(copy.aside))
   if (fs.existsSync(copy.manifest)) fs.renameSync(copy.manifest, join(dirname(data), manifestFile))
   try {
     if (place !== undefined) moveFolder(data, place)

@@ -76,7 +76,7 @@ export class Receiver {
     const isShared = pass.engine === engine
     const isComplete = sealed !== undefined || isShared
     if (!isComplete) await this.#prepare(pass)
-    await channel.send({ type: "ready", isComplete, compares: true })
+    await channel.send({ type: "ready", isComplete, compares: true, takesAside: true })
     const own = isComplete ? sealed?.digest : await this.#receiveFiles(pass)
     if (!pass.isLast) return undefined
     const { digest: theirs, labels } = await this.#next("seal")
@@ -127,11 +127,21 @@ export class Receiver {
     const channel = this.#channel
     const { path, data } = this.#folder
     this.#large.beginPass(verify)
-    fs.rmSync(this.#folder.manifest, { force: true })
+    for (const file of [this.#folder.manifest, this.#folder.aside]) fs.rmSync(file, { force: true })
     for (;;) {
-      const message = await channel.receive("changed", "large", "file", "large-end", "rsync", "manifest", "pass-end")
+      const message = await channel.receive(
+        "changed",
+        "large",
+        "file",
+        "large-end",
+        "rsync",
+        "manifest",
+        "aside",
+        "pass-end",
+      )
       if (message.type === "pass-end") break
-      if (message.type === "manifest") fs.appendFileSync(this.#folder.manifest, message.payload, { flush: true })
+      if (message.type === "manifest" || message.type === "aside")
+        fs.appendFileSync(this.#folder[message.type], message.payload, { flush: true })
       else if (message.type === "changed") this.#spoil(message.payload)
       else if (message.type === "large") this.#large.list(message)
       else if (message.type === "file") await this.#large.receive(channel, message)

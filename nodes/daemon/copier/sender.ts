@@ -1,6 +1,7 @@
 import fs from "node:fs"
 import { piecesOf } from "../../../core/files/work.ts"
 import { manifestFile } from "../../engine/kept/manifest.ts"
+import { packAside } from "../../engine/kept/set-aside.ts"
 import type { PassProgress } from "../../engine/volumes.ts"
 import {
   batch_blocks,
@@ -13,6 +14,7 @@ import {
   updateHash,
 } from "./blocks.ts"
 import { type Channel, packTexts, unpackTexts } from "./channel.ts"
+import { volumeAt } from "./disk-files.ts"
 import { PermanentError } from "./permanent-error.ts"
 import { flush } from "./programs.ts"
 import { sendWithRsync } from "./rsync.ts"
@@ -90,11 +92,11 @@ export class Sender {
     }
     advance(0)
     await channel.send({ type: "pass", isLast, verify, needed: allocatedBytes(entries), engine })
-    const { isComplete, compares = false } = await channel.receive("ready")
+    const { isComplete, compares = false, takesAside = false } = await channel.receive("ready")
     this.#canCompare = compares
     if (!isComplete) {
       const missed = await this.#sendFiles(files, changed, isLast, advance)
-      if (isLast) await this.#sendManifest()
+      if (isLast) await this.#sendManifest(takesAside)
       await channel.send({ type: "pass-end" })
       if (isLast) await this.#verify(entries)
       else {
@@ -115,10 +117,13 @@ export class Sender {
     return { progress: whole, digest, ...(stamps && { stamps }) }
   }
 
-  async #sendManifest(): Promise<void> {
+  async #sendManifest(withAside: boolean): Promise<void> {
     const path = `${this.#options.folder}/../${manifestFile}`
     if (!fs.existsSync(path)) return
     for (const piece of piecesOf(fs.readFileSync(path))) await this.#channel.send({ type: "manifest" }, piece)
+    if (!withAside) return
+    const archive = packAside(...volumeAt(this.#options.folder))
+    for (const piece of piecesOf(archive)) await this.#channel.send({ type: "aside" }, piece)
   }
 
   /**

@@ -10,11 +10,19 @@ import { type StreamFailure, streamError } from "../../engine/client/stream-erro
 const relatives_max = 3
 const strangers_max = 30
 
-/** An image's diff IDs; undefined if the engine does not have it. */
+interface InspectedImage {
+  readonly Os?: string
+  readonly RootFS?: { readonly Layers?: ReadonlyArray<string> }
+}
+
+/**
+ * An image's diff IDs; undefined if the engine does not have it, or cannot show its config. Before Docker 29.1.2,
+ * containerd's store shows none for an image that was loaded without the archives of some layers.
+ */
 export async function layersOf(engine: UnixAddress, image: string): Promise<ReadonlyArray<string> | undefined> {
   try {
-    const { body } = await send(engine, { path: `/images/${image}/json` })
-    return (body as { readonly RootFS?: { readonly Layers?: ReadonlyArray<string> } }).RootFS?.Layers ?? []
+    const { Os, RootFS } = (await send(engine, { path: `/images/${image}/json` })).body as InspectedImage
+    return Os === "" ? undefined : (RootFS?.Layers ?? [])
   } catch (error) {
     if (error instanceof StatusError) return undefined
     throw error

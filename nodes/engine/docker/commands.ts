@@ -131,6 +131,10 @@ export class Commands {
             answer({ op: "create", ...created })
           },
         )
+      case "retime":
+        return Effect.map(this.#projectFiles.retime(command.containerId, command.mounts), () =>
+          answer({ op: "retime" }),
+        )
       case "start":
         return Effect.andThen(
           this.#projectFiles.beforeStart(command.containerId),

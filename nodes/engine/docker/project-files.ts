@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
+import type { MountTimes } from "../../../core/model/file-times.ts"
 import { isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
 import { filesImageOf, type UpcomingFiles } from "../../../core/model/project-files.ts"
 import { orReport } from "../../../core/or-report.ts"
@@ -19,13 +20,14 @@ import {
   reportedVolume,
   withMounts,
 } from "../kept/mounts.ts"
+import { retime } from "../kept/retime.ts"
 import type { OpenDisk, VolumeDisk } from "../kept/volume-disk.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { containerUser } from "./container-user.ts"
 import { EngineError } from "./error.ts"
 import { Fillers, volumeNames } from "./fillers.ts"
-import { mountSubpath, refuseLinks } from "./single-files.ts"
+import { mountSubpath, refuseLinks, volumeAt } from "./single-files.ts"
 import { Spares } from "./spares.ts"
 
 export interface ProjectFilesOptions {
@@ -125,6 +127,19 @@ export class ProjectFiles {
     })
   }
 
+  retime(containerId: string, mounts: ReadonlyArray<MountTimes>): Effect.Effect<void> {
+    const steps = Effect.gen({ self: this }, function* () {
+      const disk = yield* this.#disk
+      if (disk === undefined) return
+      const container = yield* this.#options.docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
+      for (const { target, times } of mounts) {
+        const volume = volumeAt(container, target)
+        if (volume) yield* onDisk(() => disk.run(retime(disk.files, volume, times)))
+      }
+    })
+    return this.#lock.withPermit(steps).pipe(orReport("cannot set the times of a project's files"))
+  }
+
   get afterStart(): Effect.Effect<void> {
     return Effect.suspend(() => (this.#isSweepDue ? this.sweep : Effect.void))
   }
@@ -141,7 +156,7 @@ export class ProjectFiles {
       const copies = copyMounts(asked, container.Config.Labels)
       const disk = copies.length > 0 ? await this.#options.disk?.() : undefined
       for (const { volume: Name } of copies)
-        await disk?.watch(Name, (Written) => this.#options.emit({ type: "volume", volume: { Name, Written } }))
+        await disk?.watch(Name, (writes) => this.#options.emit({ type: "volume", volume: { Name, ...writes } }))
 
       const volumes = (container.Mounts ?? []).flatMap(({ Name, Destination: Target = "" }) => {
         const mount = asked.find((other) => cleanPath(other.Target ?? "") === cleanPath(Target))

@@ -52,3 +52,10 @@ export const refuseLinks = Effect.fnUntraced(function* (
 /** Whether 0.5.0 has given the container such a volume writable. */
 export const canReplaceFiles = ({ Mounts }: ContainerInspect): boolean =>
   Mounts?.some(({ Destination, RW }) => RW && Destination?.startsWith(wholeVolumes)) ?? false
+
+/** The name of the volume that a container has at a target, also if it has only one file of it. */
+export function volumeAt({ Mounts }: ContainerInspect, target: string): string | undefined {
+  const mount = Mounts?.find(({ Destination = "" }) => cleanPath(Destination) === target)
+  const wholes = Mounts?.filter(({ Destination }) => Destination?.startsWith(wholeVolumes))
+  return mount?.Name || wholes?.find(({ Source }) => mount?.Source?.startsWith(`${Source}/`))?.Name
+}

@@ -2,10 +2,11 @@
 import type { Work } from "../../../core/files/work.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { sharedPathOf } from "../../../core/model/kept-volumes.ts"
-import { changeManifest, findWritten, readManifest, shownName } from "./manifest.ts"
+import { changeManifest, readManifest } from "./manifest.ts"
 import type { Renewal } from "./merge.ts"
 import type { CopyMount } from "./mounts.ts"
 import { changeOwner, dataOf, type Owner, type VolumeFiles } from "./volume-files.ts"
+import { checkCopy } from "./writes.ts"
 
 /**
  * Notes a container in the manifest of its copy, and returns whether the copy needs the files of its image now. A
@@ -29,27 +30,11 @@ export function enterCopy(files: VolumeFiles, mount: CopyMount, moment: "create"
 }
 
 /** To be called once the files of a renewal are on disk. */
-export function commitRenewal(files: VolumeFiles, mount: CopyMount, { entries }: Renewal): void {
+export function commitRenewal(files: VolumeFiles, mount: CopyMount, { entries, bases }: Renewal): void {
   const { volume, image, service, isData } = mount
   const { services, written = isData ? "." : undefined } = readManifest(files, volume)
-  const fields = { image, entries, services: new Map(services).set(service, image) }
+  const fields = { image, entries, bases, renewing: undefined, services: new Map(services).set(service, image) }
   changeManifest(files, volume, { ...fields, ...(written && { written }) })
-}
-
-/** Returns the name under which the copy's first write is reported. */
-export function markWritten(files: VolumeFiles, volume: string, name: string): string {
-  const manifest = readManifest(files, volume)
-  const written = manifest.written ?? shownName(manifest, name)
-  changeManifest(files, volume, { written })
-  return written
-}
-
-/** Compares a whole copy with its manifest. Returns its first write, if it has one. */
-export function* checkCopy(files: VolumeFiles, volume: string): Work<string | undefined> {
-  const manifest = readManifest(files, volume)
-  if (manifest.written !== undefined || manifest.image === undefined) return manifest.written
-  const name = yield* findWritten(files, volume, manifest)
-  return name === undefined ? undefined : markWritten(files, volume, name)
 }
 
 /** Whether a copy that no container mounts has nothing but the project's files. */

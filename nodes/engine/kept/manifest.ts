@@ -1,8 +1,7 @@
 // What a node knows about a copy of a project's path. It lies beside the copy's files, and moves with them.
 import { textOf } from "../../../core/files/bytes.ts"
-import type { Work } from "../../../core/files/work.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
-import { dataOf, entriesOf, type FileFacts, type Owner, type VolumeFiles } from "./volume-files.ts"
+import { dataOf, type FileFacts, type Owner, type VolumeFiles } from "./volume-files.ts"
 
 export const manifestFile = "drydock-path.json"
 const manifestFormat = 1
@@ -25,6 +24,14 @@ export interface Manifest {
   readonly isFile?: boolean
   /** As `TaskVolume.Written`. */
   readonly written?: string
+  /** As `TaskVolume.Places`. */
+  readonly places?: ReadonlyArray<string>
+  /** Written files that have left the release, each with the version that it had there. */
+  readonly bases?: ReadonlyArray<readonly [name: string, version: string]>
+  /** The time that the last attempt at a renewal has given to files. */
+  readonly renewedAt?: number
+  /** A renewal that has begun, with the time that each of its attempts has given to files. */
+  readonly renewing?: { readonly image: string; readonly times: ReadonlyArray<number> } | undefined
   /** Its changes are in another copy now. */
   readonly isMerged?: true
 }
@@ -52,8 +59,20 @@ export function changeManifest(files: VolumeFiles, volume: string, fields: Parti
   files.rename(`${path}.new`, path)
 }
 
+/** As in `TaskVolume`. */
+export interface Writes {
+  readonly Written: string
+  readonly Places?: ReadonlyArray<string>
+}
+
+export const writesOf = ({ written, places }: Manifest): Writes | undefined =>
+  written === undefined ? undefined : { Written: written, ...(places && { Places: places }) }
+
 export const digestOf = (content: string | Uint8Array): string =>
   createHash("sha256").update(content).digest("hex").slice(0, 32)
+
+export const isSameContent = (a: ShippedEntry | undefined, b: ShippedEntry | undefined): boolean =>
+  a?.type === b?.type && a?.digest === b?.digest
 
 /** Whether a path has what was shipped, whoever owns it. */
 export function hasContent(files: VolumeFiles, path: string, entry: ShippedEntry | undefined): boolean {
@@ -75,17 +94,6 @@ export function isWritten(files: VolumeFiles, volume: string, manifest: Manifest
   const hasOwner = [entry, ...manifest.owners].some(({ uid, gid }) => uid === facts.uid && gid === facts.gid)
   if (!hasOwner || facts.type !== entry.type || facts.mode !== entry.mode || facts.size !== entry.size) return true
   return facts.time !== entry.time && !hasContent(files, dataOf(volume, name), entry)
-}
-
-/** An entry that a container has created, changed or removed. */
-export function* findWritten(files: VolumeFiles, volume: string, manifest: Manifest): Work<string | undefined> {
-  const missing = new Set(manifest.entries.keys())
-  for (const [name] of entriesOf(files, volume)) {
-    if (isWritten(files, volume, manifest, name)) return name
-    missing.delete(name)
-    yield
-  }
-  return [...missing].find((name) => isWritten(files, volume, manifest, name))
 }
 
 /** An entry's name for people. A container has chosen it. */

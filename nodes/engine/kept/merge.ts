@@ -1,118 +1,24 @@
-// Brings changes into a copy of a path, while containers may use it. Nothing that they have written is deleted.
-import type { Attributes } from "../../../core/files/entry.ts"
+// Brings a release into a copy of a path, while containers may use it. Nothing that they have written is deleted.
 import type { Work } from "../../../core/files/work.ts"
+import { secondAfter } from "../../../core/model/file-times.ts"
 import {
   changeManifest,
   digestOf,
   hasContent,
-  isWritten,
+  isSameContent,
   type Manifest,
   readManifest,
   type ShippedEntry,
-  shownName,
 } from "./manifest.ts"
+import { asideFolder, asideRoot, versionOf } from "./set-aside.ts"
+import { Target } from "./target.ts"
 import { dataOf, entriesOf, type FileFacts, parentOf, type VolumeFiles, within } from "./volume-files.ts"
-
-const nothing = new Uint8Array()
-
-/** A written file is read into memory, to compare or copy it, only up to this size. */
-const file_bytes_max = 64 * 2 ** 20
-
-const asideFolder = (volume: string, origin: string): string => `${volume}/set-aside/${digestOf(origin).slice(0, 12)}`
-
-/** A copy that is being changed. */
-class Target {
-  readonly manifest: Manifest
-  readonly #files: VolumeFiles
-  readonly #volume: string
-  readonly #aside: string
-  readonly #setAside: Array<string> = []
-
-  /** `origin` names the folder for what is set aside. By default that is the copy's present release. */
-  constructor(files: VolumeFiles, volume: string, origin?: string) {
-    this.#files = files
-    this.#volume = volume
-    this.manifest = readManifest(files, volume)
-    this.#aside = asideFolder(volume, origin ?? this.manifest.image ?? "")
-  }
-
-  /** What was set aside, for people. */
-  get note(): string | undefined {
-    const [first, ...others] = this.#setAside
-    if (first === undefined) return undefined
-    const more = others.length > 0 ? ` and ${others.length} more` : ""
-    const what = this.manifest.isFile ? "the file" : shownName(this.manifest, first)
-    return `${what}${more} had two versions; the one not in use is in volumes/${this.#aside} of Docker's data folder`
-  }
-
-  isAsShipped(name: string): boolean {
-    return hasContent(this.#files, dataOf(this.#volume, name), this.manifest.entries.get(name))
-  }
-
-  setAside(name: string, volume = this.#volume): void {
-    const files = this.#files
-    const from = dataOf(volume, name)
-    const to = within(this.#aside, name)
-    this.#makeFolder(parentOf(to))
-    this.#vacate(to)
-
-    const facts = files.stat(from)
-    if (this.manifest.isFile && volume === this.#volume && facts) {
-      files.write(to, "file", files.read(from))
-      files.setAttributes(to, facts)
-      files.flush(to)
-    } else files.rename(from, to)
-    this.#setAside.push(name)
-  }
-
-  /** Readers see the old entry or the new one, and so does the next attempt after a crash. */
-  put(name: string, type: FileFacts["type"], content: Uint8Array, attributes: Attributes): void {
-    const files = this.#files
-    const path = dataOf(this.#volume, name)
-    const draft = this.manifest.isFile ? path : `${this.#volume}/draft`
-    if (draft !== path && files.stat(draft)) files.remove(draft)
-    files.write(draft, type, content)
-    files.setAttributes(draft, attributes)
-    if (draft !== path) files.rename(draft, path)
-  }
-
-  /** Moves an entry here from elsewhere in the engine's folder. */
-  take(name: string, from: string, facts: FileFacts): void {
-    if (!this.manifest.isFile) return void this.#files.rename(from, dataOf(this.#volume, name))
-    this.put(name, facts.type, this.#files.read(from), facts)
-    this.#files.flush(dataOf(this.#volume, name))
-    this.#files.remove(from)
-  }
-
-  /** A folder stays while it has files that containers wrote. */
-  removeShipped(name: string): void {
-    const path = dataOf(this.#volume, name)
-    if (this.isAsShipped(name) && this.#files.list(path).length === 0) this.#files.remove(path)
-  }
-
-  #makeFolder(path: string): void {
-    if (this.#files.stat(path)?.type === "folder" || path === this.#volume) return
-    this.#makeFolder(parentOf(path))
-    this.#vacate(path)
-    this.#files.write(path, "folder", nothing)
-  }
-
-  /** Keeps what was set aside earlier under the same name. */
-  #vacate(path: string): void {
-    if (this.#files.stat(path) === undefined) return
-    let number = 1
-    while (this.#files.stat(`${path}.~${number}~`)) number++
-    this.#files.rename(path, `${path}.~${number}~`)
-  }
-}
 
 export interface Renewal {
   readonly entries: Manifest["entries"]
+  readonly bases: NonNullable<Manifest["bases"]>
   readonly note: string | undefined
 }
-
-const isSameContent = (a: ShippedEntry | undefined, b: ShippedEntry | undefined): boolean =>
-  a?.type === b?.type && a?.digest === b?.digest
 
 /** The files of a release, which are in the volume `source`. */
 export function* readRelease(files: VolumeFiles, source: string): Work<Manifest["entries"]> {
@@ -142,13 +48,15 @@ export function* takeRelease(
     yield
   }
   files.setAttributes(dataOf(volume), root)
-  return { entries, note: undefined }
+  return { entries, bases: [], note: undefined }
 }
 
 /**
- * Applies what differs between the copy's release and that of `image`, whose files are in the volume `source`. If a
- * container has changed the same file, its version is set aside, and comes back with its release. It can be repeated
- * until the caller has written the result to the manifest.
+ * Applies what differs between the copy's release and that of `image`, whose files are in the volume `source`. It can
+ * be repeated until the caller has written the result to the manifest.
+ *
+ * A container's version of a file is based on what the release had under that name, which may be nothing. A release
+ * with another version covers it, and one with that base brings it back. One without the file leaves it in place.
  */
 export function* applyRelease(
   files: VolumeFiles,
@@ -157,81 +65,179 @@ export function* applyRelease(
   image: string,
   known?: Manifest["entries"],
 ): Work<Renewal> {
-  const target = new Target(files, volume)
-  const before = target.manifest.entries
   const entries = known ?? (yield* readRelease(files, source))
+  return yield* new ReleaseMerge(files, volume, { source, image, entries }).run()
+}
 
-  for (const [name, { type }] of [...before].reverse()) {
-    if (entries.get(name)?.type === type) continue
-    const present = files.stat(dataOf(volume, name))
-    if (target.isAsShipped(name)) target.removeShipped(name)
-    else if (present?.type === type) target.setAside(name)
-    yield
+interface Release {
+  readonly source: string
+  readonly image: string
+  readonly entries: Manifest["entries"]
+}
+
+interface Covered {
+  readonly path: string
+  readonly facts: FileFacts
+  /** It was in use under the very release that is being applied, so this is a rollback to it. */
+  readonly isOfRelease: boolean
+}
+
+/** One attempt to apply a release. */
+class ReleaseMerge {
+  readonly #files: VolumeFiles
+  readonly #volume: string
+  readonly #release: Release
+  readonly #target: Target
+  readonly #before: Manifest["entries"]
+  readonly #bases: Map<string, string>
+  readonly #asideFolders: ReadonlyArray<string>
+  /** For changed files. Those of a new copy keep the times of their image. */
+  readonly #time: number | undefined
+  /** By these, a file that an interrupted attempt has put in place is told from one that a container wrote. */
+  readonly #earlierTimes: ReadonlyArray<number>
+
+  constructor(files: VolumeFiles, volume: string, release: Release) {
+    this.#files = files
+    this.#volume = volume
+    this.#release = release
+    this.#target = new Target(files, volume)
+    const { image, written, entries, bases, renewing, renewedAt = 0 } = this.#target.manifest
+    this.#before = entries
+    this.#bases = new Map(bases)
+    this.#asideFolders = files.list(asideRoot(volume)).map((name) => `${asideRoot(volume)}/${name}`)
+    const isNew = image === undefined && !written
+    this.#time = isNew ? undefined : secondAfter(Math.max(files.now(), renewedAt)) * 1_000
+    this.#earlierTimes = renewing?.image === release.image ? renewing.times : []
   }
 
-  const ship = (name: string, entry: ShippedEntry): void => {
-    const path = dataOf(volume, name)
-    const parent = entries.get(parentOf(name))
-    if (name && parent && files.stat(parentOf(path))?.type !== "folder") ship(parentOf(name), parent)
+  *run(): Work<Renewal> {
+    const { image, entries } = this.#release
+    if (this.#time !== undefined)
+      changeManifest(this.#files, this.#volume, {
+        renewedAt: this.#time,
+        renewing: { image, times: [...this.#earlierTimes, this.#time] },
+      })
 
-    // A `chown -R` in a container also counts for the files that come later.
+    for (const [name, { type }] of [...this.#before].reverse()) {
+      if (entries.get(name)?.type !== type) this.#withdraw(name)
+      yield
+    }
+
+    for (const [name, entry] of entries) {
+      const before = this.#before.get(name)
+      const present = before?.mode === entry.mode ? undefined : this.#stat(name)
+      if (!isSameContent(before, entry)) this.#ship(name, entry)
+      else if (present?.type === entry.type)
+        this.#files.setAttributes(dataOf(this.#volume, name), { ...present, mode: entry.mode })
+      yield
+    }
+
+    const bases = [...this.#bases].filter(([name]) => !entries.has(name) && this.#stat(name))
+    return { entries, bases, note: this.#target.note }
+  }
+
+  /** Takes away an entry that the release does not have, or has with another type. */
+  #withdraw(name: string): void {
+    if (this.#wasApplied(name)) return
+    this.#target.removeShipped(name)
+    if (this.#release.entries.has(name)) return
+
+    const present = this.#stat(name)
+    const covered = this.#findCovered(name, undefined)
+    // Two folders do not exclude each other, and what is in them has had its own turn.
+    const areFolders = present?.type === "folder" && covered?.facts.type === "folder"
+    if (covered && (present === undefined || (covered.isOfRelease && !areFolders))) {
+      if (present) this.#setAside(name)
+      this.#bringBack(name, covered)
+    } else if (present) this.#bases.set(name, this.#baseOf(name))
+  }
+
+  #ship(name: string, entry: ShippedEntry): void {
+    const files = this.#files
+    const target = this.#target
+    const path = dataOf(this.#volume, name)
+    const parent = this.#release.entries.get(parentOf(name))
+    if (name && parent && files.stat(parentOf(path))?.type !== "folder") this.#ship(parentOf(name), parent)
+
     const present = files.stat(path)
-    const { uid, gid } = (target.manifest.written && (present ?? files.stat(parentOf(path)))) || entry
-    const keepsMode = present?.type === entry.type && before.get(name)?.mode === entry.mode
-    const attributes = { ...entry, ...(entry.uid === 0 && { uid, gid }), ...(keepsMode && { mode: present.mode }) }
-    if (present && hasContent(files, path, entry)) {
-      // A data folder that gets its first shipped file keeps its mode.
-      if (before.has(name) || !target.manifest.written) files.setAttributes(path, attributes)
+    const time = this.#time ?? entry.time
+    if (present?.type === entry.type && this.#wasApplied(name)) {
+      files.setAttributes(path, { ...present, time })
       return
     }
 
-    if (present && (present.type === "folder" || !target.isAsShipped(name))) target.setAside(name)
-    const earlier = within(asideFolder(volume, image), name)
-    const kept = files.stat(earlier)
-    if (kept?.type === "file" && entry.type === "file") target.take(name, earlier, kept)
-    else target.put(name, entry.type, entry.type === "folder" ? nothing : files.read(dataOf(source, name)), attributes)
+    // A `chown -R` in a container also counts for the files that come later.
+    const { uid, gid } = (target.manifest.written && (present ?? files.stat(parentOf(path)))) || entry
+    const keepsMode = present?.type === entry.type && this.#before.get(name)?.mode === entry.mode
+    const attributes = {
+      ...entry,
+      time,
+      ...(entry.uid === 0 && { uid, gid }),
+      ...(keepsMode && { mode: present.mode }),
+    }
+    if (present?.type === "folder" && entry.type === "folder") {
+      // A data folder that gets its first shipped file keeps its mode.
+      if (this.#before.has(name) || !target.manifest.written) files.setAttributes(path, attributes)
+      return
+    }
+
+    const isWritten = present !== undefined && (present.type === "folder" || !target.isAsShipped(name))
+    if (isWritten && entry.type !== "folder" && this.#baseOf(name) === versionOf(entry)) return
+    // Also a file with the release's own content: a rollback would otherwise take it away.
+    if (isWritten) this.#setAside(name, !hasContent(files, path, entry))
+
+    const covered = this.#findCovered(name, entry)
+    if (covered?.facts.type === entry.type) this.#bringBack(name, covered)
+    else target.put(name, entry.type, this.#contentOf(name, entry), attributes)
   }
 
-  for (const [name, entry] of entries) {
-    const present = before.get(name)?.mode === entry.mode ? undefined : files.stat(dataOf(volume, name))
-    if (!isSameContent(before.get(name), entry)) ship(name, entry)
-    else if (present?.type === entry.type) files.setAttributes(dataOf(volume, name), { ...present, mode: entry.mode })
-    yield
-  }
-  return { entries, note: target.note }
-}
-
-/**
- * Moves what containers wrote to the copy `stray` into `volume`. If both have changed a file, the stray's version is
- * set aside. It can be repeated. Returns a note about such files.
- */
-export function* mergeStray(files: VolumeFiles, stray: string, volume: string): Work<string | undefined> {
-  for (const name of [stray, volume]) if (!files.stat(dataOf(name))) throw new Error(`volume ${name} does not exist`)
-  const own = readManifest(files, stray)
-  if (own.isMerged) return undefined
-  const target = new Target(files, volume, stray)
-  const hasSameBase = (name: string): boolean => isSameContent(own.entries.get(name), target.manifest.entries.get(name))
-
-  for (const [name, { type }] of [...own.entries].reverse()) {
-    if (files.stat(dataOf(stray, name))?.type !== type && hasSameBase(name)) target.removeShipped(name)
-    yield
+  #contentOf(name: string, { type }: ShippedEntry): Uint8Array {
+    return type === "folder" ? new Uint8Array() : this.#files.read(dataOf(this.#release.source, name))
   }
 
-  for (const [name, facts] of entriesOf(files, stray)) {
-    yield
-    const [from, to] = [dataOf(stray, name), dataOf(volume, name)]
-    if (facts.type === "special" || !isWritten(files, stray, own, name)) continue
-    if (hasContent(files, from, own.entries.get(name))) continue
-
-    const present = files.stat(to)
-    if (present?.type === facts.type && present.size === facts.size && facts.size <= file_bytes_max)
-      if (facts.type === "folder" || digestOf(files.read(from)) === digestOf(files.read(to))) continue
-    const isFree = present
-      ? present.type === facts.type && hasSameBase(name) && target.isAsShipped(name)
-      : files.stat(parentOf(to))?.type === "folder"
-    if (isFree) target.take(name, from, facts)
-    else target.setAside(name, stray)
+  #stat(name: string): FileFacts | undefined {
+    return this.#files.stat(dataOf(this.#volume, name))
   }
-  changeManifest(files, stray, { isMerged: true })
-  return target.note
+
+  #wasApplied(name: string): boolean {
+    const present = this.#earlierTimes.length > 0 ? this.#stat(name) : undefined
+    return present !== undefined && this.#earlierTimes.includes(present.time)
+  }
+
+  #baseOf(name: string): string {
+    return this.#bases.get(name) ?? versionOf(this.#before.get(name))
+  }
+
+  #setAside(name: string, isConflict = true): void {
+    const folder = asideFolder(this.#volume, this.#target.manifest.image ?? "", this.#baseOf(name))
+    this.#target.setAside(name, folder, { isConflict })
+  }
+
+  /** A container's version that belongs in the place of this entry of the release. */
+  #findCovered(name: string, entry: ShippedEntry | undefined): Covered | undefined {
+    if (this.#asideFolders.length === 0) return undefined
+    const ofRelease = asideFolder(this.#volume, this.#release.image)
+    const base = `-${versionOf(entry)}`
+    const own = this.#asideFolders.filter((folder) => folder.startsWith(ofRelease))
+    const others = this.#asideFolders.filter((folder) => folder.endsWith(base))
+
+    for (const folder of [...own, ...others]) {
+      const path = within(folder, name)
+      const facts = this.#files.stat(path)
+      if (facts) return { path, facts, isOfRelease: own.includes(folder) }
+    }
+    return undefined
+  }
+
+  #bringBack(name: string, { path, facts }: Covered): void {
+    const files = this.#files
+    if (files.stat(parentOf(dataOf(this.#volume, name)))?.type !== "folder") return
+    this.#target.take(name, path, { ...facts, time: this.#time ?? facts.time })
+    this.#bases.delete(name)
+
+    // An emptied folder would later be taken for one that was set aside.
+    let folder = parentOf(path)
+    for (; folder !== asideRoot(this.#volume) && files.list(folder).length === 0; folder = parentOf(folder))
+      files.remove(folder)
+  }
 }

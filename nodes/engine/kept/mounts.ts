@@ -6,7 +6,7 @@ import { sharedPathLabel, sharedPathOf, type TaskVolume } from "../../../core/mo
 import { imageVolume, useOf } from "../../../core/model/mounts.ts"
 import { filesImageOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ContainerRequest, KeptVolumes } from "../engine.ts"
-import { digestOf, readManifest } from "./manifest.ts"
+import { digestOf, readManifest, writesOf } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
 
 /** On the mount of an anonymous volume that has got a name. */
@@ -113,8 +113,7 @@ export function copyMounts(mounts: ReadonlyArray<Mount>, labels: ContainerReques
 export function reportedVolume(mount: Mount, Name: string, files: VolumeFiles | undefined): ReadonlyArray<TaskVolume> {
   const Path = sharedPathOf(mount)
   if (Path !== undefined) {
-    const Written = files && readManifest(files, Name).written
-    return [{ Name, Path, ...(Written && { Written }) }]
+    return [{ Name, Path, ...(files && writesOf(readManifest(files, Name))) }]
   }
   const { kind, target, isDisposable } = useOf(mount)
   const isKept = kind === "anonymous" || mount.VolumeOptions?.Labels?.[anonymousLabel] !== undefined

@@ -1,4 +1,5 @@
 import type { Work } from "../../../core/files/work.ts"
+import type { Writes } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
 
 /** The volumes of a real engine on the daemon's host. */
@@ -10,8 +11,8 @@ export interface VolumeDisk {
   flush(): Promise<void>
   /** Whether the managers know the volume as data. */
   isMarked(volume: string): boolean
-  /** Calls back at the first write to a copy of a path. */
-  watch(volume: string, onWritten: (name: string) => void): Promise<void>
+  /** Calls back at the first write to a copy of a path, and at the first in each further place. */
+  watch(volume: string, onWritten: (writes: Writes) => void): Promise<void>
   unwatch(volume: string): void
 }
 

@@ -29,6 +29,8 @@ export interface VolumeFiles {
   flush(path: string): void
   /** Whether a move has taken the volume's data to another node. */
   hasLeft(volume: string): boolean
+  /** The time that a container's write would get. */
+  now(): number
 }
 
 export const within = (folder: string, name: string): string => (folder && name ? `${folder}/${name}` : folder + name)

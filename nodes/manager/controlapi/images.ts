@@ -30,7 +30,7 @@ export function* findImages(reader: Reader, request: Request<"image.find">): Wor
     for (const name of shippedImagesOf(Spec.TaskTemplate)) used.add(name)
   })
   records.sort((a, b) => Number(used.has(b.ID)) - Number(used.has(a.ID)) || b.KeptUntil - a.KeptUntil)
-  const Images = records.slice(0, 2 * limits.releases).map(({ Image }) => Image)
+  const Images = records.slice(0, 2 * limits.releases).map(({ Image: { Files: _, ...image } }) => image)
   return Result.succeed({ Images, Layers: [...layers.values()] })
 }
 

@@ -3,6 +3,8 @@ import type { Network } from "../../../core/model/network.ts"
 import { rotateLogsLabel } from "../../../core/model/project-labels.ts"
 import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { fileTimesOf } from "../../../scheduler/file-timer.ts"
+import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
 import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
@@ -35,8 +37,12 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   // The service may have moved on to an image of another registry.
   const prefetchAuth = !isEnding(task) && next?.Image === task.Prefetch?.Image && next?.PullOptions?.RegistryAuth
   const volumes = volumesToMount(store, task)
+  const fileTimes = isEnding(task) ? [] : fileTimesOf(store, spec)
+  const hostname = keptHostname(service, spec, task)
   return {
     task,
+    ...(fileTimes.length > 0 && { fileTimes }),
+    ...(hostname && { hostname }),
     ...(volumes && { volumes }),
     ...(prefetchAuth && { prefetchAuth }),
     spec: serviceNetworks?.length ? { ...spec, Networks: serviceNetworks } : spec,

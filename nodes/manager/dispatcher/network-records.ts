@@ -10,6 +10,7 @@ import { isOnNode, type Task } from "../../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
+import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { expand, templateContext } from "../../agent/template/context.ts"
 import {
   dataPathAddrLabel,
@@ -218,7 +219,8 @@ function hostnameOf(store: Reader, task: Task, name: string): string {
   const record = specRecordOf(store, task)
   const template = record?.Spec.ContainerSpec?.Hostname
   const node = store.get("nodes", task.NodeID ?? "")
-  if (!template || record === undefined || node === undefined) return ""
+  if (record === undefined || node === undefined) return ""
+  if (!template) return keptHostname(store.get("services", task.ServiceID), record.Spec, task) ?? ""
   const service = { task, serviceName: record.ServiceName, serviceLabels: record.ServiceLabels ?? {} }
   const context = templateContext(service, name, { id: node.ID, description: node.Description })
   return Result.getOrElse(expand(template, context), () => "")

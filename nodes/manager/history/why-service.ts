@@ -33,7 +33,12 @@ export function* whyService(reader: Reader, service: Service, now: Instant): Wor
   const groups = yield* groupByCause(reader, tasks)
   const statements = [
     ...(yield* summaryOf(reader, service, now)),
-    ...keptDataOf(reader, service).slice(0, groups_max).map(main),
+    ...keptDataOf(reader, service)
+      .slice(0, groups_max)
+      .flatMap(({ Details = [], ...remark }) => [
+        main(remark),
+        ...Details.map((What) => detail({ What, Level: "info" })),
+      ]),
   ]
   const isNew = ({ What, At }: Statement): boolean => !statements.some((said) => said.What === What && said.At === At)
   for (const group of groups.slice(0, groups_max)) {

@@ -3,7 +3,7 @@ import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
 import { detail_max, failureTypes } from "../../../core/model/history.ts"
-import { type TaskVolume, taskVolumes_max, volumeText_max } from "../../../core/model/kept-volumes.ts"
+import { places_max, type TaskVolume, taskVolumes_max, volumeText_max } from "../../../core/model/kept-volumes.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { statusText_max, type TaskStatus, taskStates } from "../../../core/model/task.ts"
 
@@ -105,6 +105,7 @@ const ReportedTaskVolume = Schema.Struct({
   Target: Schema.optionalKey(Text(volumeText_max)),
   Path: Schema.optionalKey(Line(255)),
   Written: Schema.optionalKey(Text(volumeText_max)),
+  Places: Schema.optionalKey(list(Text(volumeText_max), places_max)),
   SetAside: Schema.optionalKey(Text(volumeText_max)),
 }) satisfies Shape<TaskVolume>
 

@@ -114,14 +114,25 @@ function recordPaths(tx: Transaction, task: Task): ReadonlyArray<Service> {
   // The job of `compose run` belongs to no stack, but its mounts do.
   const Stack = stackNameOf(specOf(tx, task)?.ContainerSpec?.Mounts?.find(sharedPathOf)?.VolumeOptions ?? {})
   let isNews = false
-  for (const { Name, Path, Written, SetAside } of task.Status.Volumes ?? []) {
+  for (const { Name, Path, Written, Places, SetAside } of task.Status.Volumes ?? []) {
     if (Path === undefined || Written === undefined) continue
     const known = tx.get("volumes", Name)
     if (known === undefined) {
-      createRecord(tx, task, Name, { Kind: dataOfPath(tx, Path) ? "stray" : "path", Stack, Path, Written })
+      createRecord(tx, task, Name, {
+        Kind: dataOfPath(tx, Path) ? "stray" : "path",
+        Stack,
+        Path,
+        Written,
+        ...(Places && { Places }),
+      })
       isNews = true
-    } else if (SetAside !== undefined && known === dataOfPath(tx, Path))
-      changeVolume(tx, Name, { Origin: { Kind: "path", Stack, Path, Written, Note: SetAside } })
+    } else if (known === dataOfPath(tx, Path)) {
+      const earlier = known.Origin?.Kind === "path" ? known.Origin : undefined
+      const hasMore = (Places?.length ?? 0) > (earlier?.Places?.length ?? 0)
+      const news = { ...(earlier && hasMore && { Places }), ...(SetAside !== undefined && { Note: SetAside }) }
+      if (Object.keys(news).length > 0)
+        changeVolume(tx, Name, { Origin: { ...earlier, Kind: "path", Stack, Path, Written, ...news } })
+    }
   }
   return isNews ? tx.find("services", "stack", Stack ?? "") : []
 }

@@ -5,6 +5,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { liveUsers } from "../binding.ts"
 import { hostOf } from "../records.ts"
 import { sharedPathsOf, straysOfPath } from "./mounts.ts"
+import { writeCosts } from "./write-costs.ts"
 
 /** What the user should know about an unnamed volume. Empty if all is in order. */
 export function originStatus(origin: VolumeOrigin | undefined): string {
@@ -23,6 +24,7 @@ export function originStatus(origin: VolumeOrigin | undefined): string {
 interface Remark {
   readonly What: string
   readonly Level: "info" | "warning"
+  readonly Details?: ReadonlyArray<string>
 }
 
 /** Why a service depends on one node although its file names no volume, and what has become of its written files. */
@@ -37,7 +39,10 @@ export function keptDataOf(reader: Reader, { ID, Spec }: Service): ReadonlyArray
     const first = Origin?.Kind === "path" && Origin.Written !== "." ? `, since ${Origin.Written} was written` : ""
     const data = `${Target} is data${first}: volume ${record.ID} on ${hostOf(reader, Home)}`
     const optOut = `To start elsewhere without it, set the label ${volumeLabel}.${Target}=per-node`
-    return [{ What: `${data}. ${Spec.Name} waits for that node if it is lost. ${optOut}`, Level: "info" }]
+    const specs = reader.find("services", "stack", Origin?.Stack ?? "").map((service) => service.Spec)
+    const costs = writeCosts({ Name: record.ID, Home: hostOf(reader, Home), Origin }, specs)
+    const bond = `${data}. ${Spec.Name} waits for that node if it is lost. ${optOut}`
+    return [{ What: bond, Level: "info", Details: costs }]
   })
 
   const strays =

@@ -9,10 +9,14 @@ import { SimulatedFiles } from "../../../../machine/engine/volume-files.ts"
 import { Disks } from "../../../../machine/files/disks.ts"
 import { DiskFiles } from "../../../../nodes/daemon/copier/disk-files.ts"
 import { HostDisk } from "../../../../nodes/daemon/copier/host-disk.ts"
-import { checkCopy, commitRenewal, enterCopy } from "../../../../nodes/engine/kept/copies.ts"
-import { manifestFile, readManifest } from "../../../../nodes/engine/kept/manifest.ts"
-import { applyRelease, mergeStray } from "../../../../nodes/engine/kept/merge.ts"
+import { commitRenewal, enterCopy } from "../../../../nodes/engine/kept/copies.ts"
+import { digestOf, manifestFile, readManifest } from "../../../../nodes/engine/kept/manifest.ts"
+import { applyRelease } from "../../../../nodes/engine/kept/merge.ts"
+import { retime } from "../../../../nodes/engine/kept/retime.ts"
+import { packAside, unpackAside } from "../../../../nodes/engine/kept/set-aside.ts"
+import { mergeStray } from "../../../../nodes/engine/kept/strays.ts"
 import { dataOf, entriesOf, parentOf, type VolumeFiles } from "../../../../nodes/engine/kept/volume-files.ts"
+import { checkCopy } from "../../../../nodes/engine/kept/writes.ts"
 
 type Tree = Record<string, string>
 
@@ -91,7 +95,7 @@ class Host {
 const isLinux = process.platform === "linux"
 const hosts = {
   simulated: () =>
-    new Host(new SimulatedFiles(new Disks(() => folder()), { volumes: new Map(), volumeMarks: new Map() })),
+    new Host(new SimulatedFiles(new Disks(() => folder()), { volumes: new Map(), volumeMarks: new Map() }, Date.now)),
   ...(isLinux && { real: () => new Host(new DiskFiles(scratch())) }),
 }
 
@@ -147,6 +151,115 @@ describe.each(Object.entries(hosts))("a copy of a path on a %s disk", (_, open) 
     expect(host.tree("copy")).toEqual({ "etc/users": "ann" })
   })
 
+  it("looks the same after a release and its rollback, also if they are interrupted or the copy has moved", () => {
+    const steps = fc.tuple(fc.nat(20), fc.nat(20))
+    const property = fc.property(shipped, written("app"), shipped, steps, (first, writes, second, [forth, back]) => {
+      // If the app has replaced a shipped file with a folder or the reverse, its version may stay set aside.
+      const nests = (a: string, b: string) => a.startsWith(`${b}/`) || b.startsWith(`${a}/`)
+      fc.pre(Object.keys(writes).every((name) => !Object.keys(first).some((other) => nests(name, other))))
+      const host = open()
+      host.release("copy", "v1", first)
+      host.write("copy", writes)
+      const before = host.tree("copy")
+      host.release("copy", "v2", second, forth)
+      const archive = packAside(host.files, "copy")
+      host.remove("copy/set-aside")
+      unpackAside(host.files, "copy", archive)
+      host.release("copy", "v1", first, back)
+
+      // What the app had deleted may come back.
+      expect(host.tree("copy")).toMatchObject(before)
+      const added = Object.keys(host.tree("copy")).filter((name) => !(name in before))
+      expect(added.filter((name) => !(name in host.tree("v1")))).toEqual([])
+    })
+    fc.assert(property, { numRuns: 40 })
+  })
+
+  it("keeps a written file in place when it leaves the release, and when it returns unchanged", () => {
+    const host = open()
+    host.release("copy", "v1", { "db/users": "none", code: "1" })
+    host.write("copy", { "db/users": "ann" })
+    expect(host.release("copy", "v2", { code: "2" })).toBeUndefined()
+    expect(host.tree("copy")).toEqual({ "db/users": "ann", code: "2" })
+    host.release("copy", "v3", { "db/users": "none", code: "3" })
+    expect(host.tree("copy")).toEqual({ "db/users": "ann", code: "3" })
+  })
+
+  it.each([
+    ["a placeholder", "placeholder", {}],
+    ["the same content", "generated", {}],
+    ["a placeholder that the app has replaced", "placeholder", { key: "another" }],
+  ])("brings back a created file that a release has covered with %s", (_, key, writes) => {
+    const host = open()
+    host.release("copy", "v1", { code: "1" })
+    host.write("copy", { key: "generated" })
+    host.release("copy", "v2", { code: "2", key })
+    host.write("copy", writes)
+    host.release("copy", "v1", { code: "1" })
+    expect(host.tree("copy")).toEqual({ code: "1", key: "generated" })
+    expect(host.texts("copy/set-aside")).toEqual(Object.values(writes))
+  })
+
+  it("brings back covered files with any release that has their base, several releases later", () => {
+    const host = open()
+    host.release("copy", "v1", { code: "1", users: "none" })
+    host.release("copy", "v2", { code: "2", users: "none" })
+    host.write("copy", { key: "generated", users: "ann" })
+    host.release("copy", "v3", { code: "3", users: "admin", key: "a" })
+    host.release("copy", "v4", { code: "4", users: "admin", key: "b" })
+    host.release("copy", "v1", { code: "1", users: "none" })
+    expect(host.tree("copy")).toEqual({ code: "1", users: "ann", key: "generated" })
+  })
+
+  it("brings back what release 0.6.0 has set aside", () => {
+    const host = open()
+    host.release("copy", "v2", { users: "admin" })
+    const folder = `copy/set-aside/${digestOf("v1").slice(0, 12)}`
+    for (const path of ["copy/set-aside", folder]) host.files.write(path, "folder", Buffer.alloc(0))
+    host.files.write(`${folder}/users`, "file", Buffer.from("ann"))
+    host.release("copy", "v1", { users: "none" })
+    expect(host.tree("copy")).toEqual({ users: "ann" })
+  })
+
+  it("dates what a release changes or brings back after all writes, and nothing else", () => {
+    const host = open()
+    const timeOf = (name: string) => host.files.stat(dataOf("copy", name))?.time ?? 0
+    host.release("copy", "v1", { page: "1", users: "none", logo: "1" })
+    host.write("copy", { users: "ann" })
+    const [logo, start] = [timeOf("logo"), Date.now()]
+    host.release("copy", "v2", { page: "2", users: "admin", logo: "1" })
+    host.release("copy", "v1", { page: "1", users: "none", logo: "1" })
+    expect(Math.min(timeOf("page"), timeOf("users"))).toBeGreaterThan(start)
+    expect(timeOf("logo")).toBe(logo)
+  })
+
+  it("dates a release's files after a cache that comes from a copy of the release before", () => {
+    const host = open()
+    host.release("stray", "v1", { page: "1" })
+    host.release("copy", "v2", { page: "2" })
+    host.write("stray", { cache: "1" })
+    complete(mergeStray(host.files, "stray", "copy"))
+    const [page, cache] = ["page", "cache"].map((name) => host.files.stat(dataOf("copy", name))?.time ?? 0)
+    expect(page).toBeGreaterThan(cache ?? 0)
+  })
+
+  it("takes the managers' times without counting as written, and notices a write afterwards", () => {
+    const host = open()
+    host.release("copy", "v1", { a: "1" })
+    complete(retime(host.files, "copy", [{ Count: 2, Time: 500 }]))
+    expect(host.files.stat(dataOf("copy", "a"))?.time).toBe(500_000)
+    expect(complete(checkCopy(host.files, "copy"))).toBeUndefined()
+    host.write("copy", { a: "2" })
+    expect(complete(checkCopy(host.files, "copy"))?.Written).toBe("a")
+  })
+
+  it("names the outermost written folders that have no shipped files, and other written files", () => {
+    const host = open()
+    host.release("copy", "v1", { "var/logs/.gitkeep": "", "var/code": "1" })
+    host.write("copy", { "var/logs/2026/a": "x", "var/logs/b": "x", "tmp/a/b": "x", "var/pid": "1" })
+    expect(complete(checkCopy(host.files, "copy"))?.Places?.toSorted()).toEqual(["tmp/", "var/logs/", "var/pid"])
+  })
+
   it("does not go back to the files of a service that only restarts", () => {
     const host = open()
     host.release("copy", "v1", { a: "1" })
@@ -161,7 +274,7 @@ describe.each(Object.entries(hosts))("a copy of a path on a %s disk", (_, open) 
     host.write("copy", { "__pycache__/a.pyc": "x", "cache/inner": "", a: "1" })
     expect(complete(checkCopy(host.files, "copy"))).toBeUndefined()
     host.write("copy", { a: "2" })
-    expect(complete(checkCopy(host.files, "copy"))).toBe("a")
+    expect(complete(checkCopy(host.files, "copy"))?.Written).toBe("a")
   })
 
   it("reads a manifest of format 1, and refuses a later one", () => {
@@ -196,9 +309,9 @@ describe.runIf(isLinux)("on a real disk, which needs Linux", () => {
     const disk = new HostDisk(root, (message) => expect.fail(message))
     onTestFinished(() => disk.close())
     new Host(disk.files).release("copy", "v1", { "uploads/.gitkeep": "" })
-    const name = await new Promise((resolve) => {
+    const writes = await new Promise((resolve) => {
       void disk.watch("copy", resolve).then(() => mkdirSync(join(root, "copy/_data/uploads/2026")))
     })
-    expect(name).toBe("uploads/2026")
+    expect(writes).toEqual({ Written: "uploads/2026", Places: ["uploads/"] })
   })
 })

@@ -1,0 +1,11 @@
+import { writeCosts } from "../../scheduler/volumes/kept/write-costs.ts"
+import type { Row } from "../stack/plan/rows.ts"
+import type { BuiltDeployment } from "./shipments.ts"
+
+/** A path gets written between two deploys, and nothing records who has read about it. So each plan says it. */
+export function writeCostRows({ volumes, specs, deployed }: BuiltDeployment): ReadonlyArray<Row> {
+  const unchanged = deployed.filter(({ Name }) => !specs.services.some((spec) => spec.Name === Name))
+  return volumes.flatMap((volume) =>
+    writeCosts(volume, [...specs.services, ...unchanged]).map((line, at): Row => [at === 0 ? "written" : "", line]),
+  )
+}

@@ -1,0 +1,104 @@
+// The times of shipped files. Caches compare them with their own, so each change of a file has to give it a later one.
+// They are kept beside a files image, because a rollback returns to the same image with other times.
+import { createHash } from "../platform/crypto.ts"
+
+/** Neighbours in a listing that have the same time, in seconds. */
+export interface TimeRun {
+  readonly Count: number
+  readonly Time: number
+}
+
+/** What a files image contains, sorted by name. */
+export interface FileListing {
+  /** For each entry, `digest_chars` characters of a hash of its name and content. */
+  readonly Digests: string
+  /** Those in the image, which come from the checkout. */
+  readonly Times: ReadonlyArray<TimeRun>
+}
+
+/** In the order of the listing. Entries with `ownTime` keep the time that they have in the image. */
+export type FileTimes = ReadonlyArray<TimeRun>
+
+export interface MountTimes {
+  readonly target: string
+  readonly times: FileTimes
+}
+
+export const ownTime = 0
+export const digest_chars = 8
+
+/** Many programs compare whole seconds. */
+export const secondAfter = (time_ms: number): number => Math.floor(time_ms / 1_000) + 1
+
+export interface ListedEntry {
+  /** Bytes, as latin1. */
+  readonly name: string
+  readonly type: string
+  /** The data of a file, the target of a link, or the names in a folder. */
+  readonly content: string
+  readonly time_ms: number
+}
+
+export function listingOf(entries: ReadonlyArray<ListedEntry>): FileListing {
+  const sorted = entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const digests = sorted.map(({ name, type, content }) =>
+    createHash("sha256")
+      .update(Buffer.from(`${name}\0${type}\0${content}`, "latin1"))
+      .digest("base64")
+      .slice(0, digest_chars),
+  )
+  return { Digests: digests.join(""), Times: runsOf(sorted.map(({ time_ms }) => Math.floor(time_ms / 1_000))) }
+}
+
+function runsOf(times: ReadonlyArray<number>): FileTimes {
+  const runs: Array<{ Count: number; Time: number }> = []
+  for (const Time of times) {
+    const last = runs.at(-1)
+    if (last?.Time === Time) last.Count++
+    else runs.push({ Count: 1, Time })
+  }
+  return runs
+}
+
+/** The times of the first `count` entries. */
+export function timesIn(runs: FileTimes, count: number): ReadonlyArray<number> {
+  const times = new Array<number>(count).fill(ownTime)
+  let at = 0
+  for (const { Count, Time } of runs) {
+    times.fill(Time, at, at + Count)
+    at += Count
+  }
+  return times
+}
+
+export interface TimedFiles {
+  /** Releases before 0.7.0 shipped none. */
+  readonly listing: FileListing | undefined
+  /** Undefined if all files have their own. */
+  readonly times: FileTimes | undefined
+}
+
+/** Each entry's digest, its time in the image, and the one that containers see. */
+function entriesIn(listing: FileListing, times: FileTimes = []) {
+  const count = listing.Digests.length / digest_chars
+  const given = timesIn(times, count)
+  return timesIn(listing.Times, count).map((own, at) => ({
+    digest: listing.Digests.slice(at * digest_chars, (at + 1) * digest_chars),
+    own,
+    seen: given[at] || own,
+  }))
+}
+
+/** The times of `next` when it replaces `previous`. What differs, or is not known to be the same, gets `now`. */
+export function timesAfter(previous: TimedFiles, next: TimedFiles, now: number): FileTimes {
+  if (previous.listing === undefined || next.listing === undefined) return [{ Count: 2 ** 31, Time: now }]
+  const before = new Map(entriesIn(previous.listing, previous.times).map(({ digest, seen }) => [digest, seen]))
+  const times = entriesIn(next.listing, next.times).map(({ digest, own, seen }) => {
+    const kept = before.get(digest)
+    if (kept === undefined) return now
+    // Another service may have come to these files from a release in which this one differed.
+    const time = next.times ? Math.max(kept, seen) : kept
+    return time === own ? ownTime : time
+  })
+  return runsOf(times)
+}

@@ -1,0 +1,82 @@
+// Docker compose restarts the same container, so its host name stays. Programs such as RabbitMQ name their data after it.
+
+import { scan, type Work } from "../core/files/work.ts"
+import { containerKeysOf } from "../core/model/carried/container-keys.ts"
+import { hasKeepLabel } from "../core/model/kept-volumes.ts"
+import { type MountKind, useOf } from "../core/model/mounts.ts"
+import type { Service } from "../core/model/service.ts"
+import type { Task } from "../core/model/task.ts"
+import type { TaskSpec } from "../core/model/task-spec.ts"
+import { type Reader, specOf } from "../core/store/reader.ts"
+import type { ControlLoop, CycleInput } from "./loop.ts"
+import { newestOf } from "./tasks.ts"
+
+/**
+ * Notes the host name of each project's replica with data, which is the short ID of the container that it has then.
+ * Its later tasks get that name. It is no part of the spec, so noting it restarts nothing.
+ */
+export class HostnameKeeper implements ControlLoop {
+  readonly name = "keep host names"
+
+  nextWake(): undefined {
+    return undefined
+  }
+
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
+    const services = new Set<string>()
+    if (first) yield* scan(tx.all("services"), ({ ID }) => services.add(ID))
+    yield* scan(changes, ({ table, id, before, after }) => {
+      if (table === "services" && before && before.Spec !== after?.Spec) services.add(id)
+      if (table !== "tasks" || !after?.Status.ContainerStatus?.ContainerID || before?.Status === after.Status) return
+      const service = tx.get("services", after.ServiceID)
+      if (service && lacksName(tx, service, after)) services.add(service.ID)
+    })
+
+    for (const id of services) {
+      const service = tx.get("services", id)
+      if (service === undefined || !hasKeepLabel(service.Spec.Labels)) continue
+      const latest = new Map<string, Task>()
+      yield* scan(tx.find("tasks", "service", id), (task) => {
+        const other = latest.get(replicaOf(task))
+        if (lacksName(tx, service, task)) latest.set(replicaOf(task), (other && newestOf([other, task])) ?? task)
+      })
+      if (latest.size === 0) continue
+      const names = [...latest].map(([replica, task]) => [replica, shortIdOf(task)])
+      tx.update("services", { ...service, Hostnames: { ...service.Hostnames, ...Object.fromEntries(names) } })
+    }
+  }
+}
+
+/** The host name for a task's container, unless its spec or its engine has to choose. */
+export function keptHostname(service: Service | undefined, spec: TaskSpec, task: Task): string | undefined {
+  const name = service?.Hostnames?.[replicaOf(task)]
+  return name && mayKeepName(spec) ? name : undefined
+}
+
+const replicaOf = ({ Slot, NodeID }: Task): string => String(Slot ?? NodeID)
+
+const shortIdOf = ({ Status }: Task): string => Status.ContainerStatus?.ContainerID?.slice(0, 12) ?? ""
+
+function lacksName(reader: Reader, service: Service, task: Task): boolean {
+  if (!hasKeepLabel(service.Spec.Labels) || service.JobStatus || service.Hostnames?.[replicaOf(task)]) return false
+  const spec = specOf(reader, task)
+  return spec !== undefined && shortIdOf(task) !== "" && hasData(spec, task) && mayKeepName(spec)
+}
+
+const dataKinds: ReadonlyArray<MountKind> = ["named", "driver", "host"]
+
+function hasData({ ContainerSpec }: TaskSpec, { Status }: Task): boolean {
+  const uses = (ContainerSpec?.Mounts ?? []).map((mount) => useOf(mount))
+  if (uses.some(({ kind, isWritable }) => isWritable && dataKinds.includes(kind))) return true
+  const isWriter = (path: string): boolean => uses.some(({ volume, isWritable }) => isWritable && volume === path)
+  return (Status.Volumes ?? []).some(({ Path, Written }) => Path === undefined || (Written && isWriter(Path)))
+}
+
+function mayKeepName(spec: TaskSpec): boolean {
+  const { Hostname, Mounts = [] } = spec.ContainerSpec ?? {}
+  const { NetworkMode, UTSMode } = containerKeysOf(spec)
+  const hasNodesName = UTSMode || NetworkMode === "host" || spec.Networks?.some(({ Target }) => Target === "host")
+  // Programs that use the socket look up their own container by its host name.
+  const hasSocket = Mounts.some(({ Source = "" }) => /\/(docker|drydock)\.sock$/.test(Source))
+  return !Hostname && !hasNodesName && !hasSocket
+}
