@@ -123,6 +123,9 @@ class ReleaseMerge {
       yield
     }
 
+    // The next attempt would not find the files of a folder that is set aside below.
+    if (this.#bases.size > 0) changeManifest(this.#files, this.#volume, { bases: [...this.#bases] })
+
     for (const [name, entry] of entries) {
       const before = this.#before.get(name)
       const present = before?.mode === entry.mode ? undefined : this.#stat(name)
@@ -132,7 +135,7 @@ class ReleaseMerge {
       yield
     }
 
-    const bases = [...this.#bases].filter(([name]) => !entries.has(name) && this.#stat(name))
+    const bases = [...this.#bases].filter(([name]) => !entries.has(name))
     return { entries, bases, note: this.#target.note }
   }
 
