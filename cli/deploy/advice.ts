@@ -17,7 +17,6 @@ import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
-import { groupsAmong } from "../../core/model/together.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
@@ -208,9 +207,7 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
   const data = volumes.map(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name))
   const written = writable.filter((name) => data.includes(scope(namespace, pathKey(name))))
 
-  const unable = nodes.filter(({ Description }) =>
-    /root|cannot see/.test(Description?.Engine?.Labels?.[copyErrorLabel] ?? ""),
-  )
+  const unable = nodes.filter(({ Description }) => Description?.Engine?.Labels?.[copyErrorLabel] !== undefined)
 
   return [
     ...rowFor("data", written, `keeps what was written, so its service ${waitsForNode}`),
@@ -222,7 +219,7 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
     ...rowFor(
       "warning",
       unable.length > 0 ? writable : [],
-      "read-only on nodes whose daemon cannot reach Docker's folder",
+      "some nodes cannot move written files. The copy is read-only where the daemon cannot reach Docker's folder",
     ),
   ]
 }
@@ -257,7 +254,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
   const {
     draft,
     ignored,
-    namespace,
     loaded: { project },
     deployed,
     selected,
@@ -270,9 +266,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
     ),
   )
   const isReconfigured = (key: string): boolean => changes(key, /^(?!.*\.(Image|image|Env\..*|run-once|files)$)/)
-  const groups = groupsAmong(draft.services.map((Spec) => ({ Spec }))).map((group) =>
-    group.map(({ Spec }) => descope(namespace, Spec.Name)),
-  )
 
   return [
     ...rowFor("ports", open.length > 0 ? [some(open)] : [], "open on every node, to everyone who can reach it"),
@@ -286,9 +279,6 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes, isCom
       services.flatMap(([key, { container_name }]) => (changes(key, /Aliases/) && container_name) || []),
       "found by DNS, but the container has another name",
     ),
-    ...groups
-      .filter((group) => group.some(isReconfigured))
-      .flatMap((group) => rowFor("node", group, "run together on one node")),
     ...rowFor(
       "ignored",
       ignored.filter((key) => !known.includes(key)),
@@ -308,29 +298,19 @@ export function unnamedVolumes({ loaded, inspected }: BuiltDeployment, key: stri
 }
 
 function unnamedRows(deployment: BuiltDeployment, { changes, isComplete }: News): ReadonlyArray<Row> {
-  const { draft, namespace, inspected, deployed, volumes } = deployment
-  const temporary: Array<string> = []
-  const kept: Array<string> = []
-  const unknown: Array<string> = []
-  for (const spec of draft.services.filter((spec) => !isJobMode(modeOf(spec)))) {
-    const key = descope(namespace, spec.Name)
-    const recorded = volumes.flatMap(({ Origin }) =>
-      Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : [],
+  const { draft, namespace, deployed } = deployment
+  const temporary = draft.services
+    .filter((spec) => !isJobMode(modeOf(spec)))
+    .map(({ Name }) => descope(namespace, Name))
+    .filter((key) => changes(key, /Mounts.*\]$/))
+    .flatMap((key) =>
+      unnamedVolumes(deployment, key).flatMap((path) =>
+        useOf(imageVolume(path)).isDisposable ? `${path} of ${key}` : [],
+      ),
     )
-    for (const Target of unnamedVolumes(deployment, key)) {
-      const { isDisposable, policy } = useOf(imageVolume(Target), spec)
-      if (isDisposable) {
-        if (changes(key, /Mounts.*\]$/)) temporary.push(`${Target} of ${key}`)
-      } else if (changes(key, recorded.includes(Target) ? undefined : /./) && policy !== "per-node")
-        kept.push(`${Target} of ${key}`)
-    }
-    if (isComplete && !inspected.has(key)) unknown.push(key)
-  }
 
   const general: Row = ["data", "what a container stores outside its mounts and volumes is lost at each restart"]
   return [
-    ...rowFor("data", kept, `kept, so its service ${waitsForNode}`),
-    ...rowFor("data", unknown, `if its image declares a volume, that is kept, and the service ${waitsForNode}`),
     ...(isComplete || deployed.length === 0 ? [general] : []),
     ...rowFor("data", temporary, "renewed from the image at each restart"),
   ]

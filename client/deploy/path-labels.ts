@@ -3,14 +3,11 @@
 import type { Service } from "../../compose/spec/types.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { detailsLabel } from "../../core/model/path-details.ts"
-import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
+import { filesImageOf, pathKey, treatmentLabel } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import type { DeployableProject } from "./load.ts"
 import { type EarlierPath, type ProjectPath, pathName, treatments } from "./paths.ts"
-
-/** With a path's name, the label that has its treatment. Release 0.5.0 reads it too, and takes it for an answer. */
-const treatmentLabel = "drydock.path:"
 
 export function withPathLabels(service: Service, key: string, paths: ReadonlyArray<ProjectPath>): Service {
   const own = paths.filter(({ binds }) => binds.some((bind) => bind.service === key))
