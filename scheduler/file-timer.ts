@@ -5,6 +5,7 @@ import { useOf } from "../core/model/mounts.ts"
 import { filesImageOf } from "../core/model/project-files.ts"
 import type { Service } from "../core/model/service.ts"
 import type { ImageRecord } from "../core/model/shipped-image.ts"
+import { stackNameOf } from "../core/model/stack.ts"
 import { isTerminal, type Task } from "../core/model/task.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { type Reader, specOf } from "../core/store/reader.ts"
@@ -34,7 +35,8 @@ export class FileTimer implements ControlLoop {
 
     for (const id of services) {
       const service = tx.get("services", id)
-      if (service === undefined) continue
+      // The job of `compose run` belongs to no stack, and never gets a second release.
+      if (service === undefined || stackNameOf(service.Spec) === undefined) continue
       for (const mount of shippedMounts(service.Spec.TaskTemplate)) yield* noteMount(tx, service, mount)
       yield
     }

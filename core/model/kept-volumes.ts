@@ -32,7 +32,7 @@ export interface TaskVolume {
   readonly Written?: string
   /** Where containers have written: folders without shipped files, each with a final slash, and other entries. */
   readonly Places?: ReadonlyArray<string>
-  /** Written files that this task's release has replaced, and where they are now. */
+  /** Written files that this task's release has replaced, and where they are now. Empty if it has brought such files back. */
   readonly SetAside?: string
 }
 

@@ -107,7 +107,7 @@ export class ProjectFiles {
         disks.volume(releaseVolume).set("", content)
         const renewal = complete(applyRelease(this.files, copy.volume, releaseVolume, copy.image))
         commitRenewal(this.files, copy, renewal)
-        if (renewal.note)
+        if (renewal.note !== undefined)
           outbox.emit({ type: "volume", containerId, volume: { Name: copy.volume, SetAside: renewal.note } })
       } catch (error) {
         if (error instanceof SystemError) return `cannot prepare the project's files: ${error.message}`

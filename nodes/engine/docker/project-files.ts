@@ -251,7 +251,7 @@ export class ProjectFiles {
       this.#isSweepDue = true
 
       yield* onDisk(() => disk.flush().then(() => commitRenewal(disk.files, copy, renewal)))
-      if (containerId && renewal.note)
+      if (containerId && renewal.note !== undefined)
         emit({ type: "volume", containerId, volume: { Name: copy.volume, SetAside: renewal.note } })
     })
   }

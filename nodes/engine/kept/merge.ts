@@ -17,6 +17,7 @@ import { dataOf, entriesOf, type FileFacts, parentOf, type VolumeFiles, within }
 export interface Renewal {
   readonly entries: Manifest["entries"]
   readonly bases: NonNullable<Manifest["bases"]>
+  /** As `TaskVolume.SetAside`. */
   readonly note: string | undefined
 }
 
@@ -95,6 +96,7 @@ class ReleaseMerge {
   readonly #time: number | undefined
   /** By these, a file that an interrupted attempt has put in place is told from one that a container wrote. */
   readonly #earlierTimes: ReadonlyArray<number>
+  #hasBroughtBack = false
 
   constructor(files: VolumeFiles, volume: string, release: Release) {
     this.#files = files
@@ -136,7 +138,7 @@ class ReleaseMerge {
     }
 
     const bases = [...this.#bases].filter(([name]) => !entries.has(name))
-    return { entries, bases, note: this.#target.note }
+    return { entries, bases, note: this.#target.note ?? (this.#hasBroughtBack ? "" : undefined) }
   }
 
   /** Takes away an entry that the release does not have, or has with another type. */
@@ -237,6 +239,7 @@ class ReleaseMerge {
     if (files.stat(parentOf(dataOf(this.#volume, name)))?.type !== "folder") return
     this.#target.take(name, path, { ...facts, time: this.#time ?? facts.time })
     this.#bases.delete(name)
+    this.#hasBroughtBack = true
 
     // An emptied folder would later be taken for one that was set aside.
     let folder = parentOf(path)

@@ -130,6 +130,7 @@ it("a rollback brings back a covered file after the service has moved to another
   await shop.drain()
   await shop.run("stack", "rollback", "shop")
   expect(shop.each("cat /app/key")).toEqual(["generated"])
+  expect((await shop.run("why", "shop_web")).text).not.toContain("two versions")
 })
 
 it("the edit that the plan and why print brings back spread replicas, failover and safe releases", async () => {
