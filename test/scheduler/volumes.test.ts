@@ -30,7 +30,7 @@ function running(mount?: Mount): { readonly world: World; readonly id: string } 
 const drained = (world: World) =>
   complete(
     planOf(world.store, world.now, new Random("plan"), (tx) =>
-      each([tx.get("nodes", "node1")], (node) =>
+      each([tx.get("nodes", "node1") ?? expect.unreachable()], (node) =>
         tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } }),
       ),
     ),

@@ -27,7 +27,7 @@ const someMounts = fc.uniqueArray(fc.record({ name: anyMountName, isReadOnly: fc
   maxLength: 2,
   selector: ({ name }) => name,
 })
-const backupMounts = (["a", "b", "c"] as const).map((name) => ({ name, isReadOnly: true }))
+const backupMounts: Drawn<typeof someMounts> = (["a", "b", "c"] as const).map((name) => ({ name, isReadOnly: true }))
 
 const roles = ["plain", "job", "proxy", "backend", "host", "loopback", "key"] as const
 type Role = (typeof roles)[number]
@@ -111,7 +111,7 @@ export class Model {
   #written = 0
 
   constructor(seed: number) {
-    this.#site = new Site(seed)
+    this.#site = new Site(String(seed))
     this.#site.write("site/index.html", "one")
     this.#site.track("site")
   }

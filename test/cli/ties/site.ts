@@ -9,14 +9,14 @@ export const on = (host: string) => ({ deploy: { placement: { constraints: [`nod
 
 /** A project on three nodes that allow the host's network. It is judged by the engines' containers. */
 export class Site extends Checkout {
-  constructor(seed: string | number = "ties", size: object = {}) {
+  constructor(seed = "ties", size: object = {}) {
     const labels = { [offerLabels.allowed]: "host-namespaces" }
     super({ seed, workers: 2, sizes: Object.fromEntries(hostNames.map((name) => [name, { labels, ...size }])) })
   }
 
   /** Declares the named volumes that the services mount. */
-  declare(services: Record<string, { readonly volumes?: ReadonlyArray<string> }>): void {
-    const mounts = Object.values(services).flatMap(({ volumes = [] }) => volumes)
+  declare(services: Record<string, object>): void {
+    const mounts = Object.values(services).flatMap((service): Array<string> => Object(service).volumes ?? [])
     const names = mounts.flatMap((mount) => /^\w+(?=:)/.exec(mount) ?? [])
     this.save(services, { volumes: Object.fromEntries(names.map((name) => [name, {}])) })
   }
