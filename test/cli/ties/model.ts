@@ -55,8 +55,21 @@ const changes = fc.record({
   mount: fc.constantFrom<MountName>("c", "path", "anonymous"),
 })
 
+const anyServices = casts.chain((cast) => fc.array(servicesIn(cast), { minLength: 3, maxLength: 7, size: "max" }))
+
+/** Three services have a volume each, which only a backup connects. */
+const backedUpServices = anyServices.map((services) => [
+  ...backupMounts.map(({ name }, index) => ({
+    role: services[index]?.role ?? "plain",
+    mounts: [{ name, isReadOnly: false }],
+    after: 0,
+  })),
+  { role: "plain" as const, mounts: backupMounts, after: 0 },
+  ...services.slice(4),
+])
+
 export const projects = fc.record({
-  services: casts.chain((cast) => fc.array(servicesIn(cast), { minLength: 3, maxLength: 7, size: "max" })),
+  services: fc.oneof({ weight: 5, arbitrary: anyServices }, { weight: 1, arbitrary: backedUpServices }),
   changes: fc.array(changes, { maxLength: 2, size: "max" }),
 })
 
