@@ -44,7 +44,7 @@ function isReadable(path: ClientPath): boolean {
     return kindOf(realpathSync(path)) !== "special"
   } catch (error) {
     // A path of the nodes need not exist here, or may be closed to this user.
-    if (Object(error).syscall) return false
+    if (typeof Object(error).code === "string") return false
     throw error
   }
 }

@@ -10,6 +10,8 @@ export function kindOf(path: string): PathKind {
 
 /** A page has no repository. */
 export const trackedIn = (): ReadonlyArray<string> => []
+export const repositoryOf = (): undefined => undefined
+export const hasOnlyTrackedFiles = (): boolean => false
 export const hasUnignoredFiles = (path: string): boolean => kindOf(path) === "folder"
 export const commitOf = async (): Promise<undefined> => undefined
 export const accountName = (): undefined => undefined
