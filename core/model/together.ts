@@ -82,19 +82,18 @@ export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyAr
   if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })
   if ((a.isOnHostNetwork && b.listensLocally) || (b.isOnHostNetwork && a.listensLocally))
     ties.push({ kind: "loopback", isFirm: areServers })
-  for (const mine of a.folders)
-    for (const theirs of b.folders)
-      if ((mine.isWritable || theirs.isWritable) && overlap(mine, theirs))
-        ties.push({ kind: "host folder", isFirm: areServers && mine.isWritable && theirs.isWritable })
+  // Its reader is tied firmly too: on another node it would not wait, as for a volume, but start on an empty folder.
+  if (a.folders.some((mine) => b.folders.some((theirs) => shareWrites(mine, theirs))))
+    ties.push({ kind: "host folder", isFirm: areServers })
   if (a.paths.some((mine) => b.paths.some((theirs) => mine.volume === theirs.volume)))
     ties.push({ kind: "path", isFirm: false })
   return ties
 }
 
-/** Whether they are the same folder, or one contains the other. */
-function overlap({ volume: first = "" }: MountUse, { volume: second = "" }: MountUse): boolean {
-  const [a, b] = [`${cleanPath(first)}/`, `${cleanPath(second)}/`]
-  return a.startsWith(b) || b.startsWith(a)
+/** Whether one of them is writable, and they are the same folder or one contains the other. */
+function shareWrites(first: MountUse, second: MountUse): boolean {
+  const [a, b] = [`${cleanPath(first.volume ?? "")}/`, `${cleanPath(second.volume ?? "")}/`]
+  return (first.isWritable || second.isWritable) && (a.startsWith(b) || b.startsWith(a))
 }
 
 /** The connected part of a graph around `first`, in the order of a breadth-first search. */

@@ -122,8 +122,11 @@ function partsOf({ tx, nodes, graph }: Turn, { members }: Group): ReadonlyArray<
 const isUnited = (wanted: ReadonlyArray<Wanted>): boolean =>
   wanted.every(({ task }) => mayBeAlive(task) && task.NodeID === wanted[0]?.task.NodeID)
 
-const hasTie = ({ graph }: Turn, { member }: Wanted, kind: "key" | "loopback"): boolean =>
-  graph.tiesOf(member.service).some((tie) => tie.kind === kind && tie.isFirm)
+const hasKey = ({ graph }: Turn, { member }: Wanted): boolean => graph.tiesOf(member.service).some(keyTies)
+
+/** Whether a port or a folder ties it to another service. */
+const sharesHost = ({ graph }: Turn, { member }: Wanted): boolean =>
+  graph.tiesOf(member.service).some((tie) => tie.isFirm && !keyTies(tie))
 
 /** The tasks without data that need a node, or have one and may be replaced for their group. */
 function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
@@ -139,8 +142,8 @@ function movableIn(turn: Turn, { wanted }: Crew): ReadonlyArray<Wanted> {
     if (!mayBeAlive(task)) return isToBePlaced(task)
     // A job finishes where it is.
     if (!isSplit || task.JobIteration !== undefined) return false
-    if (task.FollowsGroup && hasTie(turn, entry, "loopback")) return true
-    return hasTie(turn, entry, "key") && isApartFromKey(entry)
+    if (task.FollowsGroup && sharesHost(turn, entry)) return true
+    return hasKey(turn, entry) && isApartFromKey(entry)
   })
 }
 
@@ -156,7 +159,7 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
   if (awaitsSurvey(tx, task)) return
 
   // Only a key makes a task wait for room that may never come. Otherwise it is placed like any task, and `why` reports the split.
-  const mayWait = hasTie(turn, entry, "key") || (choice.hasRoom(info, part) && isAboutToFit(info, part))
+  const mayWait = hasKey(turn, entry) || (choice.hasRoom(info, part) && isAboutToFit(info, part))
   if (passes || (mayWait && suits(info, request))) {
     if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
     noteTie(turn, entry)
@@ -170,10 +173,10 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
 const isAboutToFit = ({ id, node }: NodeInfo, { alive }: Crew): boolean =>
   node?.Status.State === "unknown" || alive.some(({ nodeId }) => nodeId === id)
 
-/** A loopback port moves only a task that it has placed or found beside its group, so a new tie restarts nothing. */
+/** A port or a folder moves only a task that it has placed or found beside its group, so a new tie restarts nothing. */
 function noteTie(turn: Turn, entry: Wanted): void {
   const { task, home, data } = entry
-  const mayFollow = (home ?? data) === undefined && hasTie(turn, entry, "loopback")
+  const mayFollow = (home ?? data) === undefined && sharesHost(turn, entry)
   if (mayFollow && !task.FollowsGroup) change(turn.tx, task, { FollowsGroup: true })
 }
 

@@ -122,6 +122,20 @@ describe("a proxy without data follows the loopback port of its app", () => {
   })
 })
 
+it("the readers of a host folder are beside its writer again after a drain that it could not follow", async () => {
+  const reader = { ...server, volumes: ["/srv/media/films:/films:ro"] }
+  const { site } = await deployed({
+    writer: { ...server, volumes: ["/srv/media:/media"] },
+    reader,
+    indexer: { ...reader, volumes: [...reader.volumes, "index:/index"] },
+  })
+  const [host = ""] = site.hosts()
+  expect((await site.run("node", "drain", host)).code).toBe(1)
+  await site.activate(host)
+  site.cluster.run("1m")
+  expect([site.hosts(), site.containers().length]).toEqual([[host], 3])
+})
+
 describe("a new tie between running services", () => {
   it.each([
     ["no data", [], "'drydock service update --force shop_proxy'"],
