@@ -18,8 +18,10 @@ export function newerDataMessage(what: string, found: Written, format: number): 
 /** Data of a later release. */
 export class NewerDataError extends Error {
   override readonly name = "NewerDataError"
+  readonly facts: Parameters<typeof newerDataMessage>
 
-  constructor(...[what, found, format]: Parameters<typeof newerDataMessage>) {
-    super(newerDataMessage(what, found, format))
+  constructor(...facts: Parameters<typeof newerDataMessage>) {
+    super(newerDataMessage(...facts))
+    this.facts = facts
   }
 }

@@ -31,13 +31,14 @@ import {
   becomeFollower,
   becomeLeader,
   becomePreCandidate,
+  electionVotes,
   isPromotable,
   resetElectionTimer,
   stop,
 } from "./roles.ts"
 import { handleSnapshotChunk } from "./snapshot/receive.ts"
 import { handleSnapshotRefused, handleSnapshotReply, resendChunks } from "./snapshot/send.ts"
-import { diskHangs, diskTimeout_ms, type State } from "./state.ts"
+import { diskHangs, type State } from "./state.ts"
 import { statusOf } from "./status.ts"
 import { beginTransfer, sendTimeoutNow } from "./transfer.ts"
 import { type Index, type MemberId, none } from "./types.ts"
@@ -86,7 +87,7 @@ function handle(state: State, from: MemberId, message: Message): void {
       handleVote(state, from, message)
       break
     case "vote-reply":
-      if (role === "candidate") handleVoteReply(state, from, message)
+      handleVoteReply(state, from, message)
       break
     case "pre-vote":
       handlePreVote(state, from, message)
@@ -162,12 +163,12 @@ function handlePropose(state: State, from: MemberId, message: Propose): void {
 /** Handles timers: heartbeats, election timeouts, and saves to be repeated. */
 export function wake(state: State): void {
   const { now, role, saveRetryAt } = state
-  const canSave = saveRetryAt === undefined && !diskHangs(state)
+  const canSave = saveRetryAt === undefined && !diskHangs(state) && !isSavingVote(state)
   if (saveRetryAt !== undefined && now >= saveRetryAt) state.saveRetryAt = undefined
   if (role === "leader") {
     if (now >= state.heartbeatAt) leaderWake(state)
   } else if (now >= state.electionAt && isPromotable(state)) {
-    // Without a working disk a member cannot even vote for itself.
+    // Without a working disk a member cannot even vote for itself. And the next election must not overtake its last vote.
     if (canSave) startElection(state)
     else resetElectionTimer(state)
   }
@@ -180,7 +181,6 @@ export function nextWake(state: State): number | undefined {
   let at = saveRetryAt ?? Number.POSITIVE_INFINITY
   if (role === "leader") {
     if (state.progress.size > 1 || !configuration.isSoleVoter(id)) at = Math.min(at, state.heartbeatAt)
-    else if (state.savePendingSince !== undefined) at = Math.min(at, state.savePendingSince + diskTimeout_ms(state))
   } else if (isPromotable(state)) {
     at = Math.min(at, state.electionAt)
   }
@@ -193,7 +193,7 @@ function leaderWake(state: State): void {
   if (state.behaviour.checkQuorum && !isQuorumActive(state)) {
     state.metrics.quorumsLost++
     becomeFollower(state, state.term, none)
-  } else if (diskHangs(state) && (givenUp || !isHandingOver(state))) {
+  } else if (state.diskLag.hasStalled(state.now, state.timing) && (givenUp || !isHandingOver(state))) {
     becomeFollower(state, state.term, none)
   } else {
     broadcastHeartbeat(state)
@@ -251,9 +251,15 @@ function inLease(state: State): boolean {
   return leader !== none && now < leaderHeardAt + timing.election_ms_min
 }
 
+/** Whether the member has voted in an undecided election, and its disk has yet to save that. */
+export const isSavingVote = ({ vote, leader, outbox }: State): boolean =>
+  vote !== none && leader === none && outbox.isSavingVote
+
 /** Changes no state: no vote, timer or term. */
 function handlePreVote(state: State, from: MemberId, request: PreVote): void {
   const granted = request.term > state.term && state.log.isUpToDate(request.lastIndex, request.lastTerm)
+  // Its vote may still decide the present election.
+  if (granted && isSavingVote(state)) return
   const term = granted ? request.term : state.term
   // Its own term must be on disk before it is sent.
   if (granted) state.outbox.send(from, { type: "pre-vote-reply", term, granted })
@@ -277,16 +283,26 @@ function handleVote(state: State, from: MemberId, request: Vote): void {
   state.outbox.sendAfterSave(from, { type: "vote-reply", term: state.term, granted })
 }
 
+/** A vote is valid for its whole term, so it also counts if it arrives during the pre-vote for the next one. */
 function handleVoteReply(state: State, from: MemberId, reply: VoteReply): void {
-  if (!state.configuration.isVoter(from) || state.votes.has(from)) return
-  state.votes.set(from, reply.granted)
-  const result = state.configuration.tallyVotes(state.votes)
+  const votes = electionVotes(state)
+  if (votes === undefined || !state.configuration.isVoter(from) || votes.has(from)) return
+  votes.set(from, reply.granted)
+  const result = state.configuration.tallyVotes(votes)
   if (result === "lost") becomeFollower(state, state.term, none)
   if (result !== "won") return
   becomeLeader(state)
   state.metrics.electionsWon++
   // Entries of earlier terms commit only along with one of this term (§5.4.2), so there must be one at once (§8).
   appendEntry(state, noData)
+}
+
+/** The member's vote has become durable. The election needs the disks of other voters too, which may be as slow. */
+export function awaitVoters(state: State): void {
+  const voters_ms = 2 * state.save_ms
+  if (state.now + voters_ms <= state.electionAt) return
+  resetElectionTimer(state)
+  state.electionAt += voters_ms
 }
 
 function countPreVote(state: State, from: MemberId, granted: boolean): void {
@@ -416,5 +432,6 @@ function advanceCommit(state: State): boolean {
   const index = state.configuration.committedIndex(state.progress)
   if (index <= state.log.commit || state.log.term(index) !== state.term) return false
   state.log.commitTo(index)
+  state.diskLag.committed(state.now, index)
   return true
 }

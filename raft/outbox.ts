@@ -21,6 +21,8 @@ export class Outbox {
   #savedTicket: Ticket = 0
   /** As in the latest save. */
   #hardState: HardState
+  /** The latest save with a new term or vote. */
+  #voteTicket: Ticket = 0
   /** A failed save contained a hard state. */
   #hardStateLost = false
 
@@ -51,6 +53,7 @@ export class Outbox {
       const { entries, truncateFrom, snapshot, compactTo } = log.startSave(ticket)
       const hardState = newTerm || log.commit !== before.commit ? { term, vote, commit: log.commit } : undefined
       if (hardState !== undefined) this.#hardState = hardState
+      if (newTerm) this.#voteTicket = ticket
       this.#hardStateLost = false
       this.#outputs.push({ type: "save", ticket, hardState, snapshot, compactTo, truncateFrom, entries })
     }
@@ -86,6 +89,11 @@ export class Outbox {
   /** Up to this one all saves are durable. */
   get savedTicket(): Ticket {
     return this.#savedTicket
+  }
+
+  /** Whether the term or the vote is still on its way to the disk. */
+  get isSavingVote(): boolean {
+    return this.#voteTicket > this.#savedTicket && !this.#hardStateLost
   }
 
   take(): ReadonlyArray<RaftOutput> {

@@ -1,4 +1,4 @@
-import { advanceOwnMatch, nextWake, receive, wake } from "./algorithm.ts"
+import { advanceOwnMatch, awaitVoters, isSavingVote, nextWake, receive, wake } from "./algorithm.ts"
 import {
   checkChanges,
   checkCommand,
@@ -28,7 +28,7 @@ import { becomeFollower, resetElectionTimer } from "./roles.ts"
 import type { Limits, Timing } from "./settings.ts"
 import { takeSnapshot } from "./snapshot/compaction.ts"
 import { type RaftOptions, startingState } from "./start.ts"
-import type { State } from "./state.ts"
+import { diskTimeout_ms, type State } from "./state.ts"
 import { type RaftStatus, statusOf } from "./status.ts"
 import { finishStep, type Reported, reportOf } from "./step-end.ts"
 import { beginTransfer } from "./transfer.ts"
@@ -56,6 +56,8 @@ export class Raft {
   #busy = false
   /** Milliseconds by which the caller's clock was set back since the start. */
   #clockOffset_ms = 0
+  /** Time of the last input `saved`. */
+  #savedAt: number | undefined
 
   constructor(options: RaftOptions) {
     this.#state = startingState(options)
@@ -239,9 +241,17 @@ export class Raft {
     // Saves may end out of order: a later one has said so already.
     if (ticket <= state.outbox.savedTicket) return
     state.log.saved(ticket)
+    state.diskLag.saved(state.log.durable)
+    // Saves that shared a flush are confirmed at the same instant.
+    if (state.now !== this.#savedAt)
+      state.save_ms = Math.min(state.now - (state.savePendingSince ?? state.now), diskTimeout_ms(state))
+    this.#savedAt = state.now
     state.savePendingSince = ticket === state.outbox.lastTicket ? undefined : state.now
     advanceOwnMatch(state)
-    for (const { to, message } of state.outbox.saved(ticket)) {
+    const wasSavingVote = isSavingVote(state)
+    const released = state.outbox.saved(ticket)
+    if (wasSavingVote && !isSavingVote(state)) awaitVoters(state)
+    for (const { to, message } of released) {
       // Messages of an earlier term, and vote requests of an election that is over, are obsolete.
       if (message.term < state.term || (message.type === "vote" && state.role !== "candidate")) continue
       if (to === state.id) receive(state, to, message)

@@ -22,6 +22,7 @@ export function becomeFollower(state: State, term: Term, leader: MemberId | type
   state.role = "follower"
   state.leader = leader
   state.transfer = undefined
+  state.lateVotes = undefined
   // Clearing a map that is empty makes garbage all the same, and this is done for every message of a leader.
   if (state.progress.size > 0) state.progress.clear()
   if (state.removedPeers.size > 0) state.removedPeers.clear()
@@ -30,6 +31,7 @@ export function becomeFollower(state: State, term: Term, leader: MemberId | type
 
 export function becomePreCandidate(state: State): void {
   if (state.role === "leader") throw new InvariantViolation("a leader would stand for election", statusOf(state))
+  if (state.role === "candidate") state.lateVotes = new Map(state.votes)
   state.role = "pre-candidate"
   state.leader = none
   state.votes.clear()
@@ -41,16 +43,23 @@ export function becomeCandidate(state: State): void {
   state.term++
   state.role = "candidate"
   state.vote = state.id
+  state.lateVotes = undefined
   state.leader = none
   state.votes.clear()
   resetElectionTimer(state)
 }
 
+/** The votes of the election that this member started in its present term, unless that is decided. */
+export const electionVotes = (state: State): Map<MemberId, boolean> | undefined =>
+  state.role === "candidate" ? state.votes : state.lateVotes
+
 export function becomeLeader(state: State): void {
-  if (state.role !== "candidate") throw new InvariantViolation("only a candidate can win", statusOf(state))
+  if (electionVotes(state) === undefined) throw new InvariantViolation("only a candidate can win", statusOf(state))
   state.role = "leader"
   state.leader = state.id
   state.votes.clear()
+  state.lateVotes = undefined
+  state.diskLag.clear()
   state.round = 0
   state.termStart = state.log.lastIndex + 1
   state.incomingSnapshot = undefined

@@ -1,5 +1,6 @@
 import { checkId, checkTime, limitsFrom, timingFrom } from "./arguments.ts"
 import { checksum as checksumOf } from "./codec/checksum.ts"
+import { DiskLag } from "./disk-lag.ts"
 import { Forwarding } from "./forwarding.ts"
 import { InvariantViolation } from "./invariant.ts"
 import { Log } from "./log/log.ts"
@@ -59,6 +60,8 @@ export function startingState(options: RaftOptions): State {
     outbox: new Outbox(hardState),
     progress: new Map(),
     votes: new Map(),
+    lateVotes: undefined,
+    diskLag: new DiskLag(),
     reads: new ReadIndexQueue(firstRequest),
     forwarding: new Forwarding(firstRequest),
     metrics: newMetrics(),
@@ -80,6 +83,7 @@ export function startingState(options: RaftOptions): State {
     incomingSnapshot: undefined,
     saveRetryAt: undefined,
     savePendingSince: undefined,
+    save_ms: 0,
     snapshotDueAt: log.snapshotIndex,
   }
   if (log.lastTerm > hardState.term) throw new InvariantViolation("the log is ahead of the term", statusOf(state))

@@ -1,3 +1,4 @@
+import type { DiskLag } from "./disk-lag.ts"
 import type { Forwarding } from "./forwarding.ts"
 import type { RaftOutput } from "./io.ts"
 import type { Log } from "./log/log.ts"
@@ -18,6 +19,7 @@ import type { Index, MemberId, none, Role, Term } from "./types.ts"
  * - a leader's `leader` is itself; a candidate knows of no leader and has voted for itself.
  * - `progress` has an entry per member while leading (the leader's own: how far its own disk is), and is empty otherwise.
  * - `votes` has the answers of the running election, and is empty but for a candidate and a pre-candidate.
+ * - `lateVotes` is set only for a pre-candidate that was a candidate in its present term.
  * - `configuration` is the latest in the log.
  */
 export interface State {
@@ -30,6 +32,9 @@ export interface State {
   readonly outbox: Outbox
   readonly progress: Map<MemberId, Progress>
   readonly votes: Map<MemberId, boolean>
+  /** The votes of an election that has timed out. It can still be won until the next term begins. */
+  lateVotes: Map<MemberId, boolean> | undefined
+  readonly diskLag: DiskLag
   readonly reads: ReadIndexQueue
   readonly forwarding: Forwarding
   readonly metrics: Metrics
@@ -64,6 +69,8 @@ export interface State {
   saveRetryAt: number | undefined
   /** Since when a save is pending without any response from the disk. */
   savePendingSince: number | undefined
+  /** How long the disk took for its last response, at most `diskTimeout_ms`. */
+  save_ms: number
   /** Index of the last `snapshot-due`. */
   snapshotDueAt: Index
 }
@@ -76,7 +83,7 @@ export const roleOf = (state: State): Extract<RaftOutput, { type: "role" }> => (
   leader: state.leader,
 })
 
-/** A disk without a response for this long hangs, and its member must not lead. Milliseconds. */
+/** A disk without a response for this long hangs, and its member starts no election. Milliseconds. */
 export const diskTimeout_ms = ({ timing }: State): number => 5 * timing.election_ms_max
 
 export const diskHangs = (state: State): boolean =>

@@ -53,7 +53,7 @@ export interface RaftStatus {
   readonly votes: ReadonlyArray<MemberId>
   /** Reads in progress. */
   readonly waitingReads: number
-  /** The last save failed or hangs, so that the member does not lead. */
+  /** The last save failed or hangs, so that the member starts no election. */
   readonly diskRefuses: boolean
 }
 

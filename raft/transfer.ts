@@ -21,7 +21,9 @@ export function beginTransfer(state: State, to: MemberId | undefined): MemberId 
   const progress = state.progress.get(chosen)
   if (chosen === state.id || progress === undefined || !state.configuration.isVoter(chosen))
     return { error: "no other voter" }
-  state.transfer = { to: chosen, until: state.now + state.timing.election_ms_max }
+  // The transferee has to save the last entries and then its vote. If its disk is like this one, that takes time.
+  const timeout_ms = Math.max(state.timing.election_ms_max, 4 * state.save_ms)
+  state.transfer = { to: chosen, until: state.now + timeout_ms }
   state.metrics.transfers++
   sendTimeoutNow(state, chosen, progress)
   return chosen

@@ -2,7 +2,7 @@ import type { Quorum } from "../../client/managers/quorum.ts"
 import type { Node } from "../../core/model/node.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
+import { describeProblem, diskProblemOf, problemsOf } from "../../scheduler/condition/node-problems.ts"
 import type { NodeRow } from "./node-rows.ts"
 import { releaseRows } from "./releases.ts"
 import { withoutDataState } from "./service-condition.ts"
@@ -39,6 +39,7 @@ export function clusterHealth(
       nodes.filter(({ level }) => level === "bad").map(({ outage, state }) => outage ?? state),
       "node",
     ),
+    ...reporting.flatMap(diskProblemOf).map(shownLine),
     ...reportedProblems(reporting),
     ...failedReleases(status, services),
   ]

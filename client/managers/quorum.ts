@@ -3,7 +3,7 @@ import type { ManagerView } from "../../nodes/protocol/status.ts"
 /** What the quorum depends on. */
 export type Member = Pick<
   ManagerView,
-  "name" | "nodeId" | "running" | "role" | "term" | "voters" | "cutFrom" | "partial" | "fault"
+  "name" | "nodeId" | "running" | "role" | "term" | "voters" | "cutFrom" | "partial" | "fault" | "disk"
 >
 
 export interface Quorum<M extends Member = ManagerView> {
@@ -33,6 +33,9 @@ export function reachedBy<M extends Member>(manager: M, managers: ReadonlyArray<
   )
 }
 
+const disksThatAre = (state: string, members: ReadonlyArray<Member>): ReadonlyArray<string> =>
+  members.length === 0 ? [] : [`the disk is ${state} on ${members.map(({ name }) => name).join(", ")}`]
+
 export function quorumOf<M extends Member>({ managers }: { readonly managers: ReadonlyArray<M> }): Quorum<M> {
   const reach = (manager: M): number => reachedBy(manager, managers).length
   const able = managers.filter((manager) => reach(manager) * 2 > votersOf(manager, managers).length)
@@ -53,7 +56,11 @@ export function quorumOf<M extends Member>({ managers }: { readonly managers: Re
 
   // A leader whose own disk is full hands over at its next write.
   const full = reached.filter(({ fault }) => fault === "disk full")
-  if (full.length > 0 && (reached.length - full.length) * 2 <= voters)
-    return { ...quorum, problem: `no write can commit: the disk is full on ${full.map(({ name }) => name).join(", ")}` }
+  const failing = reached.filter(({ disk }) => disk?.State === "failing")
+  const unable = full.length + failing.length
+  if (unable > 0 && (reached.length - unable) * 2 <= voters) {
+    const causes = [...disksThatAre("full", full), ...disksThatAre("failing", failing)]
+    return { ...quorum, problem: `no write can commit: ${causes.join("; ")}` }
+  }
   return { ...quorum, problem: leader ? undefined : "no leader: waiting for an election" }
 }

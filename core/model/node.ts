@@ -79,6 +79,28 @@ const NodeProblem = struct("NodeProblem", {
 })
 export interface NodeProblem extends TypeOf<typeof NodeProblem> {}
 
+export const diskStates = ["full", "failing", "slow"] as const
+
+/** A disk whose flushes take this long is reported as slow. */
+export const slowFlush_ms = 500
+
+/** What is wrong with the disk of a node's data directory. */
+const DiskReport = struct("DiskReport", {
+  State: always(word("DiskState", diskStates)),
+  /** How long a flush takes on a slow disk, in milliseconds. */
+  FlushMillis: int64,
+})
+export interface DiskReport extends TypeOf<typeof DiskReport> {}
+
+export const isSameDisk = (one: DiskReport | undefined, other: DiskReport | undefined): boolean =>
+  one?.State === other?.State && one?.FlushMillis === other?.FlushMillis
+
+/** "the disk of node1 is slow: a flush takes 3 s". */
+export function describeDisk(name: string, { State, FlushMillis }: DiskReport): string {
+  const flush = FlushMillis === undefined ? "" : `: a flush takes ${FlushMillis / 1_000} s`
+  return `the disk of ${name} is ${State}${flush}`
+}
+
 export const NodeStatus = struct("swarm.NodeStatus", {
   State: always(word("swarm.NodeState", ["unknown", "down", "ready", "disconnected"])),
   Message: text,
@@ -92,6 +114,8 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   /** When it was marked down, in steady time (store/steady-time.ts). Managers of 0.4.0 do not write it. */
   DownSince: own(int64),
   Problems: own(listOf(NodeProblem)),
+  /** Absent while its disk is well. */
+  Disk: own(DiskReport),
 })
 export interface NodeStatus extends TypeOf<typeof NodeStatus> {}
 export type NodeState = NodeStatus["State"]

@@ -124,6 +124,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "unreachable") this.#avoid(input.nodes)
     else if (input.type === "clone-refused") this.#connection.reportClone(input.clone)
     else if (input.type === "problems") this.#connection.problems = input.problems
+    else if (input.type === "disk") this.#connection.disk = input.disk
     else if (input.type === "applied") this.#applied()
     else if (input.type === "leave") this.#leave()
     else if (input.type === "withdraw") {

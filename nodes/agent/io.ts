@@ -1,6 +1,6 @@
 import type { ClockChange } from "../../core/clock.ts"
 import type { Instant } from "../../core/instant.ts"
-import type { NodeDescription, NodeProblem } from "../../core/model/node.ts"
+import type { DiskReport, NodeDescription, NodeProblem } from "../../core/model/node.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { Random } from "../../core/random.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
@@ -40,6 +40,7 @@ export type AgentInput =
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
   /** All that the host knows to be broken. */
   | { readonly type: "problems"; readonly problems: ReadonlyArray<NodeProblem> }
+  | { readonly type: "disk"; readonly disk: DiskReport | undefined }
   | { readonly type: "clone-refused"; readonly clone: RefusedClone }
   /** The host has applied the oldest unconfirmed `networks` output. */
   | { readonly type: "applied" }

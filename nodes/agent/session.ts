@@ -1,6 +1,6 @@
 import { newId } from "../../core/id.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
-import type { NodeDescription, NodeProblem } from "../../core/model/node.ts"
+import type { DiskReport, NodeDescription, NodeProblem } from "../../core/model/node.ts"
 import type {
   AgentMessage,
   DesiredNode,
@@ -80,6 +80,7 @@ export class Session {
   #outgoing: Array<Outgoing> = []
   /** Sent with every heartbeat. */
   problems: ReadonlyArray<NodeProblem> = []
+  disk: DiskReport | undefined
   /** Sent with every registration. */
   address: Pick<AgentOptions, "addr" | "managerAddr">
 
@@ -309,12 +310,13 @@ export class Session {
   }
 
   #sendHeartbeat({ manager, session }: Extract<Phase, { readonly kind: "connected" }>, clone?: RefusedClone): void {
-    const { problems } = this
+    const { problems, disk } = this
     this.#send(manager, {
       type: "heartbeat",
       session,
       ...this.#engineState(),
       ...(problems.length > 0 && { problems }),
+      ...(disk && { disk }),
       ...(clone && { clone }),
     })
   }

@@ -115,6 +115,8 @@ async function renderNodes(store: Reader): Promise<string> {
         { node: Description.Hostname || ID, node_id: ID, type: problem.Type, subject: subjectOf(problem, find) },
         1,
       )
+    if (Status.State === "ready" && Status.Disk)
+      problems.add({ node: Description.Hostname || ID, node_id: ID, type: `disk-${Status.Disk.State}`, subject: "" }, 1)
     const labels = { node: Description.Hostname || ID, node_id: ID, role: Spec.Role, availability: Spec.Availability }
     ready.add(labels, Status.State === "ready" ? 1 : 0)
     counts.set(Status.State, (counts.get(Status.State) ?? 0) + 1)

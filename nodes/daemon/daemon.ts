@@ -28,6 +28,7 @@ import { type DaemonConfig, parseHostPort, showHostPort, type TlsFiles } from ".
 import { copyStreams, copyType } from "./copier/streams.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
+import { DiskWatch } from "./disk-watch.ts"
 import { HostClock } from "./driver/host-clock.ts"
 import { type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
@@ -51,6 +52,7 @@ import { LinkedNodes } from "./remote/linked-nodes.ts"
 import { requestType } from "./remote/requests.ts"
 import { ChunkFolder } from "./shipping/chunk-folder.ts"
 import { liveShipping } from "./shipping/host.ts"
+import { storageProgram } from "./storage/thread.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { knownUnderlay } from "./underlay.ts"
@@ -61,6 +63,8 @@ class DaemonError extends Schema.TaggedError<DaemonError>()("DaemonError", { mes
 export interface DaemonOptions {
   /** Opens the engine of `--engine sim:`. */
   readonly openSimulated: OpenEngine
+  /** The program of the storage thread, if this module does not run from the build. */
+  readonly storageProgram?: URL
   readonly config: DaemonConfig
   readonly log: Log
   /** Something is broken that must not be gone on with: the process is to end, and to be started again. */
@@ -195,6 +199,7 @@ export const startDaemon: (
     })
     live = yield* makeLiveNode({
       dataDir: config.dataDir,
+      storageProgram: options.storageProgram ?? storageProgram,
       clock,
       log,
       address: config.advertiseAddr ?? (Result.isSuccess(own) ? own.success : ""),
@@ -260,7 +265,18 @@ export const startDaemon: (
       if (event.type === "step") guarded(() => node.runtime.clockStepped())
     })
     yield* Effect.addFinalizer(() => Effect.sync(stopWatching))
-    const report = (): void => guarded(() => node.runtime.setProblems(nodeProblems(ingress.ports(), peers)))
+    const diskWatch = new DiskWatch({
+      health: live.disk,
+      dataDir: config.dataDir,
+      nodeName,
+      log,
+      changed: (disk) => node.runtime.setDisk(disk),
+    })
+    const report = (): void =>
+      guarded(() => {
+        node.runtime.setProblems(nodeProblems(ingress.ports(), peers))
+        diskWatch.check()
+      })
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))

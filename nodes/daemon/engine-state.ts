@@ -21,7 +21,7 @@ export interface EngineInfo {
 /** How long the engine may take to say how it is. */
 const timeout_ms = 1_000
 /** How long it may take with what it is asked, as long as nothing speaks against it. */
-const upTimeout_ms = 10_000
+const upTimeout_ms = 20_000
 
 /** The engine behind the daemon, with its last known version and networks. */
 export class EngineState {
@@ -34,6 +34,10 @@ export class EngineState {
     this.address = address
   }
 
+  get #timeout_ms(): number {
+    return this.error === undefined ? upTimeout_ms : timeout_ms
+  }
+
   /** What the engine says, or `without(why)` where it cannot be reached or says nothing for long. */
   ask<A>(
     request: ApiRequest,
@@ -42,7 +46,7 @@ export class EngineState {
   ): Effect.Effect<A, ApiError> {
     return callEngine(this.address, request).pipe(
       Effect.timeoutOrElse({
-        duration: this.error === undefined ? upTimeout_ms : timeout_ms,
+        duration: this.#timeout_ms,
         orElse: () => Effect.fail(engineUnreachable(this.address, new Error("no response"))),
       }),
       Effect.matchEffect({
@@ -76,9 +80,8 @@ export class EngineState {
 
   /** Looks at the engine's own networks: services may name them, and must not name others. */
   readonly refreshNetworks: Effect.Effect<void> = Effect.suspend(() =>
-    callEngine(this.address, { path: "/networks" }),
+    Effect.timeout(callEngine(this.address, { path: "/networks" }), this.#timeout_ms),
   ).pipe(
-    Effect.timeout(timeout_ms),
     Effect.match({
       onFailure: () => undefined,
       onSuccess: (found) => {

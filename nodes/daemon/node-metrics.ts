@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto"
 import { limits } from "../../core/limits.ts"
+import { diskStates } from "../../core/model/node.ts"
 import type { PortStanding } from "../network/ingress/ingress.ts"
 import { counter, gauge, type Sample } from "./metrics.ts"
 import type { LiveNode } from "./platform/node.ts"
@@ -7,7 +8,7 @@ import type { LiveNode } from "./platform/node.ts"
 const roles = ["leader", "candidate", "pre-candidate", "follower"] as const
 
 /** Metrics of a node: its swarm, Raft member, agent and links. */
-export function nodeSamples({ node, links, member }: LiveNode): ReadonlyArray<Sample> {
+export function nodeSamples({ node, links, member, disk }: LiveNode): ReadonlyArray<Sample> {
   const { swarm, manager } = node.local()
   return [
     gauge("drydock_swarm_active", "1 while this node is an active part of a swarm", swarm === "active" ? 1 : 0),
@@ -19,6 +20,12 @@ export function nodeSamples({ node, links, member }: LiveNode): ReadonlyArray<Sa
     counter("drydock_storage_flushes_total", "Disk flushes; several writes share one", member.counts.flushes),
     counter("drydock_storage_failed_total", "Disk flushes that failed", member.counts.failed),
     counter("drydock_storage_flush_seconds_total", "Time spent flushing", member.counts.flushing_ms / 1_000),
+    ...diskStates.map((state) =>
+      gauge("drydock_disk_problem", "1 while the disk is in this state", node.runtime.disk?.State === state ? 1 : 0, {
+        state,
+      }),
+    ),
+    gauge("drydock_disk_flush_seconds", "How long a flush takes at present", disk.flush_ms / 1_000),
     gauge("drydock_agent_tasks", "Tasks assigned to this node", node.agent?.statuses().size ?? 0),
     gauge("drydock_agent_session", "1 while the agent has a session", node.agent?.manager === undefined ? 0 : 1),
     ...linkSamples(links.metrics()),

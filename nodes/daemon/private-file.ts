@@ -1,4 +1,5 @@
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
+import { open, rename, rm } from "node:fs/promises"
 import { dirname } from "node:path"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -11,7 +12,7 @@ export class PrivateFileError extends Schema.TaggedError<PrivateFileError>()("Pr
 
 /**
  * Replaces a file atomically and durably, readable by its owner only. Without `flush` it survives the process but not a
- * crash of the host.
+ * crash of the host. It blocks, so a running daemon uses `savePrivateFile`.
  */
 export function writePrivateFile(path: string, content: string | Uint8Array, { flush = true } = {}): void {
   const next = `${path}.next`
@@ -30,6 +31,34 @@ export function writePrivateFile(path: string, content: string | Uint8Array, { f
 export function removePrivateFile(path: string): void {
   rmSync(path, { force: true })
   syncFolder(dirname(path))
+}
+
+/** As `writePrivateFile`, without blocking. Each attempt writes a new file, because a failed flush may have dropped the data. */
+export async function savePrivateFile(path: string, content: string | Uint8Array): Promise<void> {
+  const next = `${path}.next`
+  await rm(next, { force: true })
+  await writeAndFlush(next, content, "wx")
+  await rename(next, path)
+  await flushFolder(dirname(path))
+}
+
+/** Writes a file that only its owner can read, and waits until its content is durable. */
+export async function writeAndFlush(path: string, content: string | Uint8Array, flag: string): Promise<void> {
+  const file = await open(path, flag, 0o600)
+  try {
+    await file.writeFile(content)
+    await file.sync()
+  } finally {
+    await file.close()
+  }
+}
+
+/** Makes the names in a folder durable. */
+export async function flushFolder(path: string): Promise<void> {
+  // Windows cannot flush a folder.
+  if (process.platform === "win32") return
+  const folder = await open(path, "r")
+  await folder.sync().finally(() => folder.close())
 }
 
 /** What a kind of JSON file holds today, and how earlier releases wrote it. */

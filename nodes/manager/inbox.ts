@@ -65,6 +65,9 @@ export class Inbox {
       case "forwarded":
         state.emit(requests.forwarder.receive(now, from.id, envelope.id, envelope.outcome))
         break
+      case "disk":
+        requests.disks.heard(from.id, envelope.disk)
+        break
       case "logs":
         this.#receiveLogs(from, envelope.message)
     }

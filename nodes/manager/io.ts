@@ -1,5 +1,6 @@
 import type { ClockChange } from "../../core/clock.ts"
 import type { Answer } from "../../core/errors.ts"
+import type { DiskReport } from "../../core/model/node.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { MemberId, Role, SaveOutput, Term, Ticket } from "../../raft/index.ts"
 import type { NetworkRecord } from "../network/record.ts"
@@ -21,6 +22,8 @@ export type ManagerInput =
   | { readonly type: "save-failed"; readonly ticket: Ticket }
   /** The snapshot of the output `prepare` is written, or could not be. */
   | { readonly type: "prepared"; readonly index: number }
+  /** What is wrong with this host's disk. Undefined: it is well again. */
+  | { readonly type: "disk"; readonly disk: DiskReport | undefined }
   | LogInput
   /** The list of managers that this node's agent has learned. */
   | { readonly type: "managers"; readonly managers: ReadonlyArray<ManagerAddress> }

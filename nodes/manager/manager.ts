@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
+import type { DiskReport } from "../../core/model/node.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import { type Entry, type MemberId, type Message, type Metrics, none, type RaftStatus } from "../../raft/index.ts"
@@ -71,7 +72,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     this.#executeReady()
     this.#updateTiming()
     this.#lastStepWork = state.raft.meter.units - workBefore
-    return this.#requests.deadlines.settle(now, state.softState.leader !== none, state.takeOutputs())
+    const { deadlines, disks } = this.#requests
+    return disks.explain(deadlines.settle(now, state.softState.leader !== none, state.takeOutputs()))
   }
 
   nextWake(): Instant | undefined {
@@ -88,6 +90,11 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   /** The shortest election timeout at present. */
   get electionTimeout_ms(): Millis {
     return this.#timing.timeout_ms
+  }
+
+  /** The managers whose disks are unwell, by node ID. They are known also without a quorum. */
+  disks(now: Instant): ReadonlyMap<string, DiskReport> {
+    return this.#requests.disks.at(now)
   }
 
   /** The state of its Raft member. */
@@ -154,12 +161,16 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         state.emit(this.#requests.forwarder.wake(now))
         state.emit(this.#logs.wake(now))
         this.#requests.reads.wake()
+        this.#requests.disks.wake()
         this.#leadership.wake()
         break
       case "saved":
       case "save-failed":
         this.#requests.deadlines.saveEnded(input.type === "saved")
         state.raft.step(now, input)
+        break
+      case "disk":
+        this.#requests.disks.setOwn(input.disk)
         break
       case "prepared":
         state.raft.prepared(now, input.index)

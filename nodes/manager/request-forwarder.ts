@@ -39,8 +39,11 @@ export class RequestForwarder {
   #resends = new Timers()
   #leader: string | undefined
   #leaderlessSince: Instant | undefined
+  readonly #extra_ms: () => Millis
 
-  constructor(now: Instant) {
+  /** `extra_ms`: how much longer than usual to wait for a leader. */
+  constructor(now: Instant, extra_ms: () => Millis = () => 0) {
+    this.#extra_ms = extra_ms
     this.#leaderlessSince = now
   }
 
@@ -138,11 +141,15 @@ export class RequestForwarder {
     if (first === undefined) return undefined
     const next = earliest(first.pending.deadline, this.#resends.next())
     if (this.#leaderlessSince === undefined) return next
-    return earliest(next, this.#leaderlessSince + limits.leaderlessTimeout_ms)
+    return earliest(next, this.#leaderlessSince + this.#leaderless_ms)
+  }
+
+  get #leaderless_ms(): Millis {
+    return limits.leaderlessTimeout_ms + this.#extra_ms()
   }
 
   #hasNoLeader(now: Instant): boolean {
-    return this.#leaderlessSince !== undefined && now - this.#leaderlessSince >= limits.leaderlessTimeout_ms
+    return this.#leaderlessSince !== undefined && now - this.#leaderlessSince >= this.#leaderless_ms
   }
 
   /** Sends unsent requests, up to the limit on bytes in flight. A single request of any size is allowed. */

@@ -3,6 +3,7 @@ import { earliest, type Instant } from "../../core/instant.ts"
 import { formatError } from "./cluster-format.ts"
 import { groupOf } from "./consensus-group.ts"
 import type { ControlContext, Managers } from "./controlapi/context.ts"
+import { DiskReports } from "./disk-reports.ts"
 import type { ManagerInput } from "./io.ts"
 import type { RequestResult } from "./leader.ts"
 import type { ManagerState } from "./manager-state.ts"
@@ -17,6 +18,7 @@ const unknownManagers: Managers = { leader: "", reachable: new Set() }
 export class RequestRouter {
   readonly forwarder: RequestForwarder
   readonly reads: Reads
+  readonly disks: DiskReports
   readonly deadlines = new RequestDeadlines()
   readonly #state: ManagerState
   readonly #processId: string
@@ -25,7 +27,8 @@ export class RequestRouter {
   constructor(state: ManagerState, processId: string) {
     this.#state = state
     this.#processId = processId
-    this.forwarder = new RequestForwarder(state.now)
+    this.disks = new DiskReports(state)
+    this.forwarder = new RequestForwarder(state.now, () => this.disks.extra_ms)
     this.reads = new Reads({
       meter: state.raft.meter,
       context: (pending) => this.#readContext(pending),
@@ -37,7 +40,7 @@ export class RequestRouter {
   /** A request of this manager's own client. */
   accept(input: Extract<ManagerInput, { readonly type: "request" }>): void {
     const state = this.#state
-    const pending = clientRequest(state.now, this.#processId, input)
+    const pending = clientRequest(state.now, this.#processId, input, this.disks.extra_ms)
     this.deadlines.add(input.number, pending.deadline)
     const tooNew = formatError(state.store, input.request)
     if (tooNew) state.output(replyTo(pending, Result.fail(tooNew)))
@@ -68,7 +71,8 @@ export class RequestRouter {
   }
 
   nextWake(): Instant | undefined {
-    return this.reads.isBehind ? this.#state.now : earliest(this.forwarder.nextWake(), this.deadlines.nextWake())
+    if (this.reads.isBehind) return this.#state.now
+    return earliest(earliest(this.forwarder.nextWake(), this.deadlines.nextWake()), this.disks.nextWake())
   }
 
   /** Returns false if the request is not a read, or this manager cannot answer it. */
@@ -81,12 +85,13 @@ export class RequestRouter {
   }
 
   #canRead({ request, origin }: PendingRequest): boolean {
-    const { store, leader, membership, raft } = this.#state
+    const { store, leader, membership, raft, now, options } = this.#state
     const reader = readerOf(request)
     if (reader === undefined || store.count("clusters") === 0) return false
     if (leader) return reader === "any manager" || leader.hasBegun
     // A follower applies only what is on its own disk.
-    return reader === "any manager" && origin.type === "client" && membership.isVoter && !raft.status().diskRefuses
+    const isDiskWell = !raft.status().diskRefuses && !this.disks.at(now).has(options.nodeId)
+    return reader === "any manager" && origin.type === "client" && membership.isVoter && isDiskWell
   }
 
   #readContext({ request }: PendingRequest): ControlContext | undefined {

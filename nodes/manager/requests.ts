@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, rpcError } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
-import type { Instant } from "../../core/instant.ts"
+import type { Instant, Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
@@ -28,16 +28,17 @@ export interface PendingRequest {
   readonly deadline: number
 }
 
-/** `process`: the ID of this manager's process. */
+/** `process`: the ID of this manager's process. `extra_ms`: added to the timeout. */
 export const clientRequest = (
   now: Instant,
   process: string,
   { number, request, streams }: Omit<Extract<ManagerInput, { readonly type: "request" }>, "type">,
+  extra_ms: Millis = 0,
 ): PendingRequest => ({
   id: `${process}.${number}`,
   origin: { type: "client", number, ...(streams && { streams }) },
   request,
-  deadline: now + limits.requestTimeout_ms,
+  deadline: now + limits.requestTimeout_ms + extra_ms,
 })
 
 export const forwardedRequest = (

@@ -10,6 +10,8 @@ import type { SigningAuthority } from "./signing-authority.ts"
 /** Between two attempts, and how long one may take. */
 const retry_ms = seconds(1)
 const attempt_ms = seconds(5)
+/** A request ends by itself, after it has tried each manager. Another one would discard the answer of a slow manager. */
+const answer_ms = minutes(5)
 /** How long a node is without a session before it asks, and between two such attempts: all nodes may be without one at once. */
 const sessionless_ms = seconds(60)
 /** Between two regular renewals. On a host whose clock is far ahead, every new certificate looks old. */
@@ -165,6 +167,7 @@ export class CertificateRenewer {
     if (problem) this.#report({ type: "invalid", message: problem.message })
     else this.#reported = ""
 
+    this.#setAlarm(this.#platform.now() + answer_ms)
     const chosen = identity.managers.find(({ nodeId }) => nodeId === managerId)
     this.#platform.authority.renew(chosen ? { ...identity, managers: [chosen] } : identity, (outcome) => {
       if (attempt !== this.#attempt) return

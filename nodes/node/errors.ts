@@ -1,4 +1,5 @@
 import { type ApiError, apiError, rpcError } from "../../core/errors.ts"
+import { type DiskReport, describeDisk } from "../../core/model/node.ts"
 
 /** What Docker says of a host that cannot do what it is asked (moby daemon/cluster/errors.go). */
 
@@ -13,6 +14,9 @@ export const timedOut = apiError(
   503,
   'Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "docker info" command to see the current swarm status of your node.',
 )
+
+export const timedOutWith = (disk: DiskReport | undefined): ApiError =>
+  disk ? { ...timedOut, message: `${timedOut.message} (${describeDisk("this node", disk)})` } : timedOut
 
 export const lockedLeave = apiError(
   503,

@@ -25,7 +25,10 @@ export class JoinClient {
   readonly #setAlarm: (at: Instant | undefined) => void
   readonly #startedAt: Instant
   readonly #joinId: string
+  /** The managers that have not answered yet. */
+  readonly #asked = new Set<string>()
   #attempt = 0
+  #hasReached = false
   #stopped = false
   #refusal: ApiError | undefined
 
@@ -59,13 +62,26 @@ export class JoinClient {
     const { remotes, token, availability } = this.#options
     const remote = remotes[(attempt - 1) % remotes.length] ?? ""
     this.#setAlarm(this.#platform.now() + attempt_ms)
-    this.#platform.authority.obtain({ remote, token, availability, joinId: this.#joinId }, (outcome) => {
-      if (this.#stopped) return
-      if (outcome !== undefined && Result.isSuccess(outcome)) {
-        this.stop()
-        this.#options.admitted(outcome.success)
-      } else if (attempt === this.#attempt) this.#failed(outcome?.failure)
-    })
+    // A second request would only add to the load of a slow manager. The first one ends by itself.
+    if (this.#asked.has(remote)) return
+    this.#asked.add(remote)
+    this.#platform.authority.obtain(
+      { remote, token, availability, joinId: this.#joinId, reached: this.#reached },
+      (outcome) => {
+        this.#asked.delete(remote)
+        if (this.#stopped) return
+        if (outcome !== undefined && Result.isSuccess(outcome)) {
+          this.stop()
+          this.#options.admitted(outcome.success)
+        } else if (attempt === this.#attempt || outcome !== undefined) this.#failed(outcome?.failure)
+      },
+    )
+  }
+
+  /** Only the first contact is progress. A manager without a quorum is reached again and again. */
+  readonly #reached = (): void => {
+    if (!this.#hasReached) this.#options.reached?.()
+    this.#hasReached = true
   }
 
   #failed(error: ApiError | undefined): void {

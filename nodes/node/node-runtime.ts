@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import type { Millis } from "../../core/instant.ts"
+import type { Instant, Millis } from "../../core/instant.ts"
 import type { Cluster } from "../../core/model/cluster.ts"
-import type { NodeProblem } from "../../core/model/node.ts"
+import { type DiskReport, isSameDisk, type NodeProblem } from "../../core/model/node.ts"
 import { type MemberId, type PersistentState, recoverAlone, type Save } from "../../raft/index.ts"
 import type { Agent } from "../agent/agent.ts"
 import type { EngineEvent } from "../engine/engine.ts"
@@ -19,7 +19,7 @@ import { GracefulLeave } from "./graceful-leave.ts"
 import { GracefulStop } from "./graceful-stop.ts"
 import type { Identity, OwnAddresses } from "./identity.ts"
 import { type ManagerDriver, type ManagerEvent, startManager } from "./manager-driver.ts"
-import type { Platform } from "./platform.ts"
+import type { MemberStorage, Platform } from "./platform.ts"
 import { NodeShipping } from "./shipping.ts"
 import { signingAuthority } from "./signing-authority.ts"
 
@@ -50,6 +50,8 @@ export class NodeRuntime {
   #agent: AgentDriver | undefined
   /** The key that the stored identity is sealed with. */
   #unlockKey: string | undefined
+  #disk: DiskReport | undefined
+  #progressAt: Instant = Number.NEGATIVE_INFINITY
   #hasSession = false
   #halted = false
   refusals = new CloneRefusals()
@@ -112,11 +114,21 @@ export class NodeRuntime {
     return this.#identity && certificateProblem(this.#identity, wallTime(this.#platform), this.#manager !== undefined)
   }
 
+  /** When the node last took a step towards being ready. */
+  get progressAt(): Instant {
+    return this.#progressAt
+  }
+
+  noteProgress(): void {
+    this.#progressAt = this.#platform.now()
+  }
+
   /** Starts with a new identity, once it is stored. */
   join(identity: Identity, unlockKey: string | undefined): void {
+    this.noteProgress()
     this.#unlockKey = unlockKey
-    this.#platform.member.wipe()
-    this.#save(identity, () => this.start(identity, unlockKey))
+    this.#identity = identity
+    this.#wipeMember(() => this.#save(identity, () => this.start(identity, unlockKey)))
   }
 
   /**
@@ -129,15 +141,15 @@ export class NodeRuntime {
     // The storage is encrypted with a key of the identity.
     this.#identity = identity
     member.wipe()
-    member.load()
-    member.save(state, (durable) => {
+    const saved = (durable: boolean): void => {
       if (this.#halted || this.#identity !== identity) return
       if (durable) this.#save(identity, () => this.start(identity, unlockKey))
       else {
         this.reset()
         failed()
       }
-    })
+    }
+    this.#load(() => member.save(state, saved))
   }
 
   /** Starts with a stored identity. */
@@ -145,11 +157,29 @@ export class NodeRuntime {
     this.#identity = identity
     this.#unlockKey = unlockKey
     this.#hasSession = false
+    if (identity.role === "manager" && identity.raftId !== undefined)
+      this.#load((stored) => this.#run(identity, stored))
+    else this.#run(identity, undefined)
+  }
+
+  /** Calls back once the manager that `start` was asked for runs. */
+  whenLoaded(done: () => void): void {
+    whenIdle(this.#platform.member, done)
+  }
+
+  /** Calls back once the disk has finished with the identity, and with loading or deleting the manager's storage. */
+  whenStored(done: () => void): void {
+    const { identity, member } = this.#platform
+    whenIdle(identity, () => whenIdle(member, done))
+  }
+
+  #run(identity: Identity, stored: PersistentState | undefined): void {
     this.#platform.links.open(identity)
     this.#addPeers(identity)
-    if (identity.role === "manager") this.#startManager(identity)
+    if (identity.role === "manager") this.#startManager(identity, stored)
     else this.shipping.runsAsWorker(identity)
     this.#agent = startAgent(this.#platform, identity, this.#commands, (event) => this.#agentEvent(event))
+    if (this.#disk) this.#agent.input({ type: "disk", disk: this.#disk })
     this.#agent.wake()
     this.shipping.agentStarted()
     this.#renewer.start()
@@ -268,6 +298,18 @@ export class NodeRuntime {
     this.#agent?.input({ type: "problems", problems })
   }
 
+  /** What is wrong with the host's disk. Undefined while it is well. */
+  get disk(): DiskReport | undefined {
+    return this.#disk
+  }
+
+  setDisk(disk: DiskReport | undefined): void {
+    if (isSameDisk(disk, this.#disk)) return
+    this.#disk = disk
+    this.#agent?.input({ type: "disk", disk })
+    this.#manager?.input({ type: "disk", disk })
+  }
+
   engineEvent(event: EngineEvent): void {
     const own = this.#commands.received(event)
     if (own) this.#agent?.input({ type: "engine", event: own })
@@ -284,11 +326,14 @@ export class NodeRuntime {
     this.#renewer.stop()
     this.#hasSession = false
     const { member } = this.#platform
-    const { save, kept } = recoverAlone(raftId, member.load(), founders)
-    const managers = [{ nodeId, addr: addresses.advertiseAddr }]
-    const identity = { ...before, ...addresses, managers, recoveredAt: kept + 1 }
-    member.save(save, () => {
-      this.#save(identity, () => this.start(identity, this.#unlockKey))
+    this.#load((stored) => {
+      const { save, kept } = recoverAlone(raftId, stored, founders)
+      const managers = [{ nodeId, addr: addresses.advertiseAddr }]
+      const identity = { ...before, ...addresses, managers, recoveredAt: kept + 1 }
+      member.save(save, (isDurable) => {
+        if (isDurable) this.#save(identity, () => this.start(identity, this.#unlockKey))
+        else this.start(before, this.#unlockKey)
+      })
     })
   }
 
@@ -324,14 +369,13 @@ export class NodeRuntime {
     this.#hasSession = false
   }
 
-  #startManager(identity: Identity): void {
+  #startManager(identity: Identity, stored: PersistentState | undefined): void {
     const { raftId } = identity
-    if (raftId === undefined) {
+    if (raftId === undefined || stored === undefined) {
       // Its member was removed from the group, and no manager has said yet what the node is now.
       this.#renewer.memberRemoved(undefined)
       return
     }
-    const stored = this.#platform.member.load()
     if (identity.storedAs === raftId && isEmpty(stored)) {
       // It may have voted: as the same member it could vote twice, or found a second swarm.
       this.#identity = { ...identity, lostMember: raftId }
@@ -342,6 +386,7 @@ export class NodeRuntime {
     const onEvent = (event: ManagerEvent) => this.#managerEvent(raftId, event)
     this.#manager = startManager(this.#platform, { ...identity, raftId }, stored, this.#client, onEvent)
     this.#manager.wake()
+    if (this.#disk) this.#manager?.input({ type: "disk", disk: this.#disk })
     if (this.manager) this.shipping.managerStarted(this.manager, raftId, this.#client)
     this.#sealIdentity()
   }
@@ -349,6 +394,7 @@ export class NodeRuntime {
   #managerEvent(raftId: MemberId, event: ManagerEvent): void {
     switch (event.type) {
       case "saved": {
+        this.noteProgress()
         const identity = this.#identity
         if (identity?.raftId === raftId && identity.storedAs !== raftId) this.#save({ ...identity, storedAs: raftId })
         break
@@ -425,14 +471,16 @@ export class NodeRuntime {
       this.#platform.links.open(identity)
       this.#addPeers(identity)
       if (identity.role === "worker") this.shipping.runsAsWorker(identity)
-      if (raftId !== undefined && this.#manager === undefined) this.#startManager(identity)
+      if (raftId === undefined || this.#manager !== undefined) return
+      this.#load((stored) => {
+        // The node may have got yet another identity meanwhile.
+        if (this.#identity?.raftId === raftId) this.#startManager(this.#identity, stored)
+      })
     }
     if (isOtherMember) {
       // The former member's storage goes only when the stored identity no longer names it: after a crash between the two it would start empty.
       this.#save(rest, () => {
-        this.#platform.member.wipe()
-        if (raftId === undefined) open()
-        else this.#save(identity, open)
+        this.#wipeMember(() => (raftId === undefined ? open() : this.#save(identity, open)))
       })
     } else this.#save(identity, open)
     this.describe()
@@ -479,11 +527,30 @@ export class NodeRuntime {
     this.#client.disconnect({ halted: this.#halted })
   }
 
+  #load(loaded: (stored: PersistentState) => void): void {
+    const stops = this.#stops
+    this.#platform.member.load((stored) => {
+      this.noteProgress()
+      if (stops === this.#stops) loaded(stored)
+    })
+  }
+
+  /** An identity that names a new member must not be stored while the files of the former one exist. */
+  #wipeMember(wiped: () => void): void {
+    const { member } = this.#platform
+    const stops = this.#stops
+    member.wipe()
+    whenIdle(member, () => {
+      if (stops === this.#stops) wiped()
+    })
+  }
+
   #save(identity: Identity, durable: () => void = () => {}): void {
     this.#identity = identity
     const key = identity.role === "manager" ? this.#unlockKey : undefined
     const stops = this.#stops
     this.#platform.identity.save(identity, key, () => {
+      this.noteProgress()
       if (!this.#halted && stops === this.#stops && this.#identity?.nodeId === identity.nodeId) durable()
     })
   }
@@ -494,6 +561,11 @@ export class NodeRuntime {
     })
     set(this.#platform.now() + span)
   }
+}
+
+function whenIdle(storage: Pick<MemberStorage, "whenIdle">, done: () => void): void {
+  if (storage.whenIdle) storage.whenIdle(done)
+  else done()
 }
 
 const isEmpty = ({ hardState, snapshot, entries }: PersistentState): boolean =>

@@ -104,8 +104,11 @@ export interface Links {
 /** The disk of this node's Raft member. */
 export interface MemberStorage {
   readonly observeRaft?: RaftObserver | undefined
-  /** Everything that is durable. Saves under way are dropped, as in a crash, and not answered. */
-  readonly load: () => PersistentState
+  /**
+   * Reads everything that is durable. Saves under way may be lost, as in a crash, and are not answered. `loaded` may be
+   * called at once. It is not called if another load or a wipe comes first.
+   */
+  readonly load: (loaded: (stored: PersistentState) => void) => void
   /** Calls `done(true)` when durable, in the order of saves; `done(false)`: the disk refused this save and all later ones. */
   readonly save: (save: Save, done: (durable: boolean) => void) => void
   /** The changes in an entry of the log, by its index, where there is a cheaper way than to decode them. */
@@ -121,6 +124,8 @@ export interface MemberStorage {
   readonly note?: (index: number, changes: ReadonlyArray<Applied>) => void
   /** Deletes everything, with the saves under way: the member left its group for good. */
   readonly wipe: () => void
+  /** Calls back once all earlier loads and wipes have finished. Absent where they take no time. */
+  readonly whenIdle?: (done: () => void) => void
 }
 
 /** A stored identity, before it is unlocked. */
@@ -136,6 +141,8 @@ export interface IdentityStorage {
   /** Decrypts a locked identity for this process. Undefined: wrong key. */
   readonly unlock: (key: string) => Identity | undefined
   readonly wipe: () => void
+  /** Calls back once all earlier saves and wipes are durable. Absent where a wipe takes no time. */
+  readonly whenIdle?: (done: () => void) => void
 }
 
 /** Creates keys and certificates, and gets them from other managers. */
@@ -186,6 +193,8 @@ export interface JoinParameters {
   readonly availability: Availability
   /** The same at every attempt: one whose answer was lost makes no second node. */
   readonly joinId: string
+  /** Called when the manager has proved to be the token's, and before it decides. */
+  readonly reached?: () => void
 }
 
 export type CertificateOutcome =

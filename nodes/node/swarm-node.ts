@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../core/errors.ts"
-import { type Millis, seconds } from "../../core/instant.ts"
+import type { Millis } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Agent } from "../agent/agent.ts"
@@ -21,6 +21,7 @@ import type { Identity } from "./identity.ts"
 import { JoinClient } from "./join-client.ts"
 import { NodeRuntime } from "./node-runtime.ts"
 import type { Platform } from "./platform.ts"
+import { startReadyTimeout } from "./ready-timeout.ts"
 import { addressingOf, type InitRequest, isUnlockKey, type JoinRequest, parseToken } from "./requests.ts"
 import { type SigningAuthority, signingAuthority } from "./signing-authority.ts"
 
@@ -48,9 +49,6 @@ interface Waiting {
   readonly ready: () => void
   readonly cancel: () => void
 }
-
-/** How long the client of `init` or `join` waits; the node goes on afterwards. */
-const ready_ms = seconds(20)
 
 /**
  * A host's membership in a swarm: inactive, joining, worker, manager, locked, leaving. Executes the Engine API's /swarm/* requests; what runs on the host
@@ -244,6 +242,7 @@ export class SwarmNode {
       remotes: request.remoteAddrs.map(withPort),
       token: request.token.trim(),
       availability: request.availability,
+      reached: () => this.runtime.noteProgress(),
       admitted: ({ admission, certificate }) => {
         this.#joining = undefined
         this.#start({ ...admission, certificate, ...addresses.success }, undefined)
@@ -275,7 +274,7 @@ export class SwarmNode {
     this.#state = "active"
     this.#error = ""
     this.runtime.start(opened.success, key.trim())
-    reply(Result.succeed(null))
+    this.runtime.whenLoaded(() => reply(Result.succeed(null)))
   }
 
   #opened(key: string): Answer<Identity> {
@@ -298,13 +297,18 @@ export class SwarmNode {
       reply(own)
       return
     }
+    // The client is about to rely on a new unlock key, so this node's identity has to be stored with it first.
+    const updated: Reply = (answer) => {
+      if (this.runtime.cluster?.UnlockKey === cluster.UnlockKey) reply(answer)
+      else this.runtime.whenStored(() => reply(answer))
+    }
     const rotate = needsRootRotation(cluster, update.spec)
     const { CAConfig: config } = update.spec
     this.#platform.authority.secrets(
       { cluster: { ...cluster, RootCA: cluster.RootCA }, config, rotate, own: own.success, identity },
       (secrets) => {
         if (Result.isFailure(secrets)) reply(secrets)
-        else this.control.request({ op: "swarm.update", ...update, secrets: secrets.success }, reply)
+        else this.control.request({ op: "swarm.update", ...update, secrets: secrets.success }, updated)
       },
     )
   }
@@ -399,21 +403,23 @@ export class SwarmNode {
     this.#fail(words.notPart)
     const replies = this.#leaving
     this.#leaving = []
-    for (const reply of replies) reply(Result.succeed(null))
+    this.runtime.whenStored(() => {
+      for (const reply of replies) reply(Result.succeed(null))
+    })
   }
 
   #await<A>(reply: Reply<A>, answer: () => Answer<A>): void {
-    const set = this.#platform.alarm(() => {
-      const problem = this.runtime.certificateProblem
-      const error = problem ? apiError(503, problem.message) : words.timedOut
+    // The node goes on after a timeout.
+    const cancel = startReadyTimeout(this.#platform, this.runtime, () => {
+      const { certificateProblem: problem, disk } = this.runtime
+      const error = problem ? apiError(503, problem.message) : words.timedOutWith(disk)
       this.#error = error.message
       this.#fail(error)
     })
-    set(this.#platform.now() + ready_ms)
     this.#waiting = {
       failed: (error) => reply(Result.fail(error)),
       ready: () => reply(answer()),
-      cancel: () => set(undefined),
+      cancel,
     }
   }
 

@@ -2,7 +2,7 @@ import type { Labels } from "../../core/model/common.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
-import type { NodeDescription, NodeProblem, Role } from "../../core/model/node.ts"
+import type { DiskReport, NodeDescription, NodeProblem, Role } from "../../core/model/node.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
@@ -68,6 +68,8 @@ export type AgentMessage =
       readonly engineError?: string
       /** All that the node knows to be broken. Managers before 0.5.0 ignore it. */
       readonly problems?: ReadonlyArray<NodeProblem>
+      /** Absent while its disk is well. */
+      readonly disk?: DiskReport
       /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
       readonly marks?: ReadonlyArray<MarkedVolume>
       readonly clone?: RefusedClone

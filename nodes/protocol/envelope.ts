@@ -1,4 +1,5 @@
 import type { Answer } from "../../core/errors.ts"
+import type { DiskReport } from "../../core/model/node.ts"
 import type { MemberId, Message } from "../../raft/index.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { AgentMessage, DispatchMessage, ManagerRedirect } from "./dispatcher.ts"
@@ -14,6 +15,8 @@ export type Envelope =
   | { readonly kind: "logs"; readonly message: LogMessage }
   /** From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a vote. `addr`: "ip:port". */
   | { readonly kind: "join"; readonly member: MemberId; readonly addr: string }
+  /** From a manager to the others: repeated while its disk is unwell, and sent once without a report when it has recovered. */
+  | { readonly kind: "disk"; readonly disk: DiskReport | undefined }
   | { readonly kind: "agent"; readonly message: AgentMessage }
   | { readonly kind: "dispatch"; readonly message: DispatchMessage }
   /** From a former manager to an agent that still takes it for one. */

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../core/instant.ts"
-import type { Node } from "../../core/model/node.ts"
+import type { DiskReport, Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Release } from "../../core/model/stack.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
@@ -78,8 +78,10 @@ export interface ManagerView {
   readonly partial?: true
   /** The node IDs of the voters in its Raft configuration. Absent while it knows none, and before release 0.6.0. */
   readonly voters?: ReadonlyArray<string>
-  /** Simulation only: why it runs, but does not do its part. */
+  /** Why it runs, but does not do its part. Only a simulation knows that a manager is frozen. */
   readonly fault?: "frozen" | "disk full"
+  /** What is wrong with its disk. This is known also without a quorum. */
+  readonly disk?: DiskReport
   /** While it leads: what it knows of each other member. */
   readonly followers?: ReadonlyArray<FollowerView>
   /** The last entries of its log, newest last. */

@@ -2,11 +2,13 @@
 export const wireLimits = {
   // Connections, before a certificate says who it is.
 
-  /** A TLS handshake takes a few round trips. */
-  handshake_ms: 5_000,
-  /** Headers of a request or an upgrade, and a whole request: one or two kilobytes. */
-  headers_ms: 5_000,
-  request_ms: 10_000,
+  /**
+   * A TLS handshake takes a few round trips, but an overloaded host may need many seconds for them. The caps on strangers
+   * below protect the port meanwhile.
+   */
+  handshake_ms: 30_000,
+  /** A whole request or an upgrade: one or two kilobytes. */
+  request_ms: 30_000,
   /** A certificate request is about 600 bytes of PEM, and a token 85. */
   body_bytes: 16 * 1024,
   headers_bytes: 8 * 1024,
@@ -75,7 +77,7 @@ export const wireLimits = {
    * Timeout from there to the upgrade. After a restart, all nodes queue at a manager's port. If they gave up before their
    * turn, it would only ever answer connections that are closed.
    */
-  reachedDial_ms: 20_000,
+  reachedDial_ms: 30_000,
   /** Backoff between dials, doubled from the first to the last value. */
   backoff_ms_min: 100,
   backoff_ms_max: 5_000,

@@ -36,6 +36,9 @@ export interface ApplicationWrites {
 /** @deprecated Use ApplicationWrites. */
 export type Along = ApplicationWrites
 
+/** These parts of a snapshot are about as large as the WAL at an automatic checkpoint. */
+const partsPerCheckpoint = 4
+
 /**
  * A LogStorage in an SQLite database, in tables whose names begin with raft_. The rest of the database is the application's. Beside it are
  * SQLite's own -wal and -shm files, -mark (mark.ts) and -lock (lock.ts). Every method throws StorageError if the disk or the file system fails.
@@ -58,6 +61,8 @@ export class SqliteLogStorage implements LogStorage {
   #loaded: PersistentState | undefined
   /** The error after which it is unknown what is durable: nothing is saved until the file is opened again. */
   #broken: unknown
+  /** Calls of prepare(). */
+  #prepared = 0
 
   /** Opens or creates the database, and checks everything in it. */
   constructor(path: string, options: SqliteLogStorageOptions = {}) {
@@ -145,15 +150,21 @@ export class SqliteLogStorage implements LogStorage {
   prepare(data: Uint8Array): boolean {
     if (this.#broken !== undefined) throw this.#broken
     const { database } = this
+    const checkpoint_pages = Number(database.pragma("wal_autocheckpoint", { simple: true }))
     try {
       // The flush of the save makes these durable, too.
       database.pragma("synchronous = NORMAL")
-      return database.transaction(() => this.#snapshots.prepare(data)).immediate()
+      // SQLite ignores a failed flush in an automatic checkpoint. The next flush would succeed without the lost pages.
+      database.pragma("wal_autocheckpoint = 0")
+      const hasMore = database.transaction(() => this.#snapshots.prepare(data)).immediate()
+      if (++this.#prepared % partsPerCheckpoint === 0) database.pragma("wal_checkpoint(PASSIVE)")
+      return hasMore
     } catch (error) {
       this.#snapshots.forget()
       throw this.#failed(error)
     } finally {
       database.pragma("synchronous = FULL")
+      database.pragma(`wal_autocheckpoint = ${checkpoint_pages}`)
     }
   }
 

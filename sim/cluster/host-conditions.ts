@@ -1,5 +1,6 @@
 import type { ClockState } from "../../core/clock.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
+import { type DiskReport, slowFlush_ms } from "../../core/model/node.ts"
 import { type DiskConditions, goodDisk } from "../disk/disk.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 
@@ -38,6 +39,13 @@ export class HostConditions {
     const { fsync_ms, torn } = this.disk
     const speed = fsync_ms === undefined ? {} : { fsync_ms_min: fsync_ms, fsync_ms_max: fsync_ms }
     return { ...goodDisk, ...speed, torn: torn ? 1 : 0 }
+  }
+
+  /** What a real daemon would find out about this disk. */
+  get diskReport(): DiskReport | undefined {
+    const { full, fsync_ms = 0 } = this.disk
+    if (full) return { State: "full" }
+    return fsync_ms >= slowFlush_ms ? { State: "slow", FlushMillis: Math.round(fsync_ms) } : undefined
   }
 
   /** Hands something to the daemon: now, or when it is thawed and has finished its work. */

@@ -208,6 +208,7 @@ export class Host {
     this.#world.network.attach(this.name, (from, packet) =>
       this.conditions.deliver(() => platform.receive(node, from, packet)),
     )
+    node.runtime.setDisk(this.conditions.diskReport)
     node.start()
   }
 
@@ -257,6 +258,7 @@ export class Host {
   setDisk(faults: DiskFaults): void {
     this.conditions.disk = faults
     this.#disk.disk.conditions = this.conditions.diskConditions
+    this.conditions.deliver(() => this.node?.runtime.setDisk(this.conditions.diskReport))
   }
 
   /** Replaces its Raft disk by an empty one, while it is down. Its identity stays. */
@@ -356,10 +358,10 @@ export class Host {
       )
     }
     return {
-      load: () => {
+      load: (loaded) => {
         isRefusing = false
         this.#disk.crash()
-        return this.#disk.load()
+        loaded(this.#disk.load())
       },
       save: (save, done) => {
         if (isRefusing || conditions.disk.full) refuse(done)

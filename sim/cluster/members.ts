@@ -17,6 +17,7 @@ export function memberOf({ managers, network }: World, host: Host): Member {
     term: manager?.softState.term ?? 0,
     ...(manager && votersIn(manager)),
     ...(cutFrom.length > 0 && { cutFrom }),
+    ...(conditions.diskReport && { disk: conditions.diskReport }),
     ...(conditions.disk.full && { fault: "disk full" }),
     ...(conditions.isFrozen && { fault: "frozen" }),
   }

@@ -133,7 +133,7 @@ export class SimulatedPlatform implements Platform {
       issue: (root, _admission, expiry, done) => this.#soon(() => done(testCertificate(root, expiry, this.#wall))),
       secrets: ({ cluster, ...wanted }, done) =>
         this.#soon(() => done(Result.succeed(testSecrets(cluster.RootCA, this.#secrets, wanted, this.#wall)))),
-      obtain: ({ remote, ...wanted }, done) => this.#ask(remote, { type: "join", ...wanted }, done),
+      obtain: ({ remote, reached: _, ...wanted }, done) => this.#ask(remote, { type: "join", ...wanted }, done),
       renew: (identity, done) => this.#renew(identity, done),
       renewLocally: (_identity, { root, expiry, previous }, done) =>
         this.#soon(() => done(Result.succeed(testCertificate(root, expiry, this.#wall, previous)))),

@@ -49,6 +49,7 @@ const ack = { batchId: "b", resume: [] }
 const examples: { readonly [N in Name]: Example } = {
   raft: { envelope: { kind: "raft", member: 0, message: { type: "heartbeat", term: 99, commit: 0, round: 1 } } },
   join: { envelope: { kind: "join", member: 0, addr: "10.9.9.9:1" } },
+  disk: { envelope: { kind: "disk", disk: { State: "full" } }, unseen: true },
   forward: { envelope: { kind: "forward", id: "x.1", request: { op: "swarm.inspect" } } },
   forwarded: { envelope: { kind: "forwarded", id: "x.1", outcome: { type: "undone" } }, unseen: true },
   "logs subscribe": logs({ type: "subscribe", id: "x", selector: { services: [], tasks: [] }, options, read: {} }),

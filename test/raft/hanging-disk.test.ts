@@ -67,18 +67,18 @@ describe("a leader whose disk answers nothing", () => {
     }
   })
 
-  it("steps down when there is nobody to hand over to, and leads again when the disk answers", () => {
+  it("stays when there is nobody to hand over to, and commits when the disk answers", () => {
     const g = new Group({ size: 1, behaviour })
     g.elect(1)
     g.fastDisks = false
     g.propose(1, "x")
     passTime(g, 10_000, [1])
-    expect(g.status(1)).toMatchObject({ role: "follower", term: 1 })
-    expect(g.propose(1, "y")).toMatchObject({ error: "not leader" })
+    expect(g.propose(1, "y")).toMatchObject({ accepted: true })
+    expect(g.status(1)).toMatchObject({ role: "leader", term: 1, commit: 1, diskRefuses: true })
     g.fastDisks = true
     g.save(1)
-    passTime(g, 3000, [1])
-    expect(g.status(1)).toMatchObject({ role: "leader", commit: 3, diskRefuses: false })
+    g.stabilize()
+    expect(g.status(1)).toMatchObject({ role: "leader", term: 1, commit: 3, diskRefuses: false })
   })
 
   it("goes on while the disk is slow, and answers", () => {

@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
-import type { Node } from "../../../core/model/node.ts"
+import type { DiskReport, Node } from "../../../core/model/node.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { volumesForStatus } from "../../../scheduler/volumes/view.ts"
 import { historyForStatus } from "../../manager/history/for-status.ts"
@@ -85,10 +85,12 @@ export class LiveStatus {
       const nodes = manager.leaderId === undefined ? this.#contact.withReachability(stored, this.#clock.now()) : stored
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
       if (withSaid) this.#saidUntil = this.#clock.now() + noted_ms
+      const views = managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#clock.now(), withSaid))
+      const disks = manager.disks(this.#clock.now())
 
       return Effect.succeed({
         now: this.#clock.wall(),
-        managers: managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#clock.now(), withSaid)),
+        managers: views.map((view) => withDisk(view, disks.get(view.nodeId))),
         ...(withSaid && {
           said: this.#said.messages.map((message) => ({ ...message, from: host(message.from), to: host(message.to) })),
         }),
@@ -118,6 +120,13 @@ export class LiveStatus {
 function writtenAt(changes: ReadonlyArray<Applied>): Instant | undefined {
   const written = changes.find(({ after }) => after !== undefined)?.after
   return written && fromRfc3339(written.UpdatedAt)
+}
+
+/** A manager that reports its disk is running, although it may answer none of Raft's messages. */
+function withDisk(view: ManagerView, disk: DiskReport | undefined): ManagerView {
+  if (disk === undefined) return view
+  const role = view.partial && view.role === "stopped" ? "follower" : view.role
+  return { ...view, running: true, role, disk, ...(disk.State === "full" && { fault: "disk full" }) }
 }
 
 /** This manager as it knows itself; of the others, what their nodes and, if it leads, their confirmations say. */

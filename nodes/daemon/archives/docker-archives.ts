@@ -66,7 +66,7 @@ export class DockerArchives implements VolumeArchives {
       await this.#makeRoot(data, replacedName(volume))
       await unpackInto(data, whileThereIsRoom(folder, archive))
       await flush(data)
-      moveFolder(data, await this.#engine.create(volume, {}))
+      await moveFolder(data, await this.#engine.create(volume, {}))
     })
   }
 

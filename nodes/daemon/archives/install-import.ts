@@ -44,12 +44,12 @@ async function replaceFiles(engine: Engine, { name, id, labels }: Import, source
   if (!hasIdentity(readMark(data), cleared.id)) {
     proveRename(source, data)
     const aside = isEmptyFolder(data) ? undefined : await engine.create(asideName(name, id), {})
-    removeMark(data)
-    if (aside !== undefined) moveFolder(data, aside)
+    await removeMark(data)
+    if (aside !== undefined) await moveFolder(data, aside)
     fs.rmSync(join(dirname(data), manifestFile), { force: true })
-    writeMark(data, cleared)
+    await writeMark(data, cleared)
   }
 
-  if (fs.existsSync(source)) moveFolder(source, data)
-  writeMark(data, { id, generation: 0 })
+  if (fs.existsSync(source)) await moveFolder(source, data)
+  await writeMark(data, { id, generation: 0 })
 }

@@ -3,6 +3,7 @@ import { basename, dirname, join } from "node:path"
 import type { Attributes } from "../../../core/files/entry.ts"
 import { dataOf, type FileFacts, type Owner, type VolumeFiles } from "../../engine/kept/volume-files.ts"
 import { readMark } from "./marks.ts"
+import { replaceFile } from "./replace-file.ts"
 import { atPath, hasVanished, O_PATH, shown } from "./tree.ts"
 
 function typeOf(stats: fs.Stats): FileFacts["type"] {
@@ -104,6 +105,11 @@ export class DiskFiles implements VolumeFiles {
         fs.closeSync(file)
       }
     })
+  }
+
+  /** Only for files beside a volume's data, which no container can reach. */
+  replace(draft: string, path: string, former: string): void {
+    replaceFile(join(this.root, draft), join(this.root, path), join(this.root, former))
   }
 
   hasLeft(volume: string): boolean {

@@ -23,7 +23,7 @@ import { EngineVolumes, plainFolder } from "./engine-volumes.ts"
 import { HostDisk } from "./host-disk.ts"
 import { IncomingFolder } from "./incoming.ts"
 import { incomingRoot, install, proveRename } from "./install.ts"
-import { readMark, writeMark } from "./marks.ts"
+import { marksFlushed, readMark, writeMark } from "./marks.ts"
 import { PermanentError } from "./permanent-error.ts"
 import { copyError, run } from "./programs.ts"
 import type { ReceiverOptions } from "./receiver.ts"
@@ -67,6 +67,8 @@ export class DockerVolumes implements DaemonVolumes {
   readonly #transfers = new Map<string, Transfer>()
   /** The names of the incoming folders that exports and uploads are using. */
   readonly #scratch = new Set<string>()
+  /** The installations in progress, by the volume's name. */
+  readonly #installs = new Map<string, Promise<unknown>>()
   /** All that touches the incoming folders happens one after the other. */
   #queue: Promise<unknown> = Promise.resolve()
   #watch: AbortController | undefined
@@ -87,7 +89,10 @@ export class DockerVolumes implements DaemonVolumes {
     }
     if (command.op === "list") {
       this.#engine.listMarks().then(
-        (marks) => marks.length > 0 && emit({ type: "listed", marks }),
+        async (marks) => {
+          await marksFlushed()
+          if (marks.length > 0) emit({ type: "listed", marks })
+        },
         (error: unknown) => reportUnless("cannot list the marks of volumes", error, ...disconnected, "ENOENT"),
       )
       return
@@ -134,8 +139,11 @@ export class DockerVolumes implements DaemonVolumes {
   async #run(command: Exclude<VolumeCommand, { op: "retain" | "list" }>, emit: Emit): Promise<void> {
     const { name, id } = command
     if (command.op === "inspect") {
+      await this.#installs.get(name)
       await this.#updateMark(command)
-      return emit(await this.#engine.inspect(command))
+      const found = await this.#engine.inspect(command)
+      await marksFlushed()
+      return emit(found)
     }
 
     const transfer = this.#transfers.get(name)
@@ -143,7 +151,7 @@ export class DockerVolumes implements DaemonVolumes {
     if (command.op === "merge") return emit({ type: "merged", name, id, note: await this.#merge(command) })
     if (command.op === "import") {
       transfer.isImport = true
-      const isSetAside = await this.#inTurn(() => installImport(this.#engine, command))
+      const isSetAside = await this.#inTurn(() => this.#installing(name, installImport(this.#engine, command)))
       return emit({ type: "installed", name, id, isSetAside })
     }
     if (command.op === "pass") return this.#pass(transfer, command, emit)
@@ -153,9 +161,18 @@ export class DockerVolumes implements DaemonVolumes {
       delete transfer.receiver
       await transfer.copier?.stop()
       const { folder } = await this.#places()
-      const isSetAside = await install(this.#engine, new IncomingFolder(join(folder, name)), command)
+      const isSetAside = await this.#installing(
+        name,
+        install(this.#engine, new IncomingFolder(join(folder, name)), command),
+      )
       emit({ type: "installed", name, id, isSetAside })
     })
+  }
+
+  /** A volume has no mark and perhaps no files between two flushes of an installation, so inspections wait for its end. */
+  #installing<A>(name: string, installation: Promise<A>): Promise<A> {
+    this.#installs.set(name, Promise.allSettled([installation]))
+    return installation.finally(() => this.#installs.delete(name))
   }
 
   async #merge({ name, into }: Command<"merge">): Promise<string | undefined> {
@@ -174,7 +191,7 @@ export class DockerVolumes implements DaemonVolumes {
     const mark = markToWrite(found, expected, advances)
     if (mark === undefined) return
     try {
-      writeMark(data, mark)
+      await writeMark(data, mark)
     } catch (error) {
       // A task may write to a copy without a mark, but not to one whose mark says that it is older.
       if (found !== "none" && judgeCopy(found, expected) !== "current") throw error
@@ -281,9 +298,9 @@ export class DockerVolumes implements DaemonVolumes {
       transfer.copier = new CopierProcess(stream)
     }
     const options = { folder: volume.Mountpoint, labels: volume.Labels ?? {}, engine }
-    transfer.copier.request({ type: "pass", options, pass: { isLast, verify } }, (reply) => {
+    transfer.copier.request({ type: "pass", options, pass: { isLast, verify } }, async (reply) => {
       try {
-        if (reply.type === "passed" && isLast) markAsLeft(volume.Mountpoint, command, reply.stamps)
+        if (reply.type === "passed" && isLast) await markAsLeft(volume.Mountpoint, command, reply.stamps)
       } catch (error) {
         return emit(failure(command, error))
       }
@@ -305,11 +322,11 @@ export class DockerVolumes implements DaemonVolumes {
 }
 
 /** This is on disk before the leader can change the home, so managers that miss the move do not trust the old copy. */
-function markAsLeft(data: string, { name, mark }: Command<"pass">, stamps: string | undefined): void {
+async function markAsLeft(data: string, { name, mark }: Command<"pass">, stamps: string | undefined): Promise<void> {
   if (mark === undefined) return
   const own = readMark(data)
   if (!leadsTo(own, mark)) throw new Error(`volume ${name} was replaced during the last pass`)
   // A repeated last pass sends nothing, so it does not vouch for what was written since the first.
   const digest = stamps ?? own.left?.digest ?? "unknown"
-  writeMark(data, { ...mark, left: { at: new Date().toISOString(), digest } })
+  await writeMark(data, { ...mark, left: { at: new Date().toISOString(), digest } })
 }

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { manifestFile } from "../../engine/kept/manifest.ts"
+import { flushFolder, writeAndFlush } from "../private-file.ts"
 
 /** Says that a copy is complete and on disk. */
 const Seal = Schema.Struct({
@@ -43,24 +44,14 @@ export class IncomingFolder {
     return seal?.id === id ? seal : undefined
   }
 
-  seal(seal: Seal): void {
-    fs.writeFileSync(this.#seal, JSON.stringify(seal), { flush: true })
-    flushFolder(this.path)
+  async seal(seal: Seal): Promise<void> {
+    await writeAndFlush(this.#seal, JSON.stringify(seal), "w")
+    await flushFolder(this.path)
   }
 
   /** The copy is about to change. */
   unseal(): void {
     fs.mkdirSync(this.blocks, { recursive: true, mode: 0o700 })
     fs.rmSync(this.#seal, { force: true })
-  }
-}
-
-/** Makes the names in a folder durable. */
-export function flushFolder(path: string): void {
-  const folder = fs.openSync(path, "r")
-  try {
-    fs.fsyncSync(folder)
-  } finally {
-    fs.closeSync(folder)
   }
 }

@@ -3,8 +3,9 @@ import { dirname, join } from "node:path"
 import { ancestorDigest, judgeCopy } from "../../../core/model/volume-mark.ts"
 import { manifestFile } from "../../engine/kept/manifest.ts"
 import { receiveError, type VolumeCommand } from "../../engine/volumes.ts"
+import { flushFolder } from "../private-file.ts"
 import type { EngineVolumes } from "./engine-volumes.ts"
-import { flushFolder, type IncomingFolder } from "./incoming.ts"
+import type { IncomingFolder } from "./incoming.ts"
 import { readMark, removeMark, writeMark } from "./marks.ts"
 import { PermanentError } from "./permanent-error.ts"
 import { errorCode, isEmptyFolder, isUnchanged } from "./tree.ts"
@@ -23,13 +24,13 @@ export async function install(engine: Engine, copy: IncomingFolder, command: Ins
   if (!seal.isShared && fs.existsSync(copy.data)) {
     const data = await engine.create(name, seal.labels)
     await replace(engine, copy, data, command)
-    if (mark) writeMark(data, mark)
+    if (mark) await writeMark(data, mark)
   } else {
     const data = (await engine.find(name))?.Mountpoint
     // The volume may have been pruned since it was installed, and created again.
     if (data === undefined || (mark && !seal.isShared && judgeCopy(readMark(data), { mark }) !== "current"))
       throw new Error(`volume ${name} is not known to be the copy that was installed`)
-    if (mark && seal.isShared) writeMark(data, mark)
+    if (mark && seal.isShared) await writeMark(data, mark)
   }
   return (await engine.find(aside)) !== undefined
 }
@@ -39,16 +40,16 @@ async function replace(engine: Engine, copy: IncomingFolder, data: string, comma
   const error = receiveError(command.name, await engine.inspect(command))
   if (error !== undefined) throw new Error(error)
   // After a power cut, the old mark must not vouch for other files.
-  removeMark(data)
+  await removeMark(data)
   if (fs.existsSync(copy.manifest)) fs.renameSync(copy.manifest, join(dirname(data), manifestFile))
   try {
-    if (place !== undefined) moveFolder(data, place)
-    moveFolder(copy.data, data)
+    if (place !== undefined) await moveFolder(data, place)
+    await moveFolder(copy.data, data)
   } catch (failure) {
-    if (place !== undefined && !fs.existsSync(data)) moveFolder(place, data)
+    if (place !== undefined && !fs.existsSync(data)) await moveFolder(place, data)
     throw new PermanentError(`cannot replace ${data}: ${String(errorCode(failure))}`)
   }
-  flushFolder(copy.path)
+  await flushFolder(copy.path)
 }
 
 /** An unchanged ancestor is deleted with the incoming folder, when the move is over. Anything else becomes a volume. */
@@ -58,9 +59,9 @@ async function placeForOldFiles(engine: Engine, copy: IncomingFolder, data: stri
   return isAncestor ? fs.mkdtempSync(join(copy.path, "replaced-")) : engine.create(command.aside, {})
 }
 
-export function moveFolder(from: string, to: string): void {
+export async function moveFolder(from: string, to: string): Promise<void> {
   fs.renameSync(from, to)
-  flushFolder(dirname(to))
+  await flushFolder(dirname(to))
 }
 
 /**

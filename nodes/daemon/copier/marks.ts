@@ -1,11 +1,12 @@
 import fs from "node:fs"
+import { open } from "node:fs/promises"
 import { dirname, join } from "node:path"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type { CopyMark, FoundMark } from "../../../core/model/volume-mark.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { ReportedMark } from "../../transport/codec/volume-report.ts"
-import { flushFolder } from "./incoming.ts"
+import { flushFolder } from "../private-file.ts"
 
 /*
  * A copy's mark is a file beside the folder `_data`. No container sees it, and the engine deletes it with the volume.
@@ -35,14 +36,31 @@ export function readMark(data: string): FoundMark {
   return Option.getOrUndefined(decodeFile(fs.readFileSync(markPath(data), "utf8")))?.mark ?? "none"
 }
 
-export function writeMark(data: string, mark: CopyMark): void {
+/** The flushes of marks that can be read already. */
+const flushing = new Set<Promise<void>>()
+
+/** The mark changes at once, so that nothing comes between reading and writing it. It is durable when the promise resolves. */
+export async function writeMark(data: string, mark: CopyMark): Promise<void> {
   const text = `${JSON.stringify({ format: markFormat, mark }).padEnd(file_bytes - 1)}\n`
   const flag = fs.existsSync(markPath(data)) ? "r+" : "w"
-  fs.writeFileSync(markPath(data), text, { flag, mode: 0o600, flush: true })
-  flushFolder(dirname(data))
+  fs.writeFileSync(markPath(data), text, { flag, mode: 0o600 })
+  const flushed = flushMark(data)
+  flushing.add(flushed)
+  await flushed.finally(() => flushing.delete(flushed))
 }
 
-export function removeMark(data: string): void {
+async function flushMark(data: string): Promise<void> {
+  const file = await open(markPath(data), "r+")
+  await file.sync().finally(() => file.close())
+  await flushFolder(dirname(data))
+}
+
+/** Resolves once the marks that were read so far are no longer being flushed. Only then may they be reported. */
+export async function marksFlushed(): Promise<void> {
+  await Promise.allSettled(flushing)
+}
+
+export async function removeMark(data: string): Promise<void> {
   fs.rmSync(markPath(data), { force: true })
-  flushFolder(dirname(data))
+  await flushFolder(dirname(data))
 }

@@ -83,7 +83,7 @@ export class Receiver {
     const digest = own ?? theirs
     if (sealed === undefined && !this.#options.isTemporary) {
       this.#folder.unseal()
-      this.#folder.seal({ id, digest, labels, isShared })
+      await this.#folder.seal({ id, digest, labels, isShared })
     }
     await channel.send({ type: "sealed" })
     return digest

@@ -1,5 +1,5 @@
-/** Writes several saves durably, in order, all or nothing. Throws if the disk refuses. */
-export type Flush<Save> = (saves: ReadonlyArray<Save>) => void
+/** Writes several saves durably, in order, all or nothing. Rejects if the disk refuses. */
+export type Flush<Save> = (saves: ReadonlyArray<Save>) => Promise<void>
 
 interface Waiting<Save> {
   readonly save: Save
@@ -8,15 +8,15 @@ interface Waiting<Save> {
 }
 
 /**
- * Group commit: saves requested in the same turn of the event loop are written in one flush after that turn, so that
- * messages that need no disk are sent first. Each save is confirmed separately, in order.
+ * Group commit: one flush runs at a time, and the saves that are requested meanwhile share the next one. A flush starts
+ * after the present turn of the event loop, so that messages that need no disk are sent first. Each save is confirmed
+ * separately, in order.
  */
 export class GroupedSaves<Save> {
   readonly #flush: Flush<Save>
   #waiting: Array<Waiting<Save>> = []
-  #turn: NodeJS.Immediate | undefined
+  #isFlushing = false
   #stopped = false
-  readonly counts = { saves: 0, flushes: 0, failed: 0, flushing_ms: 0 }
 
   constructor(flush: Flush<Save>) {
     this.#flush = flush
@@ -26,41 +26,34 @@ export class GroupedSaves<Save> {
   save(save: Save, durable: () => void, failed: (error: unknown) => void): void {
     if (this.#stopped) return
     this.#waiting.push({ save, durable, failed })
-    this.#turn ??= setImmediate(() => this.#endTurn())
+    this.#schedule()
   }
 
   /** The process is going: what is not durable is lost. */
   stop(): void {
     this.#stopped = true
     this.#waiting = []
-    if (this.#turn !== undefined) clearImmediate(this.#turn)
-    this.#turn = undefined
   }
 
-  #endTurn(): void {
-    this.#turn = undefined
-    const group = this.#waiting
-    this.#waiting = []
-    const error = this.#try(group)
-    for (const { durable, failed } of group) {
-      if (this.#stopped) return
-      if (error === undefined) durable()
-      else failed(error.cause)
-    }
+  #schedule(): void {
+    if (this.#isFlushing || this.#waiting.length === 0) return
+    this.#isFlushing = true
+    setImmediate(() => this.#flushWaiting())
   }
 
-  #try(group: ReadonlyArray<Waiting<Save>>): { readonly cause: unknown } | undefined {
-    const started = performance.now()
-    try {
-      this.#flush(group.map(({ save }) => save))
-      return undefined
-    } catch (cause) {
-      this.counts.failed++
-      return { cause }
-    } finally {
-      this.counts.saves += group.length
-      this.counts.flushes++
-      this.counts.flushing_ms += performance.now() - started
-    }
+  #flushWaiting(): void {
+    if (this.#stopped) return
+    const group = this.#waiting.splice(0)
+    void this.#flush(group.map(({ save }) => save)).then(
+      () => this.#answer(group, ({ durable }) => durable()),
+      // Later saves build on the failed ones, so they must never reach the disk.
+      (error) => this.#answer([...group, ...this.#waiting.splice(0)], ({ failed }) => failed(error)),
+    )
+  }
+
+  #answer(group: ReadonlyArray<Waiting<Save>>, answer: (waiting: Waiting<Save>) => void): void {
+    for (const waiting of group) if (!this.#stopped) answer(waiting)
+    this.#isFlushing = false
+    this.#schedule()
   }
 }

@@ -11,7 +11,7 @@ import type { Manager } from "../../manager/manager.ts"
 import { createBackup } from "../../node/backup/create.ts"
 import { encodeHeader } from "../../node/backup/format.ts"
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
-import { writePrivateFile } from "../private-file.ts"
+import { savePrivateFile } from "../private-file.ts"
 
 /**
  * Whether a working majority is replaced, although nobody has demoted it. Only a recovery does that, and it may lack
@@ -34,7 +34,7 @@ export async function saveDiscardedState(store: ClusterStore, dataDir: string, n
 
   const key = clusterOf(store)?.UnlockKey
   const path = join(dataDir, `discarded-${header.CreatedAt.replace(/[-:]|\.\d+/g, "")}.backup`)
-  writePrivateFile(path, key ? await encrypt(packed, key) : packed)
+  await savePrivateFile(path, key ? await encrypt(packed, key) : packed)
   return path
 }
 

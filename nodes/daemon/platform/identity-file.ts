@@ -1,9 +1,11 @@
+import { rm } from "node:fs/promises"
+import { dirname } from "node:path"
 import * as Schema from "effect/Schema"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Identity } from "../../node/identity.ts"
 import type { IdentityStorage, StoredIdentity } from "../../node/platform.ts"
 import { open, parseUnlockKey, seal } from "../../transport/autolock/sealing.ts"
-import { PrivateFileError, readPrivateFile, removePrivateFile, writePrivateFile } from "../private-file.ts"
+import { flushFolder, PrivateFileError, readPrivateFile, savePrivateFile } from "../private-file.ts"
 import { IdentityRecord } from "./identity-record.ts"
 
 /** What is sealed in the box, and for whom. */
@@ -27,11 +29,22 @@ const retry_ms = 1_000
 export class IdentityFile implements IdentityStorage {
   readonly #path: string
   readonly #refused: (error: unknown) => void
-  #waiting: Array<() => void> = []
+  readonly #flushing: (flush: Promise<number>) => void
+  /** The next content of the file, which replaces any that was not written. Without a text, the file is deleted. */
+  #next: { readonly text: string | undefined } | undefined
+  /** The callbacks of saves, and of whenIdle(). They are called once the latest content is durable. */
+  #saved: Array<() => void> = []
+  #idle: Array<() => void> = []
+  #writing: Promise<void> | undefined
+  #isClosed = false
   #retry: NodeJS.Timeout | undefined
 
-  /** `refused`: the disk did not take it. It is tried again, and what depends on it waits. */
-  constructor(path: string, refused: (error: unknown) => void) {
+  /**
+   * `refused`: the disk did not take it. It is tried again, and what depends on it waits. `flushing`: a write begins, and
+   * resolves with the milliseconds that a flush took.
+   */
+  constructor(path: string, refused: (error: unknown) => void, flushing: (flush: Promise<number>) => void = () => {}) {
+    this.#flushing = flushing
     this.#path = path
     this.#refused = refused
   }
@@ -53,7 +66,7 @@ export class IdentityFile implements IdentityStorage {
             release: drydockVersion,
             box: Buffer.from(seal(key, Buffer.from(text), context)).toString("base64"),
           }
-    this.#waiting.push(durable)
+    this.#saved.push(durable)
     this.#write(`${JSON.stringify(file)}\n`)
   }
 
@@ -73,34 +86,67 @@ export class IdentityFile implements IdentityStorage {
   }
 
   wipe(): void {
-    this.close()
-    removePrivateFile(this.#path)
+    this.#saved = []
+    this.#write(undefined)
   }
 
-  /** What is not on the disk yet never will be. */
-  close(): void {
+  whenIdle(done: () => void): void {
+    if (this.#next === undefined) done()
+    else this.#idle.push(done)
+  }
+
+  /** Finishes the writes in progress, unless the disk refuses them. No callback is called any more. */
+  async close(): Promise<void> {
+    this.#isClosed = true
     clearTimeout(this.#retry)
-    this.#waiting = []
+    await this.#writing
   }
 
   #read(): typeof File.Type | undefined {
     return readPrivateFile(this.#path, { format, schema: File }, advice)
   }
 
-  #write(text: string): void {
+  #write(text: string | undefined): void {
     clearTimeout(this.#retry)
+    this.#next = { text }
+    this.#writing ??= this.#writeLatest()
+  }
+
+  /** One write at a time, so that an earlier content never replaces a later one. */
+  async #writeLatest(): Promise<void> {
+    for (let next = this.#next; next !== undefined; next = this.#next) {
+      const isWritten = await this.#tryWrite(next.text)
+      if (this.#next !== next) continue
+      if (!isWritten) break
+      this.#next = undefined
+    }
+    this.#writing = undefined
+    if (this.#isClosed) return
+
+    const refused = this.#next
+    if (refused) this.#retry = setTimeout(() => this.#write(refused.text), retry_ms)
+    else for (const done of [...this.#saved.splice(0), ...this.#idle.splice(0)]) done()
+  }
+
+  async #tryWrite(text: string | undefined): Promise<boolean> {
+    const started = performance.now()
+    const written = text === undefined ? this.#remove() : savePrivateFile(this.#path, text)
+    // A save flushes the file and then its folder.
+    const flushes = text === undefined ? 1 : 2
+    const flush = written.then(() => (performance.now() - started) / flushes)
+    this.#flushing(flush)
     try {
-      writePrivateFile(this.#path, text)
+      await flush
+      return true
     } catch (error) {
       this.#refused(error)
-      this.#retry = setTimeout(() => this.#write(text), retry_ms)
-      return
+      return false
     }
-    const waiting = this.#waiting
-    this.#waiting = []
-    setImmediate(() => {
-      for (const durable of waiting) durable()
-    })
+  }
+
+  async #remove(): Promise<void> {
+    await rm(this.#path, { force: true })
+    await flushFolder(dirname(this.#path))
   }
 }
 

@@ -1,159 +1,127 @@
 import type { Applied } from "../../../core/store/change.ts"
 import type { PersistentState, Save } from "../../../raft/index.ts"
+import { missingSqlite } from "../../../raft/storage/sqlite/driver.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
-import { ManagerStorage, removeManagerStorage } from "../../manager/storage/manager-storage.ts"
+import { removeManagerStorage } from "../../manager/storage/manager-storage.ts"
 import type { MemberStorage } from "../../node/platform.ts"
-import { sealingWith } from "../../transport/autolock/sealing.ts"
-import { GroupedSaves } from "../driver/grouped-saves.ts"
+import { type DatabaseEvents, OpenDatabase } from "../storage/open-database.ts"
+import { StorageThread } from "../storage/thread.ts"
 
-export interface LiveMemberOptions {
+export interface LiveMemberOptions extends DatabaseEvents {
   readonly path: string
+  /** The program of the storage thread. */
+  readonly program: URL
   /** The node's data key, asked for when the database is opened. */
   readonly dataKey: () => Uint8Array | undefined
-  /** Called when a disk write fails. */
-  readonly refused: (error: unknown) => void
   /** Called when the database is a copy of the one that was used last. */
   readonly copied: () => void
+  /** Called when the database is closed or deleted, so that its failures no longer count. */
+  readonly closed: () => void
+  /** The database cannot be opened, or an invariant is violated: the process must exit. */
+  readonly failed: (error: unknown) => void
 }
 
-/** Delay before applied changes are written to the object tables, if no save has written them. */
-const settle_ms = 1_000
-
-/** The manager's database. Saves requested in the same turn share a flush. */
+/** The manager's database. A thread of its own does all the writing, and exists only while the database is open. */
 export class LiveMemberStorage implements MemberStorage {
+  readonly counts = { saves: 0, flushes: 0, failed: 0, flushing_ms: 0 }
   readonly #options: LiveMemberOptions
-  #storage: ManagerStorage | undefined
-  #saves: GroupedSaves<Save>
-  #settling: NodeJS.Timeout | undefined
-  #writing: NodeJS.Immediate | undefined
-  /** The snapshot that was written ahead last. */
-  #prepared: Uint8Array | undefined
-  /** Saves that wait until the snapshot of the first one is written ahead. */
-  #held: Array<readonly [save: Save, done: (durable: boolean) => void]> = []
+  #thread: StorageThread | undefined
+  #database: OpenDatabase | undefined
+  /** Opening, closing and deleting the database take turns. This resolves after the last one. */
+  #turns: Promise<void> = Promise.resolve()
+  /** Ends the turn of a load that is no longer wanted. */
+  #loading: AbortController | undefined
 
   constructor(options: LiveMemberOptions) {
     this.#options = options
-    this.#saves = this.#newSaves()
   }
 
-  get counts(): GroupedSaves<Save>["counts"] {
-    return this.#saves.counts
-  }
-
-  load(): PersistentState {
-    this.close()
-    this.#saves = this.#newSaves()
+  load(loaded: (stored: PersistentState) => void): void {
+    void this.close()
     const key = this.#options.dataKey()
-    // Without a key, everything would be written unencrypted.
-    if (!key) throw new StorageError("sealed", this.#options.path, "the node's identity holds no key for it")
-    this.#storage = new ManagerStorage(this.#options.path, { sealing: sealingWith(key) })
-    if (this.#storage.isCopy) this.#options.copied()
-    return this.#storage.load()
-  }
-
-  /** Writes a snapshot ahead of its save, one part per turn of the event loop. */
-  prepare(data: Uint8Array, done: () => void): void {
-    const storage = this.#storage
-    const writePart = (): void => {
-      if (storage === undefined || storage !== this.#storage) return
-      if (this.#tryPrepare(storage, data)) setImmediate(writePart)
-      else {
-        this.#prepared = data
-        done()
-      }
-    }
-    setImmediate(writePart)
-  }
-
-  save(save: Save, done: (durable: boolean) => void): void {
-    const { snapshot } = save
-    const mustPrepare = snapshot !== undefined && snapshot.data !== this.#prepared
-    if (this.#held.length === 0 && !mustPrepare) {
-      this.#write(save, done)
-      return
-    }
-    // Another manager's snapshot. Saves are in order, so those after it wait, too.
-    this.#held.push([save, done])
-    if (this.#held.length === 1 && snapshot) this.prepare(snapshot.data, () => this.#release())
-  }
-
-  #release(): void {
-    const held = this.#held
-    this.#held = []
-    for (const [save, done] of held) this.save(save, done)
-  }
-
-  /** Brings the rows up to date, a portion in each turn of the event loop. */
-  #writeRows(): void {
-    this.#writing ??= setImmediate(() => {
-      this.#writing = undefined
-      try {
-        if (this.#storage?.writeRows()) this.#writeRows()
-      } catch (error) {
-        // The rows are only for inspection. If the disk is failing, the next save reports that to Raft.
-        this.#options.refused(error)
-      }
+    const loading = new AbortController()
+    this.#loading = loading
+    const aborted = new Promise<void>((resolve) => loading.signal.addEventListener("abort", () => resolve()))
+    this.#inTurn(async () => {
+      if (!loading.signal.aborted) await Promise.race([this.#open(key, loaded), aborted])
     })
   }
 
-  /** Returns whether there is more to write. */
-  #tryPrepare(storage: ManagerStorage, data: Uint8Array): boolean {
-    try {
-      return storage.prepare(data)
-    } catch (error) {
-      // The save itself fails if the disk is still failing.
-      this.#options.refused(error)
-      return false
-    }
+  prepare(data: Uint8Array, done: () => void): void {
+    this.#database?.prepare(data).then(done).catch(this.#options.failed)
   }
 
-  #write(save: Save, done: (durable: boolean) => void): void {
-    this.#saves.save(
+  save(save: Save, done: (durable: boolean) => void): void {
+    this.counts.saves++
+    this.#database?.saves.save(
       save,
-      () => {
-        done(true)
-        if (save.snapshot) this.#writeRows()
-      },
-      (error) => {
-        // Any error other than a storage failure is a violated invariant, so the process exits.
-        if (!(error instanceof StorageError)) throw error
-        this.#options.refused(error)
-        done(false)
-      },
+      () => done(true),
+      () => done(false),
     )
   }
 
   note(index: number, changes: ReadonlyArray<Applied>): void {
-    this.#storage?.note(index, changes)
-    if (this.#storage?.isBehind) this.#writeRows()
-    this.#settling ??= setTimeout(() => this.#settle(), settle_ms)
-    this.#settling.unref()
+    this.#database?.note(index, changes)
   }
 
   wipe(): void {
-    this.close()
-    removeManagerStorage(this.#options.path)
+    void this.close()
+    this.#inTurn(() => removeManagerStorage(this.#options.path))
   }
 
-  /** What is not durable is lost, as in a crash. */
-  close(): void {
-    this.#saves.stop()
-    clearTimeout(this.#settling)
-    this.#settling = undefined
-    clearImmediate(this.#writing)
-    this.#writing = undefined
-    this.#prepared = undefined
-    this.#held = []
-    this.#storage?.close()
-    this.#storage = undefined
+  whenIdle(done: () => void): void {
+    this.#turns.then(done).catch(this.#options.failed)
   }
 
-  #newSaves(): GroupedSaves<Save> {
-    return new GroupedSaves((saves) => this.#storage?.save(saves))
+  /** What is not durable may be lost, as in a crash. Resolves when the files are closed. */
+  close(): Promise<void> {
+    this.#loading?.abort()
+    this.#database?.stop()
+    this.#database = undefined
+    const closed = this.#thread?.close()
+    this.#thread = undefined
+    this.#options.closed()
+    this.#inTurn(async () => await closed)
+    return this.#turns
   }
 
-  #settle(): void {
-    this.#settling = undefined
-    this.#writeRows()
+  #inTurn(act: () => Promise<void>): void {
+    this.#turns = this.#turns.then(act).catch(this.#options.failed)
+  }
+
+  async #open(key: Uint8Array | undefined, loaded: (stored: PersistentState) => void): Promise<void> {
+    const { path, program, failed, copied } = this.#options
+    const missing = missingSqlite()
+    if (missing) throw missing
+    // Without a key, everything would be written unencrypted.
+    if (!key) throw new StorageError("sealed", path, "the node's identity holds no key for it")
+
+    const thread = new StorageThread(program, failed)
+    this.#thread = thread
+    const { stored, isCopy } = await thread.call("open", { path, key })
+    if (this.#thread !== thread) return
+    this.#database = new OpenDatabase(thread, { flushing: this.#flushing, refused: this.#refused })
+    if (isCopy) copied()
+    loaded(stored)
+  }
+
+  readonly #flushing = (flush: Promise<number>): void => {
+    const { counts } = this
+    counts.flushes++
+    this.#options.flushing(flush)
+    flush.then(
+      (took_ms) => {
+        counts.flushing_ms += took_ms
+      },
+      (error) => {
+        counts.failed++
+        this.#refused(error)
+      },
+    )
+  }
+
+  readonly #refused = (error: unknown): void => {
+    if (error instanceof StorageError) this.#options.refused(error)
+    else this.#options.failed(error)
   }
 }

@@ -15,6 +15,7 @@ import type { Platform } from "../../node/platform.ts"
 import { SwarmNode } from "../../node/swarm-node.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
+import { DiskHealth } from "../disk-health.ts"
 import { Alarm } from "../driver/alarm.ts"
 import type { HostClock } from "../driver/host-clock.ts"
 import type { Log } from "../log.ts"
@@ -29,6 +30,8 @@ import { LiveMemberStorage } from "./member-storage.ts"
 
 export interface LiveNodeOptions {
   readonly dataDir: string
+  /** The program of the thread that writes a manager's database. */
+  readonly storageProgram: URL
   readonly clock: HostClock
   readonly log: Log
   /** The host's own address; "" when nobody can tell. */
@@ -53,6 +56,7 @@ export interface LiveNode {
   readonly node: SwarmNode
   readonly links: NodeLinks
   readonly member: LiveMemberStorage
+  readonly disk: DiskHealth
 }
 
 /** Starts a node from its stored identity. It stops when the scope ends, as if the process had been killed. */
@@ -80,11 +84,18 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       },
       admit: admitThrough(() => node),
     })
-    const identityFile = new IdentityFile(join(dataDir, "node.json"), (error) =>
-      log.error("cannot write this node's identity to disk: retrying", { reason: String(error) }),
+    const disk = new DiskHealth(clock.now)
+    const identityFile = new IdentityFile(
+      join(dataDir, "node.json"),
+      (error) => log.error("cannot write this node's identity to disk: retrying", { reason: String(error) }),
+      (flush) => disk.watch("identity", flush),
     )
     const member = new LiveMemberStorage({
       path: join(dataDir, "manager.db"),
+      program: options.storageProgram,
+      flushing: (flush) => disk.watch("database", flush),
+      closed: () => disk.forget("database"),
+      failed: options.failed,
       dataKey: () => node.identity && credentialsOf(node.identity)?.dataKey,
       refused: (error) => log.error("a write to disk failed", { reason: String(error) }),
       copied: () =>
@@ -150,11 +161,11 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     yield* Effect.addFinalizer(() =>
       Effect.promise(async () => {
         node.halt()
-        identityFile.close()
-        await links.shutDown()
-        member.close()
+        await Promise.all([identityFile.close(), links.shutDown(), member.close()])
       }),
     )
     guarded(() => node.start())
-    return { node, links, member }
+    // Until its database is loaded, a manager would tell clients that it is none.
+    yield* Effect.callback<void>((resume) => node.runtime.whenLoaded(() => resume(Effect.void)))
+    return { node, links, member, disk }
   })

@@ -3,17 +3,23 @@ import * as Latch from "effect/Latch"
 import type { EngineEvent } from "../engine.ts"
 import type { DockerClient } from "./client.ts"
 
-/** The interval and the timeout of pings. */
+/** The interval of pings. */
 const pause = "3 seconds"
-const timeout = "5 seconds"
+
+/** A ping without an answer for so long is late. */
+const late_ms = 5_000
+
+/** An engine hangs if a ping is late and it has answered nothing else for so long. A busy engine takes several seconds. */
+const silence_ms = 20_000
 
 /** Reports when the engine stops responding, and when it is back. The event stream shows an exit, and pings show a hang. */
 export class Availability {
   readonly #emit: (event: EngineEvent) => void
   /** The present errors of the event stream and of pings. */
   readonly #errors = new Map<"events" | "ping", string>()
-  /** Open while the engine is unreachable. */
-  readonly away = Latch.makeUnsafe(false)
+  #isAway = false
+  /** Open while the engine is unreachable or a ping is late, so that its events may be missing. */
+  readonly inDoubt = Latch.makeUnsafe(false)
 
   constructor(emit: (event: EngineEvent) => void) {
     this.#emit = emit
@@ -23,25 +29,36 @@ export class Availability {
     if (error === undefined) this.#errors.delete(part)
     else this.#errors.set(part, error)
     const [reason] = this.#errors.values()
-    if (this.away.isOpen() === (reason !== undefined)) return
-    if (reason === undefined) this.away.closeUnsafe()
-    else this.away.openUnsafe()
+    if (reason === undefined) this.inDoubt.closeUnsafe()
+    else this.inDoubt.openUnsafe()
+    if (this.#isAway === (reason !== undefined)) return
+    this.#isAway = reason !== undefined
     this.#emit(reason === undefined ? { type: "back" } : { type: "away", reason })
   }
 
-  /** Pings the engine until it is interrupted. */
-  watch(docker: DockerClient): Effect.Effect<never> {
-    return docker.callOnce({ path: "/_ping" }).pipe(
-      Effect.timeoutOrElse({ duration: timeout, orElse: () => Effect.succeed(hung) }),
-      Effect.match({
-        // The event stream reports a refused connection, and does so sooner.
-        onFailure: () => this.set("ping", undefined),
-        onSuccess: (answer) => this.set("ping", answer === hung ? `no response for more than ${timeout}` : undefined),
-      }),
+  /** Pings the engine until it is interrupted. A ping is never given up, so a late answer counts. */
+  watch(docker: Pick<DockerClient, "callOnce" | "answers">): Effect.Effect<never> {
+    // The event stream reports a refused connection, and does so sooner.
+    const ping = Effect.ignore(docker.callOnce({ path: "/_ping" }))
+    return Effect.raceFirst(ping, this.#judgeSilence(docker)).pipe(
+      Effect.andThen(Effect.sync(() => this.set("ping", undefined))),
       Effect.andThen(Effect.sleep(pause)),
       Effect.forever,
     )
   }
-}
 
-const hung = Symbol("no answer")
+  /** Runs for as long as a ping has no answer. */
+  #judgeSilence(docker: Pick<DockerClient, "answers">): Effect.Effect<never> {
+    return Effect.gen({ self: this }, function* () {
+      let silent_ms = 0
+      for (;;) {
+        const { answers } = docker
+        yield* Effect.sleep(late_ms)
+        silent_ms = docker.answers === answers ? silent_ms + late_ms : 0
+        const hangs = silent_ms >= silence_ms
+        this.set("ping", hangs ? `no response for more than ${silence_ms / 1_000} seconds` : undefined)
+        this.inDoubt.openUnsafe()
+      }
+    })
+  }
+}

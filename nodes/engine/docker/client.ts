@@ -15,9 +15,15 @@ const pauses = Schedule.exponential("50 millis", 1.5).pipe(
 /** The Engine API as effects. The type of a response is the caller's word. */
 export class DockerClient {
   readonly #address: UnixAddress
+  #answers = 0
 
   constructor(address: UnixAddress) {
     this.#address = address
+  }
+
+  /** Counts the engine's responses and the parts of its streams. While this grows, the engine is working. */
+  get answers(): number {
+    return this.#answers
   }
 
   /** Repeated while the engine cannot be reached: only for what may be done twice. */
@@ -27,7 +33,11 @@ export class DockerClient {
 
   callOnce<A = unknown>(request: ApiRequest): Effect.Effect<A, EngineError> {
     return Effect.tryPromise({
-      try: async (signal) => (await send(this.#address, { ...request, signal })).body as A,
+      try: async (signal) => {
+        const { body } = await send(this.#address, { ...request, signal })
+        this.#answers++
+        return body as A
+      },
       catch: engineError,
     })
   }
@@ -64,7 +74,10 @@ export class DockerClient {
       try: async (signal) => {
         const body = await open(this.#address, { ...request, signal })
         begun?.()
-        for await (const chunk of body) part(chunk)
+        for await (const chunk of body) {
+          this.#answers++
+          part(chunk)
+        }
       },
       catch: engineError,
     })

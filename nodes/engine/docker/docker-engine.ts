@@ -119,10 +119,10 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     yield* Effect.forkScoped(fenceOldSwarm({ docker, nodeId, disk, warn }))
     // Without the engine's events, only the process table shows that a container has exited.
     const checkProcesses = Effect.sync(() => {
-      if (availability.away.isOpen()) commands.lookAtProcesses()
+      if (availability.inDoubt.isOpen()) commands.lookAtProcesses()
     })
     yield* Effect.forkScoped(
-      Effect.forever(Effect.andThen(availability.away.await, Effect.delay(checkProcesses, "250 millis"))),
+      Effect.forever(Effect.andThen(availability.inDoubt.await, Effect.delay(checkProcesses, "250 millis"))),
     )
     const attachments =
       driver &&

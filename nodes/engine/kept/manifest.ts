@@ -2,6 +2,7 @@
 import { textOf } from "../../../core/files/bytes.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
+import { jsonOr } from "../../../core/unexpected.ts"
 import { dataOf, entriesOf, type FileFacts, type Owner, type VolumeFiles } from "./volume-files.ts"
 
 export const manifestFile = "drydock-path.json"
@@ -37,10 +38,20 @@ interface Stored extends Omit<Manifest, "entries" | "services"> {
 
 export function readManifest(files: VolumeFiles, volume: string): Manifest {
   const path = `${volume}/${manifestFile}`
-  if (files.stat(path) === undefined) return { entries: new Map(), services: new Map(), owners: [], mountPoints: [] }
-  const { format, ...stored }: Stored = JSON.parse(new TextDecoder().decode(files.read(path)))
+  const found = readStored(files, path)
+  if (found === undefined) return { entries: new Map(), services: new Map(), owners: [], mountPoints: [] }
+  const { format, ...stored } = found
   if (format !== manifestFormat) throw new Error(`${path} has format ${format}, which needs a later release of Drydock`)
   return { ...stored, entries: new Map(stored.entries), services: new Map(stored.services) }
+}
+
+/** A power cut may have torn the latest version, if the one before it is still there. */
+function readStored(files: VolumeFiles, path: string): Stored | undefined {
+  if (files.stat(path) === undefined) return undefined
+  const read = (file: string): string => new TextDecoder().decode(files.read(file))
+  const isTorn = files.stat(`${path}.old`) !== undefined && jsonOr(read(path)) === undefined
+  const text = read(isTorn ? `${path}.old` : path)
+  return isTorn && text === "" ? undefined : JSON.parse(text)
 }
 
 export function changeManifest(files: VolumeFiles, volume: string, fields: Partial<Manifest>): void {
@@ -48,8 +59,8 @@ export function changeManifest(files: VolumeFiles, volume: string, fields: Parti
   const stored: Stored = { format: manifestFormat, ...rest, entries: [...entries], services: [...services] }
   const path = `${volume}/${manifestFile}`
   files.write(`${path}.new`, "file", new TextEncoder().encode(JSON.stringify(stored)))
-  files.flush(`${path}.new`)
-  files.rename(`${path}.new`, path)
+  if (files.replace) files.replace(`${path}.new`, path, `${path}.old`)
+  else files.rename(`${path}.new`, path)
 }
 
 export const digestOf = (content: string | Uint8Array): string =>

@@ -27,6 +27,11 @@ export interface VolumeFiles {
   remove(path: string): void
   /** Writes a file to disk. */
   flush(path: string): void
+  /**
+   * Renames a new version over a file without waiting for the disk. Until it is durable, `former` has the last durable
+   * version, and is empty if there was none. Absent where a flush takes no time.
+   */
+  replace?(draft: string, path: string, former: string): void
   /** Whether a move has taken the volume's data to another node. */
   hasLeft(volume: string): boolean
 }

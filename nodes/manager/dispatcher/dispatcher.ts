@@ -282,7 +282,7 @@ export class Dispatcher {
         this.#liveness.heartbeat(now, session.nodeId)
         this.#engines.heard(session, message.engineError)
         if (message.marks) this.#volumes.receiveMarks(session.nodeId, message.marks)
-        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message.problems, message.clone)
+        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message)
         this.#sessions.acknowledgeHeartbeat(session.nodeId)
         break
       case "assigned":

@@ -1,19 +1,22 @@
 import { type Instant, minutes } from "../../../core/instant.ts"
-import type { Node, NodeProblem } from "../../../core/model/node.ts"
+import { isSameDisk, type Node, type NodeStatus } from "../../../core/model/node.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import type { RefusedClone } from "../../protocol/dispatcher.ts"
+import type { AgentMessage } from "../../protocol/dispatcher.ts"
+
+type Heartbeat = Extract<AgentMessage, { readonly type: "heartbeat" }>
+type Report = Pick<NodeStatus, "Problems" | "Disk">
 
 /** A refused clone soon stops trying, so nothing says when it is gone. */
 const cloneReport_ms = minutes(10)
 
-/** Every heartbeat lists all that its node knows to be broken. This writes the lists that differ from the store's. */
+/** Every heartbeat lists all that its node knows to be broken. This writes the reports that differ from the store's. */
 export class ProblemReports {
-  readonly #news = new Map<string, ReadonlyArray<NodeProblem>>()
+  readonly #news = new Map<string, Report>()
   readonly #clones = new Map<string, { readonly address: string; readonly until: Instant }>()
 
-  /** `refused` counts only from a manager, and is written with the next heartbeat of the cloned node. */
-  heard(now: Instant, node: Node | undefined, reported: ReadonlyArray<NodeProblem> = [], refused?: RefusedClone): void {
+  /** A refused clone counts only from a manager, and is written with the next heartbeat of the cloned node. */
+  heard(now: Instant, node: Node | undefined, { problems: reported = [], clone: refused, disk }: Heartbeat): void {
     if (node === undefined) return
     if (refused && node.ManagerStatus)
       this.#clones.set(refused.nodeId, { address: refused.address, until: now + cloneReport_ms })
@@ -21,8 +24,9 @@ export class ProblemReports {
     const clone = this.#clones.get(node.ID)
     const problems = clone ? [{ Type: "cloned", Subject: clone.address } as const, ...reported] : reported
 
-    if (isEqualSpec(node.Status.Problems ?? [], problems)) this.#news.delete(node.ID)
-    else this.#news.set(node.ID, problems)
+    const isKnown = isEqualSpec(node.Status.Problems ?? [], problems) && isSameDisk(node.Status.Disk, disk)
+    if (isKnown) this.#news.delete(node.ID)
+    else this.#news.set(node.ID, { ...(problems.length > 0 && { Problems: problems }), ...(disk && { Disk: disk }) })
   }
 
   get needsCycle(): boolean {
@@ -30,11 +34,11 @@ export class ProblemReports {
   }
 
   write(tx: Transaction): void {
-    for (const [id, Problems] of this.#news) {
+    for (const [id, report] of this.#news) {
       const node = tx.get("nodes", id)
       if (node === undefined) continue
-      const { Problems: _, ...Status } = node.Status
-      tx.update("nodes", { ...node, Status: Problems.length > 0 ? { ...Status, Problems } : Status })
+      const { Problems: _, Disk: __, ...Status } = node.Status
+      tx.update("nodes", { ...node, Status: { ...Status, ...report } })
     }
     this.#news.clear()
   }

@@ -7,6 +7,7 @@ import { type Node, nodeName } from "../../../core/model/node.ts"
 import { isTerminal } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
+import { diskProblemOf } from "../../../scheduler/condition/node-problems.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import type { ShownEvent, Why, WhyStatement } from "../../protocol/history.ts"
 import { byName, resolve } from "../controlapi/resolve.ts"
@@ -137,6 +138,7 @@ function whyNode(reader: Reader, node: Node): Statements {
   const events = [...latest(reader, own), ...latest(reader, tasks)].sort((a, b) => b.Number - a.Number)
   return [
     main({ What, Level: State === "ready" ? "info" : "warning" }),
+    ...diskProblemOf(node).map((What) => main({ What, Level: "warning" })),
     ...problemsOn(reader, node).map(main),
     ...events.map(main),
   ]

@@ -1,5 +1,5 @@
-import { rmSync } from "node:fs"
-import { type Applied, decodeChangeSet } from "../../../core/store/change.ts"
+import { rm } from "node:fs/promises"
+import { decodeChangeSet } from "../../../core/store/change.ts"
 import { SnapshotReader } from "../../../core/store/snapshot.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { drydockVersion } from "../../../core/version.ts"
@@ -82,7 +82,7 @@ export class ManagerStorage {
   }
 
   /** An entry was applied (the manager's output `applied`). Entries that the rows had before a restart are ignored. */
-  note(index: Index, changes: ReadonlyArray<Applied>): void {
+  note(index: Index, changes: ReadonlyArray<RowChange>): void {
     if (index <= this.#applied) return
     this.#applied = index
     const last = this.#pending.at(-1)
@@ -92,9 +92,9 @@ export class ManagerStorage {
     for (const { table, id, after } of changes) batch.rows.set(`${table} ${id}`, { table, id, after })
   }
 
-  /** Whether more is pending than the next save will write. */
-  get isBehind(): boolean {
-    return this.#pending.length > 1
+  /** Whether writeRows() has anything to do. */
+  get hasRowsLeft(): boolean {
+    return this.#renewal !== undefined || this.#pending.length > 0
   }
 
   /** Writes a part of a snapshot ahead of its save. Returns whether to go on. */
@@ -149,7 +149,7 @@ export class ManagerStorage {
   writeRows(): boolean {
     if (this.#renewal) this.renew()
     else if (this.#pending.length > 0) this.save([])
-    return this.#renewal !== undefined || this.#pending.length > 0
+    return this.hasRowsLeft
   }
 
   /** Writes all rows. Returns whether there were any. */
@@ -189,6 +189,6 @@ export class ManagerStorage {
 }
 
 /** Deletes the database at this path and the files beside it. No process may have it open. */
-export function removeManagerStorage(path: string): void {
-  for (const suffix of ["", "-wal", "-shm", "-mark", "-lock"]) rmSync(`${path}${suffix}`, { force: true })
+export async function removeManagerStorage(path: string): Promise<void> {
+  for (const suffix of ["", "-wal", "-shm", "-mark", "-lock"]) await rm(`${path}${suffix}`, { force: true })
 }

@@ -4,7 +4,7 @@ import type { Database, Statement } from "../../../raft/storage/sqlite.ts"
 /** Less free space is not worth a rewrite: the log soon grows into it again. */
 const free_bytes_min = 8 * 1024 * 1024
 
-/** The most data that a running manager rewrites. It sends no heartbeats meanwhile. */
+/** The most data that a running manager rewrites. Its saves wait meanwhile. */
 const running_bytes_max = 8 * 1024 * 1024
 
 /** Shrinks a database file that is mostly free space. SQLite reuses free pages, but never returns them by itself. */

@@ -4,8 +4,8 @@ import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import type { Identity } from "../identity.ts"
 import type { Platform } from "../platform.ts"
 
-/** A manager without a quorum takes much longer to say so. */
-const answer_ms = 3_000
+/** A slow manager must not be taken for a stopped one. One without a quorum says so after ten seconds. */
+const answer_ms = 15_000
 
 const stillRunning = (addr: string): ApiError =>
   apiError(

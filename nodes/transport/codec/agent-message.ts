@@ -1,7 +1,7 @@
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { limits } from "../../../core/limits.ts"
-import { nodeProblems_max, nodeProblemTypes } from "../../../core/model/node.ts"
+import { diskStates, nodeProblems_max, nodeProblemTypes } from "../../../core/model/node.ts"
 import { markedVolumes_max } from "../../../core/model/volume-mark.ts"
 import { type AgentMessage, engineError_max } from "../../protocol/dispatcher.ts"
 import { logEntry_bytes } from "../../protocol/log-entry.ts"
@@ -37,6 +37,13 @@ const LogPart = Schema.Struct({
   hasGap: Schema.optionalKey(Schema.Boolean),
 })
 
+const ReportedDisk = Schema.Struct({
+  State: Schema.Literals(diskStates),
+  FlushMillis: Schema.optionalKey(Count),
+})
+
+export const isDiskReport = Schema.is(ReportedDisk)
+
 const shapes: Shapes = {
   register: Schema.Struct({
     type: Schema.Literal("register"),
@@ -65,6 +72,7 @@ const shapes: Shapes = {
     problems: Schema.optionalKey(
       list(Schema.Struct({ Type: Schema.Literals(nodeProblemTypes), Subject: Id }), nodeProblems_max),
     ),
+    disk: Schema.optionalKey(ReportedDisk),
     marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
     clone: Schema.optionalKey(Schema.Struct({ nodeId: Id, address: Line(64) })),
     stopping: Schema.optionalKey(Schema.Boolean),

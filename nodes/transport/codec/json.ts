@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
 import type { Envelope, Outcome } from "../../protocol/envelope.ts"
-import { agentMessage } from "./agent-message.ts"
+import { agentMessage, isDiskReport } from "./agent-message.ts"
 import { decodeFetch } from "./fetch.ts"
 import { decodeRedirect, isAddress } from "./redirect.ts"
 
@@ -16,6 +16,8 @@ export function toJson(envelope: JsonEnvelope): unknown {
       return { id: envelope.id, outcome: outcomeToJson(envelope.outcome) }
     case "join":
       return { member: envelope.member, addr: envelope.addr }
+    case "disk":
+      return { disk: envelope.disk }
     case "redirect":
       return envelope.redirect
     case "fetch":
@@ -52,6 +54,8 @@ export function fromJson(kind: JsonEnvelope["kind"], json: unknown): JsonEnvelop
       return typeof json.member === "number" && isAddress(json.addr)
         ? { kind, member: json.member, addr: json.addr }
         : undefined
+    case "disk":
+      return json.disk === undefined || isDiskReport(json.disk) ? { kind, disk: json.disk } : undefined
     case "fetch": {
       const request = decodeFetch(json)
       return request && { kind, request }

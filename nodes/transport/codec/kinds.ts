@@ -29,6 +29,7 @@ export const kinds: { readonly [K in Envelope["kind"]]: Kind } = {
   redirect: { ...small, tag: 8, from: ["manager", "worker"] },
   fetch: { ...small, tag: 9, from: ["manager", "worker"] },
   fetched: { tag: 10, from: ["manager"], bytes_max: large },
+  disk: { ...small, tag: 11, from: ["manager"] },
 }
 
 const byTag: ReadonlyMap<number, Envelope["kind"]> = new Map(
@@ -44,6 +45,7 @@ const byTag: ReadonlyMap<number, Envelope["kind"]> = new Map(
       "redirect",
       "fetch",
       "fetched",
+      "disk",
     ] as const satisfies ReadonlyArray<Envelope["kind"]>
   ).map((kind) => [kinds[kind].tag, kind]),
 )

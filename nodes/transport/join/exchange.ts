@@ -25,7 +25,7 @@ export interface HttpResponse {
 }
 
 /** Longer than a manager's own timeouts. */
-const timeout_ms = wireLimits.admission_ms + wireLimits.request_ms
+const timeout_ms = wireLimits.handshake_ms + wireLimits.admission_ms + wireLimits.request_ms
 /** A response has certificates, roots and a list of managers. */
 const answer_bytes = 256 * 1024
 
@@ -72,8 +72,14 @@ export const exchange = ({
     )
 
     asked.on("socket", (socket) => {
-      const quick = setTimeout(() => socket.destroy(new Error("the TLS handshake timed out")), wireLimits.dial_ms)
-      const done = () => clearTimeout(quick)
+      const limit = (what: string, ms: number) => setTimeout(() => socket.destroy(new Error(`${what} timed out`)), ms)
+      let timer = limit("the connection", wireLimits.dial_ms)
+      const done = () => clearTimeout(timer)
+      // The kernel accepts a connection however busy the manager is.
+      socket.once("connect", () => {
+        done()
+        timer = limit("the TLS handshake", wireLimits.handshake_ms)
+      })
       socket.once("secureConnect", done)
       socket.once("close", done)
     })

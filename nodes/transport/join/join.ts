@@ -28,6 +28,8 @@ export interface JoinOptions {
   readonly availability?: Availability
   /** A secret that identifies this node's attempts to join, so that repeated ones give the same node. */
   readonly joinId?: string
+  /** Called when a manager's root certificate has matched the token. */
+  readonly reached?: () => void
 }
 
 /**
@@ -43,6 +45,7 @@ export const join: (options: JoinOptions) => Effect.Effect<JoinResult, JoinError
       options.addresses,
       Effect.fnUntraced(function* (address) {
         const root = yield* fetchRoot(address, token.digest)
+        options.reached?.()
         const more = {
           secret: token.secret,
           ...(availability === undefined ? {} : { availability }),

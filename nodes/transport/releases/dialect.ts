@@ -16,13 +16,23 @@ export interface Dialect {
 /** Undefined for a peer that speaks as this release does. `newestFormat`: of the store, if its release does not say. */
 export function dialectOf(release: string, newestFormat: number = storeFormat): Dialect | undefined {
   const format = readsSecondFormat(release) ? newestFormat : 1
-  if (format >= storeFormat) return undefined
+  const takesDisks = takesDiskReports(release)
+  if (format >= storeFormat && takesDisks) return undefined
   const refusal = formatRefusal(format)
   const older = release === firstRelease ? new FirstRelease() : undefined
   return {
-    send: (envelope) => refusal(envelope) ?? older?.send(envelope) ?? [envelope],
+    send: (envelope) => {
+      if (envelope.kind === "disk" && !takesDisks) return []
+      return refusal(envelope) ?? older?.send(envelope) ?? [envelope]
+    },
     receive: (envelope) => older?.receive(envelope) ?? [envelope],
   }
+}
+
+/** Releases before 0.7.0 would close the link at an envelope of the kind "disk". */
+function takesDiskReports(release: string): boolean {
+  const [major = 0, minor = 0] = release.split(".").map(Number)
+  return major > 0 || minor >= 7
 }
 
 /** The engine label with the release of Drydock that a node runs. Managers of today set it from what the node's link says. */

@@ -49,10 +49,24 @@ function openLocking(
     if (state === "damaged") throw new StorageError("damaged", path, "the row of raft_state is not as it was written")
     checkMark(path, marked, state.saves)
     if (!checkSeal(database, sealing)) throw new StorageError("sealed", path, "it is encrypted with another key")
+    if (typeof marked === "number" && state.saves > marked) flushLastSave(database)
     return { database, mark: Mark.open(markPath, state.saves, marked === undefined), state }
   } catch (error) {
     database.close()
     throw error
+  }
+}
+
+/**
+ * The last process ended during a save, or its flush failed. The save can be read, but perhaps only from the kernel's cache, and the member
+ * is about to acknowledge it. A checkpoint writes it again.
+ */
+function flushLastSave(database: Database): void {
+  try {
+    database.pragma("wal_checkpoint(PASSIVE)")
+  } catch (error) {
+    // A member must start on a full disk. The checkpoint has flushed the WAL before it ran out of space.
+    if (sqliteCodeOf(error) !== "SQLITE_FULL") throw error
   }
 }
 

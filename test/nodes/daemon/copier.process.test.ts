@@ -155,19 +155,19 @@ describe.skipIf(missing !== undefined)("the copier", () => {
     }
   })
 
-  it("can rewrite a mark on a full disk", () => {
+  it("can rewrite a mark on a full disk", async () => {
     shell("/", `mount -t tmpfs -o size=1m copier ${target}`)
     const folder = join(target, "_data")
-    writeMark(folder, { id: "a", generation: 1 })
+    await writeMark(folder, { id: "a", generation: 1 })
     shell(target, "cat /dev/zero >fill 2>/dev/null || true")
     const left = { id: "a", generation: 1, left: { at: "2026-01-01T09:00:00.000Z", digest: "f".repeat(64) } }
-    writeMark(folder, left)
+    await writeMark(folder, left)
     expect(readMark(folder)).toEqual(left)
   })
 
-  it("reads a mark on a read-only disk", () => {
+  it("reads a mark on a read-only disk", async () => {
     shell("/", `mount -t tmpfs -o size=1m copier ${target}`)
-    writeMark(join(target, "_data"), { id: "a", generation: 1 })
+    await writeMark(join(target, "_data"), { id: "a", generation: 1 })
     shell("/", `mount -o remount,ro ${target}`)
     expect(readMark(join(target, "_data"))).toEqual({ id: "a", generation: 1 })
   })
@@ -196,7 +196,7 @@ describe.skipIf(missing !== undefined)("the copier", () => {
     }
     const old = await engine.create("volume", {})
     shell(old, "echo old >f; touch -d @1 f")
-    writeMark(old, { id, generation: 1, left: { at: "then", digest: await digestOfStamps(listTree(old)) } })
+    await writeMark(old, { id, generation: 1, left: { at: "then", digest: await digestOfStamps(listTree(old)) } })
     shell(source, "echo moved >f")
     await (await link()).pass(true)
     shell(old, change)

@@ -15,7 +15,7 @@ afterEach(() => {
 const live: MakeDriver = (machine): DriverUnderTest => {
   const carriedOut: Array<DriverUnderTest["carriedOut"][number]> = []
   const clock = new HostClock()
-  const saves = new GroupedSaves<number>(() => {})
+  const saves = new GroupedSaves<number>(async () => {})
   const alarm = new Alarm(clock.now, () => stepper.wake())
   const stepper: StateMachineDriver<Parameters<DriverUnderTest["input"]>[0], DriverUnderTest["carriedOut"][number]> =
     new StateMachineDriver(machine, {
@@ -52,7 +52,7 @@ driverContract("live", live)
 describe("saves of one turn", () => {
   it("go to the disk with one flush, in their order", async () => {
     const flushed: Array<ReadonlyArray<string>> = []
-    const saves = new GroupedSaves<string>((group) => flushed.push(group))
+    const saves = new GroupedSaves<string>(async (group) => void flushed.push(group))
     const answers: Array<string> = []
     for (const name of ["a", "b", "c"]) {
       saves.save(
@@ -69,7 +69,7 @@ describe("saves of one turn", () => {
 
   it("fail together when the disk refuses, and the next turn tries anew", async () => {
     let full = true
-    const saves = new GroupedSaves<string>(() => {
+    const saves = new GroupedSaves<string>(async () => {
       if (full) throw new Error("disk full")
     })
     const answers: Array<string> = []
@@ -88,9 +88,35 @@ describe("saves of one turn", () => {
     expect(answers).toEqual(["a: Error: disk full", "b: Error: disk full", "c durable"])
   })
 
+  it("wait for the flush in progress, and never reach the disk if that one fails", async () => {
+    const flushed: Array<ReadonlyArray<string>> = []
+    let fail = (_: Error) => {}
+    const saves = new GroupedSaves<string>((group) => {
+      flushed.push(group)
+      return new Promise((_, reject) => {
+        fail = reject
+      })
+    })
+    const answers: Array<string> = []
+    for (const name of ["a", "b"]) {
+      saves.save(
+        name,
+        () => answers.push(`${name} durable`),
+        () => answers.push(`${name} failed`),
+      )
+      await vi.advanceTimersByTimeAsync(5)
+    }
+    expect(answers).toEqual([])
+
+    fail(new Error("EIO"))
+    await vi.advanceTimersByTimeAsync(5)
+    expect(answers).toEqual(["a failed", "b failed"])
+    expect(flushed).toEqual([["a"]])
+  })
+
   it("asked for while answers are given wait for the next flush", async () => {
     const flushed: Array<ReadonlyArray<string>> = []
-    const saves = new GroupedSaves<string>((group) => flushed.push(group))
+    const saves = new GroupedSaves<string>(async (group) => void flushed.push(group))
     saves.save(
       "a",
       () =>

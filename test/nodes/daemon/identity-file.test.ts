@@ -43,7 +43,9 @@ describe("who the node is, on disk", () => {
     expect(open().load()).toEqual({ state: "none" })
     await save()
     expect(open().load()).toEqual({ state: "open", identity })
-    open().wipe()
+    const file = open()
+    file.wipe()
+    await new Promise<void>((resolve) => file.whenIdle(resolve))
     expect(open().load()).toEqual({ state: "none" })
   })
 
@@ -52,15 +54,22 @@ describe("who the node is, on disk", () => {
     expect((statSync(path).mode & 0o777).toString(8)).toBe("600")
   })
 
-  it("tells, once it is told to be durable, in a turn of its own", async () => {
-    let told = false
-    open().save(identity, undefined, () => {
-      told = true
-    })
-    expect(told).toBe(false)
-    expect(open().load()).toEqual({ state: "open", identity })
-    await new Promise((resolve) => setImmediate(resolve))
-    expect(told).toBe(true)
+  it("is the latest of several saves by the time that any of them is confirmed", async () => {
+    const file = open()
+    const found = await Promise.all(
+      ["a", "b", "c"].map(
+        (addr) => new Promise((resolve) => file.save({ ...identity, addr }, undefined, () => resolve(open().load()))),
+      ),
+    )
+    expect(found).toEqual(Array(3).fill({ state: "open", identity: { ...identity, addr: "c" } }))
+  })
+
+  it("is not brought back by a save that was in progress when it was wiped", async () => {
+    const file = open()
+    file.save(identity, undefined, () => expect.unreachable("a wiped identity is not confirmed"))
+    file.wipe()
+    await new Promise<void>((resolve) => file.whenIdle(resolve))
+    expect(open().load()).toEqual({ state: "none" })
   })
 
   it("is locked under a key, shows nothing of itself, and opens with that key alone", async () => {
@@ -92,10 +101,11 @@ describe("who the node is, on disk", () => {
     },
   )
 
-  it("says when the disk refuses", () => {
+  it("says when the disk refuses", async () => {
     const failures: Array<unknown> = []
     const file = new IdentityFile(join(folder, "nosuch/node.json"), (error) => failures.push(error))
     file.save(identity, undefined, () => failures.push("durable"))
+    await file.close()
     expect(failures).toHaveLength(1)
     expect(String(failures[0])).toContain("ENOENT")
   })

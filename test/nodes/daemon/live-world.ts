@@ -10,6 +10,9 @@ import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
 import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
 
+/** A thread runs no TypeScript, so it comes from the build (npm test builds it). */
+export const builtStorageProgram = new URL("../../../dist/nodes/daemon/storage/main.js", import.meta.url)
+
 /** One machine of this process: a daemon with a simulated engine, an address of its own, a folder that outlives it. */
 export class LiveMachine {
   readonly name: string
@@ -50,6 +53,7 @@ export class LiveMachine {
     const scope = Scope.makeUnsafe()
     const started = startDaemon({
       openSimulated: openSimulatedEngine,
+      storageProgram: builtStorageProgram,
       config: this.#configured(),
       log: this.#log(),
       failed: (error) => this.failures.push(error),

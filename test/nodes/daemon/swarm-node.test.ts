@@ -17,7 +17,7 @@ swarmNodeContract("a live platform", {
         node: () => (machine.isUp ? machine.daemon.node : undefined),
         crash: () => machine.crash(),
         start: () => machine.start(),
-        loseMember: async () => removeManagerStorage(join(machine.folder, "data/manager.db")),
+        loseMember: () => removeManagerStorage(join(machine.folder, "data/manager.db")),
       })),
       until,
       end: () => world.end(),

@@ -123,11 +123,11 @@ describe("the tables", () => {
     expect(storage.mend(store)).toEqual([])
   })
 
-  it("go with the database when it is removed: no file is left", () => {
+  it("go with the database when it is removed: no file is left", async () => {
     const { path, storage } = example()
     storage.close()
     expect(existsSync(path)).toBe(true)
-    removeManagerStorage(path)
+    await removeManagerStorage(path)
     expect(readdirSync(dirname(path))).toEqual([])
   })
 })

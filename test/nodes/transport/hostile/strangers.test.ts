@@ -1,6 +1,6 @@
 import { connect as connectTcp } from "node:net"
 import { connect as connectTls } from "node:tls"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { hours } from "../../../../core/instant.ts"
 import { wireLimits } from "../../../../nodes/transport/limits.ts"
 import { eventually } from "../../../support/eventually.ts"
@@ -10,6 +10,13 @@ import { besieged, closed, ends, instanceId, reportFrame } from "./besieged.ts"
 
 const siege = besieged()
 const { as, open, port, removed, tcp, tls, webSocket } = siege
+
+/** The real limits are long, for the sake of slow hosts. */
+function shorten(limit: "handshake_ms" | "request_ms"): void {
+  const limits: Record<typeof limit, number> = wireLimits
+  const spy = vi.spyOn(limits, limit, "get").mockReturnValue(3_000)
+  onTestFinished(() => spy.mockRestore())
+}
 
 describe("Strangers", () => {
   it.each([
@@ -84,6 +91,7 @@ describe("Strangers", () => {
   })
 
   it("are cut when they say nothing, speak no TLS, or offer a TLS that is too old", async () => {
+    shorten("handshake_ms")
     const silent = await tcp()
     const garbage = await tcp()
     garbage.write(Buffer.alloc(1000, 7))
@@ -93,6 +101,7 @@ describe("Strangers", () => {
   })
 
   it("are cut when their request takes too long, however they spread it", async () => {
+    shorten("request_ms")
     const headers = await tls()
     const body = await tls()
     body.write("POST /certificate HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n")

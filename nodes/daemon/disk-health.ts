@@ -1,0 +1,90 @@
+import type { Instant, Millis } from "../../core/instant.ts"
+import { type DiskReport, slowFlush_ms } from "../../core/model/node.ts"
+import { StorageError } from "../../raft/storage/sqlite.ts"
+
+/** A flush that has not ended after so long is reported without waiting for its end. */
+const stalled_ms = 2_000
+
+/** A disk that nothing was written to for so long is probed. An unwell one is probed sooner, to notice its recovery. */
+const probe_ms = { well: 30_000, unwell: 5_000 }
+
+/** Who writes. One may fail while the others succeed: a database stays closed to writes after a failed flush. */
+export type Writer = "database" | "identity" | "probe"
+
+/** Judges the disk of the data directory by the writes to it. */
+export class DiskHealth {
+  readonly #now: () => Instant
+  readonly #failures = new Map<Writer, "full" | "failing">()
+  readonly #pendingSince = new Map<Writer, Instant>()
+  /** The last two flushes. A single slow one may have included a checkpoint, or a large snapshot. */
+  #flushes_ms: readonly [Millis, Millis] = [0, 0]
+  #lastFlushAt: Instant
+  #probedAt: Instant
+  /** The flush time in the last report. */
+  #reported_ms: Millis = 0
+
+  constructor(now: () => Instant) {
+    this.#now = now
+    this.#lastFlushAt = now()
+    this.#probedAt = now()
+  }
+
+  /** `flush` resolves with the milliseconds that it took, or rejects with the disk's error. */
+  watch(writer: Writer, flush: Promise<Millis>): void {
+    this.#pendingSince.set(writer, this.#now())
+    if (writer === "probe") this.#probedAt = this.#now()
+    flush.then(
+      (took_ms) => {
+        this.forget(writer)
+        this.#flushes_ms = [this.#flushes_ms[1], took_ms]
+        this.#lastFlushAt = this.#now()
+      },
+      (error) => {
+        this.#pendingSince.delete(writer)
+        this.#failures.set(writer, isFull(error) ? "full" : "failing")
+      },
+    )
+  }
+
+  /** The writer has stopped, so its last write says nothing about the disk any more. */
+  forget(writer: Writer): void {
+    this.#pendingSince.delete(writer)
+    this.#failures.delete(writer)
+  }
+
+  get isProbeDue(): boolean {
+    if (this.#pendingSince.has("probe")) return false
+    const isUnwell = this.#failures.has("probe") || this.#flushes_ms[1] >= slowFlush_ms
+    // Only another probe can end the failure of a probe.
+    const since = this.#failures.has("probe") ? this.#probedAt : this.#lastFlushAt
+    return this.#now() - since >= (isUnwell ? probe_ms.unwell : probe_ms.well)
+  }
+
+  /** How long a flush takes at present. */
+  get flush_ms(): Millis {
+    const now = this.#now()
+    const pending_ms = now - Math.min(now, ...this.#pendingSince.values())
+    return Math.max(Math.min(...this.#flushes_ms), pending_ms >= stalled_ms ? pending_ms : 0)
+  }
+
+  /** Undefined while the disk is well. */
+  report(): DiskReport | undefined {
+    const failures = [...this.#failures.values()]
+    if (failures.length > 0) return { State: failures.includes("full") ? "full" : "failing" }
+
+    const { flush_ms } = this
+    if (flush_ms < slowFlush_ms) {
+      this.#reported_ms = 0
+      return undefined
+    }
+    // Each new value is written to the Raft log, so small changes are left out.
+    const hasChanged = Math.abs(flush_ms - this.#reported_ms) > this.#reported_ms / 4
+    if (hasChanged) this.#reported_ms = Math.round(flush_ms / 100) * 100
+    return { State: "slow", FlushMillis: this.#reported_ms }
+  }
+}
+
+function isFull(error: unknown): boolean {
+  if (error instanceof StorageError) return error.fault === "full"
+  return error instanceof Error && "code" in error && (error.code === "ENOSPC" || error.code === "EDQUOT")
+}

@@ -1,0 +1,87 @@
+import type { Applied } from "../../../core/store/change.ts"
+import type { Save } from "../../../raft/index.ts"
+import { GroupedSaves } from "../driver/grouped-saves.ts"
+import type { Note } from "./protocol.ts"
+import type { StorageThread } from "./thread.ts"
+
+/** Delay before applied changes are written to the object tables, if no save has written them. */
+const settle_ms_min = 1_000
+
+/** That takes a flush, for which the next save has to wait. So on a slow disk, the delay is as long as so many flushes. */
+const settle_flushes = 10
+
+/** More changes go to the thread at once, so that copying them never takes long. */
+const noted_max = 250
+
+export interface DatabaseEvents {
+  /** A save goes to the disk. `flush` resolves with the milliseconds that it took there. */
+  readonly flushing: (flush: Promise<number>) => void
+  /** A write has failed. Errors other than StorageError are violated invariants. */
+  readonly refused: (error: unknown) => void
+}
+
+/** The writes to a manager's database, from when it is loaded until it is closed. */
+export class OpenDatabase {
+  readonly saves = new GroupedSaves<Save>((saves) => this.#flush(saves))
+  readonly #thread: StorageThread
+  readonly #events: DatabaseEvents
+  /** Applied changes that the thread does not have yet. */
+  #notes: Array<Note> = []
+  #noted = 0
+  #settling: NodeJS.Timeout | undefined
+  #flush_ms = 0
+  /** The snapshot of which the thread has a copy. */
+  #prepared: Uint8Array | undefined
+
+  constructor(thread: StorageThread, events: DatabaseEvents) {
+    this.#thread = thread
+    this.#events = events
+  }
+
+  async prepare(data: Uint8Array): Promise<void> {
+    this.#prepared = data
+    // The save itself fails if the disk is still failing.
+    await this.#thread.call("prepare", { data }).catch(this.#events.refused)
+  }
+
+  note(index: number, changes: ReadonlyArray<Applied>): void {
+    this.#notes.push({ index, changes: changes.map(({ table, id, after }) => ({ table, id, after })) })
+    this.#noted += changes.length
+    const settle_ms = Math.max(settle_ms_min, settle_flushes * this.#flush_ms)
+    if (this.#noted > noted_max) this.#writeRows()
+    else this.#settling ??= setTimeout(() => this.#writeRows(), settle_ms).unref()
+  }
+
+  /** Saves in progress are not answered. */
+  stop(): void {
+    this.saves.stop()
+    this.#takeNotes()
+  }
+
+  async #flush(group: ReadonlyArray<Save>): Promise<void> {
+    const data = this.#prepared
+    const prepared = data === undefined ? -1 : group.findIndex(({ snapshot }) => snapshot?.data === data)
+    const saves = group.map((save, at) =>
+      at === prepared && save.snapshot ? { ...save, snapshot: { ...save.snapshot, data: new Uint8Array(0) } } : save,
+    )
+    const saved = this.#thread.call("save", { notes: this.#takeNotes(), saves, prepared })
+    this.#events.flushing(saved.then(({ took_ms }) => took_ms))
+
+    const { took_ms, hasRowsLeft } = await saved
+    this.#flush_ms = took_ms
+    if (prepared >= 0 && this.#prepared === data) this.#prepared = undefined
+    if (hasRowsLeft) this.#writeRows()
+  }
+
+  /** The rows are only for inspection. If the disk is failing, the next save reports that to Raft. */
+  #writeRows(): void {
+    this.#thread.call("rows", { notes: this.#takeNotes() }).catch(this.#events.refused)
+  }
+
+  #takeNotes(): ReadonlyArray<Note> {
+    clearTimeout(this.#settling)
+    this.#settling = undefined
+    this.#noted = 0
+    return this.#notes.splice(0)
+  }
+}
