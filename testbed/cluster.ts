@@ -16,6 +16,8 @@ export interface HostPlace {
   readonly flags?: ReadonlyArray<string>
   readonly env?: Readonly<Record<string, string>>
   readonly swarm?: string
+  readonly program?: string
+  readonly wrapper?: ReadonlyArray<string>
   readonly fakeClock?: boolean
   /** More of its request to init or join. */
   readonly membership?: Readonly<Record<string, unknown>>

@@ -60,12 +60,15 @@ export interface DockerdOptions {
   readonly hostname?: string
   /** More options of dockerd. */
   readonly flags?: ReadonlyArray<string>
+  /** A command that replaces itself by dockerd. */
+  readonly wrapper?: ReadonlyArray<string>
 }
 
 export async function startDockerd({
   machine,
   hostname = "engine",
   flags = [],
+  wrapper = [],
 }: DockerdOptions = {}): Promise<Dockerd> {
   const folder = mkdtempSync(join(tmpdir(), "drydock-engine-"))
   const namespace = machine?.namespace ?? `dde${process.pid}t${threadId}n${++engines}`
@@ -89,7 +92,7 @@ export async function startDockerd({
     start: async () => {
       if (over) throw new Error("the engine was stopped for good")
       if (process_?.exitCode === null && process_.signalCode === null) return
-      process_ = launch({ folder, namespace, socketPath, hostname, flags })
+      process_ = launch({ folder, namespace, socketPath, hostname, flags, wrapper })
       await answering(process_, folder, socketPath)
     },
     stop: async () => {
@@ -126,14 +129,15 @@ interface Launch {
   readonly socketPath: string
   readonly hostname: string
   readonly flags: ReadonlyArray<string>
+  readonly wrapper: ReadonlyArray<string>
 }
 
-function launch({ folder, namespace, socketPath, hostname, flags }: Launch): ChildProcess {
+function launch({ folder, namespace, socketPath, hostname, flags, wrapper }: Launch): ChildProcess {
   const options = `--data-root ${folder}/data --exec-root ${folder}/exec --pidfile ${folder}/pid -H unix://${socketPath}`
   const log = openSync(join(folder, "log"), "a")
   // Each of these replaces itself by the next, so that the process is dockerd in the end.
   // After a crash a process ID on file may be another's, or a dead one's.
-  const script = `rm -f ${folder}/pid ${folder}/exec/containerd/containerd.pid; hostname ${hostname}; exec dockerd ${options} "$@"`
+  const script = `rm -f ${folder}/pid ${folder}/exec/containerd/containerd.pid; hostname ${hostname}; exec ${wrapper.join(" ")} dockerd ${options} "$@"`
   const started = spawn(
     "nsenter",
     [`--net=/run/netns/${namespace}`, "unshare", "--uts", "sh", "-c", script, "sh", ...flags],

@@ -26,6 +26,10 @@ export interface NodeOptions {
   readonly flags?: ReadonlyArray<string>
   /** More of its environment. */
   readonly env?: Readonly<Record<string, string>>
+  /** The command of another build. */
+  readonly program?: string
+  /** A command that replaces itself by the daemon. */
+  readonly wrapper?: ReadonlyArray<string>
   /** The daemon gets a wall clock of its own. */
   readonly fakeClock?: boolean
 }
@@ -79,14 +83,15 @@ export class NodeProcess {
 
   start(): void {
     if (this.runs || this.#retired) return
-    const { engine, address, machine, name, flags = [] } = this.#options
-    const args = [main, "daemon", "--data-dir", this.dataDir, "--host", `unix://${this.socketPath}`]
+    const { engine, address, machine, name, flags = [], program = main, wrapper = [] } = this.#options
+    const args = [program, "daemon", "--data-dir", this.dataDir, "--host", `unix://${this.socketPath}`]
     args.push("--engine", engine, "--listen-addr", `${address}:2377`, "--advertise-addr", address)
     args.push("--publish-addr", address, "--node-name", name, ...flags)
     const log = openSync(this.logFile, "a")
+    const [first = "", ...rest] = [...wrapper, process.execPath, ...args]
     const [command, all] = machine
-      ? within(machine.namespace, "setpriv", ["--pdeathsig", "KILL", process.execPath, ...args])
-      : ([process.execPath, args] as const)
+      ? within(machine.namespace, "setpriv", ["--pdeathsig", "KILL", first, ...rest])
+      : ([first, rest] as const)
     const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
     // Linux shares CPU time equally among sessions. Each dockerd and each container has its own, so a host's daemon needs one too.
     // Ctrl-C does not reach that session, so the kernel ends the daemon with its parent.

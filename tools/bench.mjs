@@ -91,6 +91,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
     through: inRounds,
     requires: engines,
   },
+  "slow-disks": {
+    file: "bench/slow-disks.js",
+    about: "writes and elections while flushes are delayed, beside Docker's swarm",
+    requires: [...engines, program("cc", "gcc")],
+  },
   snapshots: { file: "bench/snapshots.js", about: "Raft snapshots" },
   startup: { file: "bench/startup.js", about: "starting the command" },
   export: {

@@ -13,6 +13,9 @@ export const command = declare({
     check: bool("Check the requirements on this host and exit"),
     "data-dir": text("Root directory of persistent state (default /var/lib/drydock)"),
     dns: list("DNS server for names that the cluster does not know (default: the engine's, or the host's)"),
+    "election-timeout": text(
+      "How long this manager waits for a silent leader, such as 5s, in place of the swarm's setting (default 600ms)",
+    ),
     engine: text(
       "Docker engine to use: unix:///path, or sim: for a simulated one (default unix:///var/run/docker.sock)",
     ),

@@ -3,6 +3,7 @@ import { homedir, networkInterfaces } from "node:os"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import { daemonSocket } from "../../client/local-daemon.ts"
+import { parseDuration } from "../../core/go/duration.ts"
 import { allowances } from "../../core/model/carried/offer.ts"
 import { isLoopback, parseApiHost } from "../../nodes/daemon/api/listen.ts"
 import {
@@ -22,6 +23,7 @@ export interface DaemonFlags {
   readonly allow: ReadonlyArray<string>
   readonly "data-dir": string
   readonly host: ReadonlyArray<string>
+  readonly "election-timeout": string
   readonly engine: string
   readonly "listen-addr": string
   readonly "advertise-addr": string
@@ -63,6 +65,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     .map((text) => word("allow", text.trim(), allowances))
   const nodeName = choose(flags["node-name"], env.DRYDOCK_NODE_NAME, "")
   const metrics = choose(flags["metrics-addr"], env.DRYDOCK_METRICS_ADDR, "")
+  const electionTimeout = choose(flags["election-timeout"], env.DRYDOCK_ELECTION_TIMEOUT, "")
   const engine = choose(flags.engine, env.DRYDOCK_ENGINE, "unix:///var/run/docker.sock")
   return {
     dataDir: choose(flags["data-dir"], env.DRYDOCK_DATA_DIR, defaultDataDir(root, env)),
@@ -78,6 +81,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     ...(allowed.length > 0 && { allowed: [...new Set(allowed)] }),
     ...(nameServers.length > 0 && { nameServers }),
     ...(nodeName !== "" && { nodeName }),
+    ...(electionTimeout !== "" && { electionTimeout_ms: parseElectionTimeout(electionTimeout) }),
     logLevel: word("log-level", choose(flags["log-level"], env.DRYDOCK_LOG_LEVEL, "info"), logLevels),
     logFormat: word("log-format", choose(flags["log-format"], env.DRYDOCK_LOG_FORMAT, "text"), logFormats),
     ...(metrics !== "" && { metrics: hostPort("metrics-addr", metrics, 9323) }),
@@ -110,6 +114,15 @@ function hostPort(flag: string, text: string, port: number): HostPort {
   const parsed = parseHostPort(text, port)
   if (!parsed) return refuse(`invalid --${flag} ${text}: expected address:port`)
   return parsed.host === "" ? { ...parsed, host: flag === "metrics-addr" ? "127.0.0.1" : "0.0.0.0" } : parsed
+}
+
+/** A shorter timeout would expire between two heartbeats of a busy leader. */
+const electionTimeout_ms = { min: 300, max: 600_000 }
+
+function parseElectionTimeout(text: string): number {
+  const ms = Number(Result.getOrElse(parseDuration(text), () => 0n) / 1_000_000n)
+  if (ms >= electionTimeout_ms.min && ms <= electionTimeout_ms.max) return ms
+  return refuse(`invalid --election-timeout ${text}: expected a duration from 300ms to 10m, such as 5s`)
 }
 
 function word<W extends string>(flag: string, text: string, words: ReadonlyArray<W>): W {

@@ -48,6 +48,8 @@ export interface DaemonConfig {
   readonly nodeName?: string
   /** The access to the host that tasks may have here. */
   readonly allowed?: ReadonlyArray<Allowance>
+  /** The shortest election timeout of this manager, whatever the swarm's settings are. */
+  readonly electionTimeout_ms?: number
   readonly logLevel: LogLevel
   readonly logFormat: LogFormat
   readonly metrics?: HostPort

@@ -199,6 +199,7 @@ export const startDaemon: (
     })
     live = yield* makeLiveNode({
       dataDir: config.dataDir,
+      electionTimeout_ms: config.electionTimeout_ms,
       storageProgram: options.storageProgram ?? storageProgram,
       clock,
       log,

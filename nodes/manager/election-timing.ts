@@ -30,11 +30,14 @@ export function configuredTiming({ ElectionTick = 0, HeartbeatTick = 0 }: Cluste
   const election = ElectionTick > 0 ? Math.min(ElectionTick, ticks_max) : usualElection
   const heartbeat = HeartbeatTick > 0 ? HeartbeatTick : usualHeartbeat
   if (election === usualElection && heartbeat === usualHeartbeat) return undefined
-  const election_ms = election * tick_ms
+  return timingFor(election * tick_ms, heartbeat * tick_ms)
+}
+
+function timingFor(election_ms: Millis, heartbeat_ms: Millis): Timing {
   return {
     ...defaultTiming,
     // Followers must be able to miss a few heartbeats, whatever the two settings are.
-    heartbeat_ms: Math.min(heartbeat * tick_ms, election_ms / 4),
+    heartbeat_ms: Math.min(heartbeat_ms, Math.floor(election_ms / 4)),
     election_ms_min: election_ms,
     election_ms_max: 2 * election_ms,
   }
@@ -55,6 +58,7 @@ interface Leadership {
  */
 export class ElectionTiming {
   readonly #usual: Timing
+  readonly #chosen: Timing | undefined
   #base: Timing
   #leadership: Leadership | undefined
   #term: Term = 0
@@ -70,10 +74,11 @@ export class ElectionTiming {
   /** Added to the heartbeat interval, and to the election timeouts. */
   #slack = { heartbeat_ms: 0, election_ms: 0, until: Number.NEGATIVE_INFINITY }
 
-  /** `usual`: the timeouts of this process, unless the swarm's settings ask for others. */
-  constructor(usual: Partial<Timing> = {}) {
+  /** `usual`: the timeouts of this process, unless the swarm's settings ask for others. `chosen_ms` overrides both. */
+  constructor(usual: Partial<Timing> = {}, chosen_ms?: Millis) {
     this.#usual = { ...defaultTiming, ...usual }
-    this.#base = this.#usual
+    this.#chosen = chosen_ms === undefined ? undefined : timingFor(chosen_ms, this.#usual.heartbeat_ms)
+    this.#base = this.#chosen ?? this.#usual
     this.#inUse = this.#usual
   }
 
@@ -83,7 +88,7 @@ export class ElectionTiming {
   }
 
   configure(settings: ClusterSpec["Raft"]): void {
-    this.#base = configuredTiming(settings) ?? this.#usual
+    this.#base = this.#chosen ?? configuredTiming(settings) ?? this.#usual
   }
 
   /**

@@ -42,7 +42,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     this.#requests = new RequestRouter(state, processId)
     this.#leadership = new Leadership(state, this.#requests)
     this.#logs = new LogSubscriptions(processId)
-    this.#timing = new ElectionTiming(options.timing)
+    this.#timing = new ElectionTiming(options.timing, options.electionTimeout_ms)
     const receiveRaft = (member: MemberId, message: Message) => this.#receiveRaft(member, message)
     this.#inbox = new Inbox({ state, requests: this.#requests, logs: this.#logs, receiveRaft })
     state.emit(state.membership.addInitialPeers(this.store, options))

@@ -1,4 +1,4 @@
-import type { Instant } from "../../core/instant.ts"
+import type { Instant, Millis } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
 import type { ChangeSet } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -30,6 +30,8 @@ export interface ManagerOptions {
   readonly storeBytes_max?: number | undefined
   /** Overrides Raft's default timeouts. */
   readonly timing?: Partial<Timing> | undefined
+  /** The shortest election timeout, in place of the swarm's setting, which only a leader can change. */
+  readonly electionTimeout_ms?: Millis | undefined
   /** Reads an entry of the log, by its index. Default: `decodeChangeSet`. */
   readonly decode?: ((data: Uint8Array, index: number) => ChangeSet) | undefined
   /** Makes a snapshot of the store; `last`: the entry that changed it last, where it is known. Default: `store.encode()`. */

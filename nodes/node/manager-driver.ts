@@ -35,6 +35,7 @@ export function startManager(
     stored,
     limits: platform.raftLimits,
     timing: platform.raftTiming,
+    electionTimeout_ms: platform.electionTimeout_ms,
     observeRaft: member.observeRaft,
     decode: member.decode,
     encode: member.encode,

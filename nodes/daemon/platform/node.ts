@@ -32,6 +32,7 @@ export interface LiveNodeOptions {
   readonly dataDir: string
   /** The program of the thread that writes a manager's database. */
   readonly storageProgram: URL
+  readonly electionTimeout_ms: number | undefined
   readonly clock: HostClock
   readonly log: Log
   /** The host's own address; "" when nobody can tell. */
@@ -127,6 +128,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       volumes: volumes && ((command, emit) => volumes(command, (event) => guarded(() => emit(event)))),
       // What a follower lacks is encoded and compressed in one step, as far as these windows allow.
       raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
+      electionTimeout_ms: options.electionTimeout_ms,
       shipping: options.shipping,
       links,
       member,

@@ -5,6 +5,7 @@ const none: DaemonFlags = {
   allow: [],
   "data-dir": "",
   host: [],
+  "election-timeout": "",
   engine: "",
   "listen-addr": "",
   "advertise-addr": "",
@@ -43,6 +44,14 @@ describe("the options of drydock daemon", () => {
     expect(config({ allow: ["devices,privileged", "devices"] }).allowed).toEqual(["devices", "privileged"])
     expect(config({}, { DRYDOCK_ALLOW: "host-namespaces" }).allowed).toEqual(["host-namespaces"])
     expect(() => config({ allow: ["all"] })).toThrow("invalid --allow all: expected one of privileged, devices")
+  })
+
+  it("have an election timeout only if it is a usable duration", () => {
+    expect(config({}).electionTimeout_ms).toBeUndefined()
+    expect(config({ "election-timeout": "1.5s" }).electionTimeout_ms).toBe(1_500)
+    expect(config({}, { DRYDOCK_ELECTION_TIMEOUT: "1m" }).electionTimeout_ms).toBe(60_000)
+    for (const text of ["5", "-5s", "10ms", "1h", "soon"])
+      expect(() => config({ "election-timeout": text })).toThrow(`invalid --election-timeout ${text}`)
   })
 
   it("come from the command line first, then from the environment", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
-import { configuredTiming } from "../../../nodes/manager/election-timing.ts"
+import { configuredTiming, ElectionTiming } from "../../../nodes/manager/election-timing.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
 
 const threeManagers = (seed: string): Cluster => new Cluster({ seed, managers: 3, workers: 0 })
@@ -36,6 +36,12 @@ function setRaft(cluster: Cluster, Raft: { readonly ElectionTick: number; readon
 }
 
 describe("the election timeout", () => {
+  it("of the daemon's flag holds without a leader, whatever the swarm's settings say", () => {
+    const timing = new ElectionTiming({}, seconds(5))
+    timing.configure({ ElectionTick: 600, HeartbeatTick: 1 })
+    expect(timing.takeChange(0)).toMatchObject({ heartbeat_ms: 150, election_ms_min: 5_000, election_ms_max: 10_000 })
+  })
+
   it.each(["a", "b", "c"])("grows until a leader outlasts its stalls, and shrinks again in peace (seed %s)", (seed) => {
     const cluster = threeManagers(seed)
     const lost = Array.from({ length: 12 }, () => stallLeader(cluster))
