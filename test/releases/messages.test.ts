@@ -225,6 +225,12 @@ describe("a node of 0.1.0", () => {
     expect(dialectOf("0.1.0")?.send({ kind: "raft", member: 1, message: large })).toMatch(/snapshot/)
   })
 
+  it("is not sent reports of disks before 0.7.0: it would close the link", () => {
+    const report = { kind: "disk", disk: { State: "full" } } as const
+    for (const release of ["0.1.0", "0.4.0", "0.6.0"]) expect(dialectOf(release)?.send(report)).toEqual([])
+    expect(dialectOf("0.7.0")).toBeUndefined()
+  })
+
   it("is not sent entries with what it cannot hold: it would end over them, or lose them", () => {
     const attachment = { ID: "c1", NodeID: "n1", Names: ["db"], NetworksAttachments: [], ...meta }
     const data = encodeChangeSet([{ op: "put", table: "attachments", object: attachment }])

@@ -1,4 +1,5 @@
 import fs from "node:fs"
+import type { FileHandle } from "node:fs/promises"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
@@ -30,11 +31,14 @@ it.each([1, 2, 3, 4, 5])("an import that stops at flush %i keeps both copies, an
   }
   fs.writeFileSync(join(await engine.create("data", {}), "before"), "")
   fs.writeFileSync(join(await engine.create("data.import-new", {}), "imported"), "")
-  writeMark(dataOf("data"), { id: "old", generation: 3 })
+  await writeMark(dataOf("data"), { id: "old", generation: 3 })
 
   let flushes = 0
-  const flush = vi.spyOn(fs, "fsyncSync").mockImplementation((file) => {
-    if (fs.fstatSync(file).isDirectory() && ++flushes === last) throw new Error("killed")
+  const handle = await fs.promises.open(root)
+  await handle.close()
+  const handles: FileHandle = Object.getPrototypeOf(handle)
+  const flush = vi.spyOn(handles, "sync").mockImplementation(async function (this: FileHandle) {
+    if (fs.fstatSync(this.fd).isDirectory() && ++flushes === last) throw new Error("killed")
   })
   onTestFinished(() => flush.mockRestore())
   await expect(installImport(engine, command)).rejects.toThrow("killed")

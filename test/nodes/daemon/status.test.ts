@@ -23,7 +23,8 @@ it("a manager shows the cluster, its own member and what it knows of the others"
   const { JoinTokens } = await engine(0).get<{ readonly JoinTokens: { readonly Manager: string } }>("/swarm")
   const join = { ListenAddr: "0.0.0.0:2377", RemoteAddrs: [`${world.machines[0]?.address}:2377`] }
   await engine(1).post("/swarm/join", { body: { ...join, JoinToken: JoinTokens.Manager } })
-  await until(() => world.machines[0]?.daemon.node.manager?.status().configuration.voters.length === 2)
+  const nodes = () => [...(world.machines[0]?.daemon.node.manager?.store.all("nodes") ?? [])]
+  await until(() => nodes().filter(({ ManagerStatus }) => ManagerStatus).length === 2)
 
   const seen = await status(0)
   expect(seen.nodes).toHaveLength(2)

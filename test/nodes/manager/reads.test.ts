@@ -50,11 +50,20 @@ describe("a follower", () => {
 
   it("that lags behind waits until it has every write that was acknowledged before the read", () => {
     const { cluster, leader, follower, forwarded } = threeManagers("lagging")
-    cluster.setDisk(follower, { fsync: seconds(2) })
+    cluster.setDisk(follower, { fsync: 400 })
     cluster.request(createConfig, { at: leader })
     expect(cluster.world.host(follower)?.manager?.store.count("configs")).toBe(0)
     expect(cluster.request(listConfigs, { at: follower })).toHaveLength(1)
     expect(forwarded).toEqual([])
+  })
+
+  it("whose disk is slow lets the leader answer, so that the read waits for no flush", () => {
+    const { cluster, leader, follower, forwarded } = threeManagers("lagging")
+    cluster.setDisk(follower, { fsync: seconds(2) })
+    cluster.request(createConfig, { at: leader })
+    expect(cluster.request(listConfigs, { at: follower })).toHaveLength(1)
+    expect(cluster.world.host(follower)?.manager?.store.count("configs")).toBe(0)
+    expect(forwarded).toEqual(["config.list"])
   })
 
   it("that is cut off answers with an error, and never from its old store", () => {

@@ -1,0 +1,52 @@
+import { describe, expect, it } from "vitest"
+import { DiskHealth, type Writer } from "../../../nodes/daemon/disk-health.ts"
+import { StorageError } from "../../../raft/storage/sqlite.ts"
+
+function watched() {
+  const clock = { now: 0 }
+  const health = new DiskHealth(() => clock.now)
+  const write = async (outcome: number | Error, writer: Writer = "database"): Promise<void> => {
+    const flush = typeof outcome === "number" ? Promise.resolve(outcome) : Promise.reject(outcome)
+    health.watch(writer, flush)
+    await Promise.allSettled([flush])
+  }
+  return { clock, health, write }
+}
+
+describe("a disk", () => {
+  it("is slow from the second slow flush until the next fast one, and small changes are not reported", async () => {
+    const { health, write } = watched()
+    await write(3_010)
+    expect(health.report()).toBeUndefined()
+    for (const flush_ms of [3_020, 2_900, 3_300, 3_300]) {
+      await write(flush_ms)
+      expect(health.report()).toEqual({ State: "slow", FlushMillis: 3_000 })
+    }
+    await write(4)
+    expect(health.report()).toBeUndefined()
+  })
+
+  it("is slow while a flush does not end", () => {
+    const { clock, health } = watched()
+    health.watch("database", new Promise(() => {}))
+    clock.now = 7_000
+    expect(health.report()).toEqual({ State: "slow", FlushMillis: 7_000 })
+  })
+
+  it("is failing for as long as the database is, although other writes succeed", async () => {
+    const { health, write } = watched()
+    await write(new StorageError("failed", "manager.db", "disk I/O error"))
+    await write(2, "probe")
+    expect(health.report()).toEqual({ State: "failing" })
+  })
+
+  it("is probed again while it is full, although the database has room in its files", async () => {
+    const { clock, health, write } = watched()
+    await write(Object.assign(new Error("no space"), { code: "ENOSPC" }), "probe")
+    clock.now = 5_000
+    await write(2)
+    expect([health.report(), health.isProbeDue]).toEqual([{ State: "full" }, true])
+    await write(2, "probe")
+    expect([health.report(), health.isProbeDue]).toEqual([undefined, false])
+  })
+})
