@@ -38,10 +38,10 @@ export class Availability {
 
   /** Pings the engine until it is interrupted. A ping is never given up, so a late answer counts. */
   watch(docker: Pick<DockerClient, "callOnce" | "answers">): Effect.Effect<never> {
-    // The event stream reports a refused connection, and does so sooner.
-    const ping = Effect.ignore(docker.callOnce({ path: "/_ping" }))
-    return Effect.raceFirst(ping, this.#judgeSilence(docker)).pipe(
-      Effect.andThen(Effect.sync(() => this.set("ping", undefined))),
+    const answered = (): void => this.set("ping", undefined)
+    return Effect.raceFirst(docker.callOnce({ path: "/_ping" }), this.#judgeSilence(docker)).pipe(
+      // The event stream reports a refused connection, and does so sooner.
+      Effect.match({ onFailure: answered, onSuccess: answered }),
       Effect.andThen(Effect.sleep(pause)),
       Effect.forever,
     )
