@@ -2,8 +2,11 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import { type DiskReport, slowFlush_ms } from "../../core/model/node.ts"
 import { StorageError } from "../../raft/storage/sqlite.ts"
 
-/** A flush that has not ended after so long is reported without waiting for its end. */
+/** A single flush of this length is reported, also before it has ended. */
 const stalled_ms = 2_000
+
+/** A write with a checkpoint takes up to so many flushes. */
+const write_flushes = 4
 
 /** A disk that nothing was written to for so long is probed. An unwell one is probed sooner, to notice its recovery. */
 const probe_ms = { well: 30_000, unwell: 5_000 }
@@ -62,9 +65,13 @@ export class DiskHealth {
 
   /** How long a flush takes at present. */
   get flush_ms(): Millis {
+    const [earlier_ms, last_ms] = this.#flushes_ms
+    const isSingle = last_ms >= stalled_ms && earlier_ms < slowFlush_ms
+    const ended_ms = isSingle ? last_ms : Math.min(earlier_ms, last_ms)
+
     const now = this.#now()
     const pending_ms = now - Math.min(now, ...this.#pendingSince.values())
-    return Math.max(Math.min(...this.#flushes_ms), pending_ms >= stalled_ms ? pending_ms : 0)
+    return pending_ms >= Math.max(stalled_ms, write_flushes * ended_ms) ? pending_ms : ended_ms
   }
 
   /** Undefined while the disk is well. */

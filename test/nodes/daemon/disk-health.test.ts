@@ -16,14 +16,22 @@ function watched() {
 describe("a disk", () => {
   it("is slow from the second slow flush until the next fast one, and small changes are not reported", async () => {
     const { health, write } = watched()
-    await write(3_010)
+    await write(1_010)
     expect(health.report()).toBeUndefined()
-    for (const flush_ms of [3_020, 2_900, 3_300, 3_300]) {
+    for (const flush_ms of [1_020, 900, 1_200, 1_200]) {
       await write(flush_ms)
-      expect(health.report()).toEqual({ State: "slow", FlushMillis: 3_000 })
+      expect(health.report()).toEqual({ State: "slow", FlushMillis: 1_000 })
     }
     await write(4)
     expect(health.report()).toBeUndefined()
+  })
+
+  it("stays slow when a very long flush has ended, and during a write that takes several", async () => {
+    const { clock, health, write } = watched()
+    await write(3_000)
+    health.watch("identity", new Promise(() => {}))
+    clock.now = 6_000
+    expect(health.report()).toEqual({ State: "slow", FlushMillis: 3_000 })
   })
 
   it("is slow while a flush does not end", () => {
