@@ -22,22 +22,28 @@ describe("a container's keys with --compat spec", () => {
     expect(world.shell("app", "cat /proc/mounts")).toMatch(/\/dev\/shm .*size=2048k[\s\S]* \/run tmpfs/)
   })
 
-  it("take a volume that follows to a node that allows them, also after a job has chosen its home", async () => {
-    const world = new ProjectCluster(allowing)
-    const file = `
+  const database = (isPrivileged: boolean) => `
 services:
   db:
     image: nginx:1
-    privileged: true
+    privileged: ${isPrivileged}
     volumes: ["data:/data"]
-    pre_start: [{ command: sh -c 'echo prepared >> /data/log' }]
+    pre_start: [{ command: sh -c 'echo prepared > /data/log' }]
     deploy: { labels: { drydock.volume: follow } }
 volumes: { data: }`
-    const { code, text } = await world.deploy(file, "--timeout", "2m")
-    expect([code, text]).toEqual([0, expect.any(String)])
+
+  it.each([
+    ["has its first home there, although a job starts earlier", [true], undefined],
+    ["moves there when they are added", [false, true], "manager1"],
+  ])("need a node that allows them, and a volume that follows %s", async (_, releases, from) => {
+    const world = new ProjectCluster(allowing)
+    for (const isPrivileged of releases) {
+      const { code, text } = await world.deploy(database(isPrivileged), "--timeout", "2m")
+      expect(code, text).toBe(0)
+    }
     expect(world.shell("db", "cat /data/log")).toBe("prepared")
     const [volume] = world.cluster.request({ op: "volume.homes", name: "shop_data" }).Volumes
-    expect(volume?.LastMove).toMatchObject({ Result: "moved", From: "manager1", To: "worker1" })
+    expect([volume?.Home, volume?.LastMove?.From]).toEqual(["worker1", from])
   })
 
   it("are dropped where no node allows or has what they need, with a warning that names the remedy", async () => {
