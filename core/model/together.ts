@@ -24,6 +24,8 @@ interface Ends {
   readonly isOnHostNetwork: boolean
   /** It listens on its node's 127.0.0.1, and on no other node's. */
   readonly listensLocally: boolean
+  /** It publishes a port for programs on its own node, such as a proxy outside the project. */
+  readonly hasLoopbackPort: boolean
   readonly folders: ReadonlyArray<MountUse>
   readonly paths: ReadonlyArray<MountUse>
   readonly isJob: boolean
@@ -46,19 +48,28 @@ function findEnds(spec: ServiceSpec): Ends {
 
   // A project was written for one host. The author of a stack has chosen what spreads, and so has that of replicas.
   const expectsOneHost = Labels[earlyNamesLabel] !== undefined && !isGlobal && (isJob || replicasOf(spec) <= 1)
-  if (!expectsOneHost) return { keys, isOnHostNetwork: false, listensLocally: false, folders: [], paths: [], isJob }
+  if (!expectsOneHost)
+    return {
+      keys,
+      isOnHostNetwork: false,
+      listensLocally: false,
+      hasLoopbackPort: false,
+      folders: [],
+      paths: [],
+      isJob,
+    }
 
   const isOnHostNetwork = usesHostNetwork(spec)
-  const hasLocalPort = (EndpointSpec?.Ports ?? []).some((port) => {
-    const addresses = hostIpsOf(TaskTemplate, port)
-    const hasLoopback = addresses.length === 0 || addresses.some((ip) => parseAddress(ip)?.range() === "loopback")
-    return port.PublishMode === "host" && hasLoopback
-  })
+  const hostPorts = (EndpointSpec?.Ports ?? []).filter(({ PublishMode }) => PublishMode === "host")
+  const addresses = hostPorts.map((port) => hostIpsOf(TaskTemplate, port))
+  const hasLoopbackPort = addresses.flat().some((ip) => parseAddress(ip)?.range() === "loopback")
+  const hasOpenPort = addresses.some((ofPort) => ofPort.length === 0)
   const shared = usesOf(spec).filter(({ policy }) => policy !== "per-node")
   return {
     keys,
     isOnHostNetwork,
-    listensLocally: isOnHostNetwork || hasLocalPort,
+    listensLocally: isOnHostNetwork || hasLoopbackPort || hasOpenPort,
+    hasLoopbackPort,
     folders: shared.filter(({ kind }) => kind === "host"),
     paths: shared.filter(({ kind }) => kind === "path"),
     isJob,
@@ -80,8 +91,8 @@ export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyAr
   const ties: Array<Tie> = []
 
   if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })
-  if ((a.isOnHostNetwork && b.listensLocally) || (b.isOnHostNetwork && a.listensLocally))
-    ties.push({ kind: "loopback", isFirm: areServers })
+  const oneReachesOther = (a.isOnHostNetwork && b.listensLocally) || (b.isOnHostNetwork && a.listensLocally)
+  if (oneReachesOther || (a.hasLoopbackPort && b.hasLoopbackPort)) ties.push({ kind: "loopback", isFirm: areServers })
   for (const mine of a.folders)
     for (const theirs of b.folders)
       if ((mine.isWritable || theirs.isWritable) && overlap(mine, theirs))

@@ -38,6 +38,19 @@ describe("a group starts on one node", () => {
     expect(site.hosts()).toEqual(["worker2"])
   })
 
+  it("if two services publish ports on 127.0.0.1 for a proxy outside the project, also after each drain", async () => {
+    const { site } = await deployed({
+      web: { ...app, volumes: ["media:/media"] },
+      streaming: { ...server, ports: ["127.0.0.1:4000:80"] },
+    })
+    expect(site.hosts()).toHaveLength(1)
+    for (const host of hostNames) {
+      expect((await site.run("node", "drain", host)).code).toBe(0)
+      expect([site.hosts().length, site.containers().length]).toEqual([1, 2])
+      await site.activate(host)
+    }
+  })
+
   it("if one service reads a host folder inside one that another writes to", async () => {
     const { site } = await deployed({
       writer: { ...server, volumes: ["/srv/media:/media"], ...on("worker2") },
@@ -66,6 +79,12 @@ describe("services still spread", () => {
     })
     expect([site.hosts("app"), site.hosts("agent")]).toEqual([hostNames, hostNames])
     expect(site.hosts("a", "b")).toHaveLength(2)
+  })
+
+  it("if their ports in host mode are open to other machines", async () => {
+    const open = (published: number) => ({ ...server, ports: [{ target: 80, published, mode: "host" }] })
+    const { site } = await deployed({ app, a: open(8001), b: open(8002) })
+    expect(site.hosts()).toEqual(hostNames)
   })
 
   it("if they are in different groups", async () => {

@@ -93,7 +93,7 @@ function toCompose(service: Service, index: number, all: ReadonlyArray<Service>)
 /** Why two services cannot work apart, from the compose file alone. */
 function areTied(a: Service, b: Service): boolean {
   const roles = [a.role, b.role].sort().join(" ")
-  if (["backend proxy", "host loopback", "host host", "key key"].includes(roles)) return true
+  if (["backend proxy", "host loopback", "host host", "loopback loopback", "key key"].includes(roles)) return true
   return a.mounts.some((mine) =>
     b.mounts.some((theirs) => {
       if (isFolder(mine.name)) return isFolder(theirs.name) && (writes(mine) || writes(theirs))
