@@ -149,12 +149,7 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
   const read = [...files.map((file) => file.path), ...loaded.success.read.filter((path) => !isEnvFile(path))]
   const envFiles = [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)]
   const isObvious = isBrief && read.length + envFiles.length === 1
-  if (!isQuiet && !isObvious)
-    sayRead(
-      caller,
-      read,
-      envFiles.map((path) => shorter(caller, path)),
-    )
+  if (!isQuiet && !isObvious) sayRead(caller, read, [...new Set(envFiles.map((path) => shorter(caller, path)))])
   return loaded
 }
 

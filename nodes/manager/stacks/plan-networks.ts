@@ -14,9 +14,10 @@ import { type Remarks, refusalOf, type Step } from "./steps.ts"
 export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: Remarks): ReadonlyArray<Step> {
   for (const name of wanted.ExternalNetworks) {
     if (state.networks.some(({ Name, Id }) => Name === name || Id === name)) continue
+    const create = `'drydock network create --driver overlay ${name}'`
     const problem = state.localNetworks.includes(name)
-      ? 'it is not in the right scope: "local" instead of "swarm"'
-      : "could not be found. You need to create a swarm-scoped network before the stack is deployed"
+      ? `it is not in the right scope: "local" instead of "swarm". Run 'drydock network rm ${name}', and then ${create}`
+      : `could not be found. You need to create a swarm-scoped network before the stack is deployed. Run ${create}`
     remarks.Refusals.push({ Message: `network ${JSON.stringify(name)} is declared as external, but ${problem}` })
   }
 

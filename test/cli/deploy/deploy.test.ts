@@ -92,6 +92,26 @@ it("refuses all that cannot work in one message, before it builds", async () => 
   expect(paths).not.toContain("/build")
 })
 
+it.each([
+  ["is missing", false],
+  ["was created for one engine, as a project's README says", true],
+])("names the commands that help if an external network %s", async (_, isLocal) => {
+  const shop = new Checkout()
+  shop.save({ app: { ...sleeper, networks: ["outside"] } }, { networks: { outside: { external: true } } })
+  if (isLocal) await shop.run("network", "create", "outside")
+  for (const [, command = ""] of (await shop.deploys(1)).matchAll(/'drydock ([^']+)'/g))
+    expect(await shop.run(...command.split(" "))).toMatchObject({ code: 0 })
+  await shop.deploys()
+  expect(shop.started("app")).toHaveLength(1)
+})
+
+it("names .env once if it is also a service's env_file", async () => {
+  const shop = new Checkout()
+  shop.save({ app: { ...sleeper, env_file: ".env" } })
+  shop.write(".env", "A=1\n")
+  expect(await shop.deploys(0, "--dry-run")).toMatch(/environment from [^,]*\.env\n/)
+})
+
 it("changes nothing if a build fails", async () => {
   const shop = building({ app: { build: "app" }, other: sleeper })
   shop.write("app/Dockerfile", "FROM alpine\nRUN false\n")
