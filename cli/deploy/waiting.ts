@@ -5,8 +5,7 @@ import { imageOf } from "../../client/deploy/convert.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { taggedImage } from "../../core/image-name.ts"
 import { modeOf } from "../../core/model/defaults.ts"
-import { anchorFolder, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
-import { pathKey } from "../../core/model/project-files.ts"
+import { anchorTarget, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
@@ -109,7 +108,7 @@ function awaitedData(
         return [...policies, ...recorded].some((policy) => policy !== "per-node") && volume
       }
       case "host":
-        return own.some((use) => use.target === `${anchorFolder}/${pathKey(volume)}`) && volume
+        return own.some((use) => use.target === anchorTarget(volume)) && volume
       default:
         return false
     }

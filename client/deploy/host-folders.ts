@@ -2,7 +2,7 @@
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf } from "../../core/model/defaults.ts"
-import { anchorFolder, mountsOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -39,9 +39,8 @@ export function withHostFolders(
     labels[createPathLabel + Target] = "true"
 
     if (isPlaced || users.every(({ mount }) => mount.read_only) || policy === "per-node") continue
-    const key = pathKey(Source)
-    const target = `${anchorFolder}/${key}`
-    anchors.set(key, {
+    const target = anchorTarget(Source)
+    anchors.set(target, {
       Type: "volume",
       Source: anchorOf(namespace, Source),
       Target: target,

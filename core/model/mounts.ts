@@ -4,7 +4,7 @@ import { cleanPath } from "../go/path.ts"
 import type { Mount } from "./container-spec.ts"
 import { modeOf, replicasOf } from "./defaults.ts"
 import { sharedPathOf } from "./kept-volumes.ts"
-import { filesImageOf } from "./project-files.ts"
+import { filesImageOf, pathKey } from "./project-files.ts"
 import type { ServiceSpec } from "./service.ts"
 import type { VolumePolicy } from "./volume.ts"
 import { labelledPolicy } from "./volume-labels.ts"
@@ -67,6 +67,9 @@ export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
   TaskTemplate.ContainerSpec?.Mounts ?? []
 
 export const usesOf = (spec: ServiceSpec): ReadonlyArray<MountUse> => mountsOf(spec).map((mount) => useOf(mount, spec))
+
+/** Where the users of a host folder mount its anchor. */
+export const anchorTarget = (folder: string): string => `${anchorFolder}/${pathKey(folder)}`
 
 /** The mount that a node adds for a `VOLUME` of the image. */
 export const imageVolume = (Target: string): Mount => ({ Type: "volume", Target })

@@ -13,6 +13,7 @@ import type { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { importTarget } from "./archives.ts"
 import { acceptsNode, bindingOf, boundVolumes, liveUsers, protects } from "./binding.ts"
+import { hostFolderAdvice, hostFoldersOf } from "./host-folders.ts"
 import { endImport } from "./imports.ts"
 import { beginAttempt, reasonToLeave } from "./move-steps.ts"
 import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "./records.ts"
@@ -56,6 +57,12 @@ export function* requestMove(
     if (Move && Move.State !== "waiting") return refuse(409, `volume ${name} is being moved to ${hostOf(tx, Move.To)}`)
     if (Missing ?? NewBy) return refuse(409, `volume ${name} does not exist on ${nodeName(home)}`)
   }
+
+  // The services would start on empty folders. Only a move of an anchor itself says that the user has copied them.
+  const folders = hostFoldersOf(tx, group.volumes)
+  const advice = hostFolderAdvice(folders, target && nodeName(target))
+  if (advice && !folders.some(({ anchor }) => anchor === ID)) return refuse(409, `volume ${ID} cannot move: ${advice}`)
+
   const intent = { From: Home, Chosen: target?.ID, Verify: verify || undefined, StartedAt: tx.timestamp, Failures: 0 }
   const chosen = yield* new Targets(tx).choose(group, intent)
   if (Result.isFailure(chosen)) return refuse(409, `volume ${ID} cannot move: ${chosen.failure}`)

@@ -7,9 +7,11 @@ import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "./advice.ts"
 import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
+import { hostFolderAdvice, hostFoldersOf } from "./host-folders.ts"
 import { candidatesOf } from "./other-copies.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
 import { reconnectWaitOf } from "./recovery.ts"
+import { volumeGroupOf } from "./targets.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
 
@@ -80,11 +82,13 @@ export function reasonAfterCheck(
   return `waiting for volumes ${places} to be on one node; move one with 'drydock volume move'`
 }
 
-function closedHome(reader: Reader, task: Task, { ID, Home = "", Stuck, Move }: VolumeRecord): string | undefined {
+function closedHome(reader: Reader, task: Task, record: VolumeRecord): string | undefined {
+  const { ID, Home = "", Stuck, Move } = record
   const node = reader.get("nodes", Home)
   if (node === undefined) return undefined
   const waiting = (why: string): string => {
-    const detail = Stuck ?? Move?.Error
+    const folders = Move ? [] : hostFoldersOf(reader, volumeGroupOf(reader, record).volumes)
+    const detail = Stuck ?? Move?.Error ?? hostFolderAdvice(folders)
     return `waiting for volume ${ID} on ${nodeName(node)} (${why}${Move ? ", being moved" : ""})${detail ? `: ${detail}` : ""}`
   }
   if (task.NodeID !== undefined && task.NodeID !== Home) return waiting("excluded by constraints")

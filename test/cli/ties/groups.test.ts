@@ -174,6 +174,35 @@ describe("a new tie between running services", () => {
   })
 })
 
+describe("a service that writes to a host folder", () => {
+  const photos = { ...server, volumes: ["/srv/pictures:/originals", "storage:/storage"] }
+  const indexer = { ...server, volumes: ["storage:/storage", "index:/index"] }
+
+  it.each(["shop_storage", "shop_index"])("is not taken from it by a move of %s", async (volume) => {
+    const { site } = await deployed({ photos, indexer })
+    site.shell("photos", "echo photo >/originals/a; echo row >/storage/a")
+    const [target = ""] = hostNames.filter((host) => !site.hosts().includes(host))
+    const { code, text } = await site.run("volume", "move", volume, target)
+    site.cluster.run("30s")
+    expect([code, site.shell("photos", "cat /originals/a")]).toEqual([1, "photo"])
+    expect(text).toContain("/srv/pictures")
+
+    await site.follow(text)
+    expect([site.hosts(), site.shell("photos", "cat /storage/a")]).toEqual([[target], "row"])
+  })
+
+  it("waits in a drain, which names the folder and the command that lets it leave", async () => {
+    const { site } = await deployed({ photos, indexer })
+    const [home = ""] = site.hosts()
+    const [target = ""] = hostNames.filter((host) => host !== home)
+    const { code, text } = await site.run("node", "drain", home)
+    expect(code).toBe(1)
+    const reason = /shop_indexer.1 is pending: .*\/srv\/pictures.*/.exec(text)?.[0] ?? ""
+    await site.follow(reason.replace("NODE", target))
+    expect([site.hosts(), site.containers().length]).toEqual([[target], 2])
+  })
+})
+
 describe("a service that reads the volumes of others", () => {
   it("gets them on one node when it is added, with one move for each that is elsewhere", async () => {
     const { apps, backup } = backedUp(6)

@@ -1,0 +1,33 @@
+// A host folder is in no volume, so no move copies it. Its anchor only says on which node it is.
+
+import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { liveUsers } from "./binding.ts"
+
+export interface HostFolder {
+  readonly path: string
+  /** The name of the empty volume that stands for it. */
+  readonly anchor: string
+}
+
+/** The host folders whose anchors are among these volumes. */
+export function hostFoldersOf(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): ReadonlyArray<HostFolder> {
+  return volumes.flatMap((record) => {
+    const paths = liveUsers(reader, record).flatMap(({ service, claim }) =>
+      usesOf(service.Spec).flatMap(({ kind, volume = "" }) =>
+        kind === "host" && anchorTarget(volume) === claim.mount.Target ? volume : [],
+      ),
+    )
+    return [...new Set(paths)].map((path) => ({ path, anchor: record.ID }))
+  })
+}
+
+/** Why a group stays on its node, and how to move it. Undefined if no host folder holds it. */
+export function hostFolderAdvice(folders: ReadonlyArray<HostFolder>, target = "NODE"): string | undefined {
+  const [first] = folders
+  if (first === undefined) return undefined
+  const paths = folders.map(({ path }) => path).join(", ")
+  const remedy = `Copy the files yourself, and then run 'drydock volume move ${first.anchor} ${target}'`
+  return `it belongs with ${paths} on its node, which no move copies. ${remedy}`
+}
