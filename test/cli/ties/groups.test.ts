@@ -38,6 +38,19 @@ describe("a group starts on one node", () => {
     expect(site.hosts()).toEqual(["worker2"])
   })
 
+  it("if two services publish ports on 127.0.0.1 for a proxy outside the project, also after each drain", async () => {
+    const { site } = await deployed({
+      web: { ...app, volumes: ["media:/media"] },
+      streaming: { ...server, ports: ["127.0.0.1:4000:80"] },
+    })
+    expect(site.hosts()).toHaveLength(1)
+    for (const host of hostNames) {
+      expect((await site.run("node", "drain", host)).code).toBe(0)
+      expect([site.hosts().length, site.containers().length]).toEqual([1, 2])
+      await site.activate(host)
+    }
+  })
+
   it("if one service reads a host folder inside one that another writes to", async () => {
     const { site } = await deployed({
       writer: { ...server, volumes: ["/srv/media:/media"], ...on("worker2") },
@@ -66,6 +79,12 @@ describe("services still spread", () => {
     })
     expect([site.hosts("app"), site.hosts("agent")]).toEqual([hostNames, hostNames])
     expect(site.hosts("a", "b")).toHaveLength(2)
+  })
+
+  it("if their ports in host mode are open to other machines", async () => {
+    const open = (published: number) => ({ ...server, ports: [{ target: 80, published, mode: "host" }] })
+    const { site } = await deployed({ app, a: open(8001), b: open(8002) })
+    expect(site.hosts()).toEqual(hostNames)
   })
 
   it("if they are in different groups", async () => {
@@ -166,6 +185,35 @@ describe("a new tie between running services", () => {
     site.declare(services(app.ports))
     expect(await site.deploys()).toContain("that no move takes along")
     expect((await site.run("why", "shop")).text).not.toContain("volume move")
+  })
+})
+
+describe("a service that writes to a host folder", () => {
+  const photos = { ...server, volumes: ["/srv/pictures:/originals", "storage:/storage"] }
+  const indexer = { ...server, volumes: ["storage:/storage", "index:/index"] }
+
+  it.each(["shop_storage", "shop_index"])("is not taken from it by a move of %s", async (volume) => {
+    const { site } = await deployed({ photos, indexer })
+    site.shell("photos", "echo photo >/originals/a; echo row >/storage/a")
+    const [target = ""] = hostNames.filter((host) => !site.hosts().includes(host))
+    const { code, text } = await site.run("volume", "move", volume, target)
+    site.cluster.run("30s")
+    expect([code, site.shell("photos", "cat /originals/a")]).toEqual([1, "photo"])
+    expect(text).toContain("/srv/pictures")
+
+    await site.follow(text)
+    expect([site.hosts(), site.shell("photos", "cat /storage/a")]).toEqual([[target], "row"])
+  })
+
+  it("waits in a drain, which names the folder and the command that lets it leave", async () => {
+    const { site } = await deployed({ photos, indexer })
+    const [home = ""] = site.hosts()
+    const [target = ""] = hostNames.filter((host) => host !== home)
+    const { code, text } = await site.run("node", "drain", home)
+    expect(code).toBe(1)
+    const reason = /shop_indexer.1 is pending: .*\/srv\/pictures.*/.exec(text)?.[0] ?? ""
+    await site.follow(reason.replace("NODE", target))
+    expect([site.hosts(), site.containers().length]).toEqual([[target], 2])
   })
 })
 
