@@ -14,6 +14,7 @@ import { jobOptions, releaseFlags, timeoutOf } from "../stack/wait.ts"
 import { withParts } from "../written.ts"
 import { showAddresses } from "./addresses.ts"
 import { prepareDeployment, submitOptions } from "./deployment.ts"
+import { checkImageVolumes } from "./image-volumes.ts"
 import { importNewSeeds } from "./new-seeds.ts"
 import { waitForProject } from "./outcome.ts"
 import { previewFor, projectPlanLines } from "./plan.ts"
@@ -55,6 +56,7 @@ export const command = define({
     const deployment = await prepareDeployment(cli, { ...flags, services: args, timeout_ms })
     const origin = await originOf(cli.env, deployment.loaded.directory)
     const built = await buildAndShip(cli, deployment, { dryRun, lines, timeout_ms })
+    await checkImageVolumes(cli, built, lines)
     const { specs } = built
     const showPlan = (plan: Deployed): void => {
       // The answer to the commit has the same warnings.

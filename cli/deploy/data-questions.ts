@@ -46,7 +46,9 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
       finding.Kind === "swaps" ? `, and get ${successor ? asPath(successor) : finding.With} there` : ""
     const isUnrecorded = unrecorded.some(({ Name }) => Name === Volume)
     const unchanged = finding.Kind === "swaps" ? "without the new mount" : "with the old mount"
-    const advice = isUnrecorded ? `first deploy once ${unchanged}` : howToMount(name, path !== undefined)
+    const isDropped = finding.Kind === "loses" && origin?.Kind === "anonymous"
+    const mount = isDropped ? `add ${Target} to its volumes` : howToMount(name, path !== undefined)
+    const advice = isUnrecorded ? `first deploy once ${unchanged}` : mount
     const loss = `${service} would lose its data in ${Target}${replacement}. To keep it, ${advice}`
     const { message, hint, question } = undecided(name, loss, ["detach"])
     return { ...refusalAt(loaded, ["services", service, "volumes"], message, hint), question }

@@ -61,6 +61,8 @@ export interface Request extends ChoiceFlags {
 
 export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPaths {
   readonly volumes: ReadonlyArray<ShownVolume>
+  /** The answers of --path, and those from the terminal. */
+  readonly flagged: Answers
   readonly loaded: DeployableProject
   readonly nodes: ReadonlyArray<Node>
   readonly deployed: ReadonlyArray<ServiceSpec>
@@ -185,7 +187,7 @@ async function prepare(
   const leakedSecrets = await storedBuildSecrets(cli, loaded)
   deadline.checkInterrupt()
   const hasWorked = Releases.some(({ Outcome }) => [undefined, "good", "failed later"].includes(Outcome?.State))
-  return { ...options, after, hasWorked, volumes, images, held, leakedSecrets, draft: specs, ignored }
+  return { ...options, after, hasWorked, volumes, flagged, images, held, leakedSecrets, draft: specs, ignored }
 }
 
 async function presentServices({ engine, now }: Cli, stack: string): Promise<ReadonlyArray<PresentService>> {

@@ -8,7 +8,8 @@ import { modeOf } from "../../core/model/defaults.ts"
 import { anchorFolder, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { descope } from "../../core/model/stack.ts"
+import { descope, stackNameOf } from "../../core/model/stack.ts"
+import { connectedTo, tiesBetween } from "../../core/model/together.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
@@ -37,16 +38,19 @@ export async function showWaiting(
   // A service that is constrained to one node cannot fail over with any label.
   const isPinned = ({ TaskTemplate }: ServiceSpec): boolean =>
     nodes.length > 1 && nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), node)).length < 2
-  const candidates = specs.services.filter(
-    (spec) => modeOf(spec) === "replicated" && !isPinned(spec) && !(deployed.length > 0 && isKept(spec.Name)),
-  )
+  const mayFailOver = (spec: ServiceSpec): boolean => modeOf(spec) === "replicated" && !isPinned(spec)
+  const candidates = specs.services.filter((spec) => mayFailOver(spec) && !(deployed.length > 0 && isKept(spec.Name)))
   if (candidates.length === 0) return
 
   const declaredBy = await declaredVolumes(cli, built, candidates)
-  const phrases = candidates.flatMap((spec) => {
+  const dataNow = (spec: ServiceSpec) =>
+    awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built)
+  const dataBefore = (spec: ServiceSpec) => awaitedData(spec, recordedTargets(built, spec), deployed, built)
+
+  const phrases = specs.services.filter(mayFailOver).flatMap((spec) => {
     const before = deployed.find(({ Name }) => Name === spec.Name)
-    const known = before ? awaitedData(before, recordedTargets(built, before), deployed, built) : []
-    const awaited = awaitedData(spec, declaredBy(spec) ?? [], specs.services, built)
+    const known = before ? neededBy(before, deployed, dataBefore) : []
+    const awaited = neededBy(spec, specs.services, dataNow)
     const isNews = awaited.some((name) => !known.includes(name))
 
     const mayDeclare = !declaredBy(spec) && !before && spec.Labels?.[volumeLabel] !== "per-node"
@@ -56,6 +60,22 @@ export async function showWaiting(
   if (phrases.length === 0) return
   const advice = `To let a service fail over without its data, add "${volumeLabel}: per-node" to its deploy.labels`
   cli.err(linesOf([`If its node is lost, ${phrases.join("; ")}. ${advice}`]))
+}
+
+/** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */
+function neededBy(
+  spec: ServiceSpec,
+  stack: ReadonlyArray<ServiceSpec>,
+  dataOf: (spec: ServiceSpec) => ReadonlyArray<string>,
+): ReadonlyArray<string> {
+  const own = dataOf(spec)
+  if (own.length > 0) return own
+  const group = connectedTo(spec, (member) =>
+    stack.filter((other) => tiesBetween(member, other).some(({ isFirm }) => isFirm)),
+  )
+  return group
+    .filter((member) => dataOf(member).length > 0)
+    .map((member) => descope(stackNameOf(member) ?? "", member.Name))
 }
 
 /** Looks up the images of these services. A service's volumes are undefined if neither the builder nor a node has its image. */
@@ -79,7 +99,7 @@ async function declaredVolumes(
   }
 }
 
-const recordedTargets = ({ volumes }: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> =>
+export const recordedTargets = ({ volumes }: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> =>
   volumes.flatMap(({ Origin }) => (Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : []))
 
 /** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */

@@ -46,7 +46,14 @@ export const factsIn = (volumes: ReadonlyArray<TaskVolume> = []): number =>
 
 /** What a recorded volume stands for, if no spec names it. */
 export type VolumeOrigin = { readonly Stack?: string | undefined } & (
-  | { readonly Kind: "anonymous"; readonly Service: string; readonly Slot: number; readonly Target: string }
+  | {
+      readonly Kind: "anonymous"
+      readonly Service: string
+      readonly Slot: number
+      readonly Target: string
+      /** The last images whose tasks have mounted it. Leaders before 0.7.0 do not note them. */
+      readonly Images?: ReadonlyArray<string> | undefined
+    }
   | {
       /** "path": the path's data. "stray": another written copy, whose changes it still lacks. "merged": it has them. */
       readonly Kind: "path" | "stray" | "merged"

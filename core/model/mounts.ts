@@ -38,6 +38,8 @@ export interface MountUse {
   readonly isWritable: boolean
   /** Its target is for dependencies, which must come from each new image, or for temporary files. */
   readonly isDisposable: boolean
+  /** It shows a node's disk. That includes system paths such as `/`, but no socket or device. */
+  readonly isOnHostDisk: boolean
   /** What the service asks for. Undefined leaves it to the volume's other users, and to the cluster's default. */
   readonly policy: VolumePolicy | undefined
 }
@@ -45,8 +47,8 @@ export interface MountUse {
 export const anchorFolder = "/.drydock-host"
 
 const disposableTarget = /\/(node_modules|vendor|\.?venv)$|^(\/var)?\/(tmp|run)$/
-const systemPath =
-  /^\/$|^\/(dev|proc|sys|run|var\/run|lib\/modules|var\/lib\/docker(?!\/volumes\/.)|etc\/(localtime|timezone))(\/|$)|\.sock$/
+const pathWithoutData = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/
+const systemFolder = /^\/$|^\/(lib\/modules|var\/lib\/docker(?!\/volumes\/.))(\/|$)/
 
 /** Classifies a mount. Without the spec of its service, it has no policy. */
 export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
@@ -59,6 +61,7 @@ export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
     volume: mount.Source || sharedPathOf(mount),
     isWritable: !mount.ReadOnly,
     isDisposable: disposableTarget.test(target),
+    isOnHostDisk: (mount.Type ?? "bind") === "bind" && !pathWithoutData.test(mount.Source ?? ""),
     policy: spec && policyOf(spec, kind, target),
   }
 }
@@ -75,7 +78,7 @@ function kindOf(mount: Mount, target: string): MountKind {
   const { Type = "bind", Source = "", VolumeOptions } = mount
   if (Type === "tmpfs") return "tmpfs"
   if (Type === "npipe") return "system"
-  if (Type === "bind") return systemPath.test(Source) ? "system" : "host"
+  if (Type === "bind") return pathWithoutData.test(Source) || systemFolder.test(Source) ? "system" : "host"
 
   if (!Source && sharedPathOf(mount) !== undefined) return "path"
   if (!Source && filesImageOf(mount) !== undefined) return "files"

@@ -9,7 +9,7 @@ import { newestOf } from "../tasks.ts"
 export const writesToHost = (spec: TaskSpec | undefined): boolean =>
   (spec?.ContainerSpec?.Mounts ?? [])
     .map((mount) => useOf(mount))
-    .some(({ kind, isWritable }) => kind === "host" && isWritable)
+    .some(({ isOnHostDisk, isWritable }) => isOnHostDisk && isWritable)
 
 /** The node on which the only replica of a service last ran, if it can write to a folder of its host. */
 export function nodeWithFolder(reader: Reader, task: Task): string | undefined {

@@ -1,10 +1,10 @@
 // What a manager knows of a stack's data.
 
 import { collect, each, type Work } from "../../../core/files/work.ts"
-import { fromRfc3339 } from "../../../core/instant.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
-import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isTerminal } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
@@ -32,17 +32,23 @@ export function* dataFactsOf(reader: Reader, stack: string): Work<DataFacts> {
   }
 }
 
-/** The anonymous volumes at targets where none was recorded until this release was replaced. */
-export function anonymousSince(reader: Reader, { Stack, Release, Services }: ReleaseRecord): ReadonlyArray<string> {
-  const successor = releasesOf(reader, Stack).find((record) => record.Release.Number > Release.Number)
-  if (successor === undefined) return []
-  const isLater = ({ CreatedAt }: VolumeRecord): boolean => fromRfc3339(CreatedAt) > fromRfc3339(successor.CreatedAt)
-  const targetOf = ({ Origin }: VolumeRecord) => (Origin?.Kind === "anonymous" ? Origin.Target : undefined)
-
-  // Without the label, the release's volumes were not recorded.
-  return Services.filter(({ Labels }) => hasKeepLabel(Labels)).flatMap(({ Name }) => {
-    const records = reader.find("volumes", "origin", Name)
-    const known = records.filter((record) => !isLater(record)).map(targetOf)
-    return records.filter((record) => !known.includes(targetOf(record))).map(({ ID }) => ID)
-  })
+/** For a rollback. Its images have run before, so one that has never had an anonymous volume does not declare it. */
+export function hasMounted(reader: Reader, { Name, Labels, TaskTemplate }: ServiceSpec, target: string): boolean {
+  const images = reader
+    .find("volumes", "origin", Name)
+    .flatMap(({ Origin }) => (Origin?.Kind === "anonymous" && Origin.Target === target ? (Origin.Images ?? []) : []))
+  // Without the label, its tasks have reported no volumes.
+  return !hasKeepLabel(Labels) || images.includes(TaskTemplate.ContainerSpec?.Image ?? "")
 }
+
+/** For a rollback from the present specs. A task of an earlier release may still run, if its successor cannot start. */
+export const declaredSoFar = (reader: Reader): NonNullable<DataFacts["declares"]> => ({
+  before: (spec, target) => hasMounted(reader, spec, target) || isMountedNow(reader, spec, target),
+  after: (spec, target) => hasMounted(reader, spec, target),
+})
+
+const isMountedNow = (reader: Reader, { Name }: ServiceSpec, target: string): boolean =>
+  reader
+    .find("services", "name", Name)
+    .flatMap(({ ID }) => reader.find("tasks", "service", ID))
+    .some(({ Status }) => !isTerminal(Status.State) && Status.Volumes?.some(({ Target }) => Target === target))

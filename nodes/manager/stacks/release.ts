@@ -22,7 +22,7 @@ import type { ControlContext } from "../controlapi/context.ts"
 import { renderNetwork } from "../controlapi/render-network.ts"
 import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
-import { anonymousSince, dataFactsOf } from "./known-data.ts"
+import { dataFactsOf, declaredSoFar } from "./known-data.ts"
 import { removalRefusals } from "./migrations.ts"
 import { guardedServices, recordOutsideChanges } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
@@ -167,7 +167,7 @@ function* planFor(
   if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
 
   const wanted = wantedBy(tx, target.success)
-  const data = { ...state.data, addedSince: anonymousSince(tx, target.success) }
+  const data = { ...state.data, declares: declaredSoFar(tx) }
   const plan = yield* planStack(wanted, { ...state, data }, { prune: true, rerunJobs: request.rerunJobs === true })
   const { Number: Restores, Commit = "" } = target.success.Release
   const Warnings = [...removedFiles(tx, target.success), ...plan.Warnings]

@@ -13,6 +13,8 @@ export interface PresentService {
   readonly Endpoint?: Endpoint
 }
 
+type DeclaresVolume = (spec: ServiceSpec, target: string) => boolean
+
 /** What is known of the data of a stack's services. */
 export interface DataFacts {
   readonly volumes: ReadonlyArray<ShownVolume>
@@ -20,8 +22,8 @@ export interface DataFacts {
   readonly nodes: ReadonlyArray<NodeAttributes>
   /** Services whose every task was refused by its node, so that they have written nothing. */
   readonly neverRan?: ReadonlyArray<string>
-  /** For a rollback: the anonymous volumes that the restored release did not have, so that its images may lack them. */
-  readonly addedSince?: ReadonlyArray<string>
+  /** No spec shows the volumes of its image. Without these facts, each image counts as declaring all that are recorded. */
+  readonly declares?: { readonly before: DeclaresVolume; readonly after: DeclaresVolume }
 }
 
 /** What the planner knows of a cluster. A manager reads it from its store, and a client from the Engine API. */

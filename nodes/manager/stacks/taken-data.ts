@@ -38,14 +38,15 @@ export function takenData(before: Specs, after: Specs, facts: DataFacts): Readon
 }
 
 function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): ReadonlyArray<TakenData> {
-  if (!context.addedSince?.length && isEqualSpec(mountsOf(before), mountsOf(after))) return []
+  const { declares } = context
+  if (declares === undefined && isEqualSpec(mountsOf(before), mountsOf(after))) return []
 
   // The volumes that the image declares are in no spec, so only their records show them.
-  const declared = anonymousOf(before, context).flatMap(({ Name, Target }) =>
-    usesOf(before).some(({ target }) => target === Target) ? [] : { Name, Target },
-  )
+  const declared = anonymousOf(before, context)
+    .filter(({ Target }) => !usesOf(before).some(({ target }) => target === Target))
+    .filter(({ Target }) => declares?.before(before, Target) ?? true)
   const hasSameImage = before.TaskTemplate.ContainerSpec?.Image === after.TaskTemplate.ContainerSpec?.Image
-  const stillDeclared = declared.filter(({ Name }) => hasSameImage || !context.addedSince?.includes(Name))
+  const stillDeclared = declared.filter(({ Target }) => hasSameImage || (declares?.after(after, Target) ?? true))
   const had = placesOf(before, declared, context)
   const has = placesOf(after, stillDeclared, context)
 
@@ -80,8 +81,8 @@ function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: C
 
 /** For a place that changes without leaving data behind. Undefined if that does not matter. */
 function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
-  if ([old, next].some((place) => place && holdsNoData(place))) return undefined
-  if (mayBeWritten(old) && next && hasRun && old?.kind !== "anonymous") return "data"
+  if (old?.kind === "anchor" || next?.kind === "anchor") return undefined
+  if (old && next && mayBeWritten(old) && hasRun && isMeantForData(old)) return "data"
   // A new volume may cover files that the cluster knows nothing of.
   if (mayBeWritten(old) || (next?.isWritable && next.mount.Source)) return "possible data"
   if (old === undefined || next === undefined) return (old ?? next)?.isWritable ? "files" : undefined
@@ -90,8 +91,9 @@ function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolea
   return areShared || old.mount.Source || next.mount.Source ? "files" : undefined
 }
 
-const holdsNoData = ({ kind, isDisposable, target }: Place): boolean =>
-  kind === "anchor" || isDisposable || target.endsWith(".sock")
+/** A deploy swaps the others unasked: its author has written that edit. */
+const isMeantForData = ({ kind, isDisposable, target }: Place): boolean =>
+  kind !== "anonymous" && !isDisposable && !target.endsWith(".sock")
 
 /** The nodes report on mounts without a name. Of the others, nobody knows what they hold. */
 const mayBeWritten = (place: Place | undefined): boolean =>

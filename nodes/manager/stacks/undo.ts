@@ -8,7 +8,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { anonymousSince, dataFactsOf } from "./known-data.ts"
+import { dataFactsOf, hasMounted } from "./known-data.ts"
 import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
 import { wantedBy } from "./rollback.ts"
 import { takenData } from "./taken-data.ts"
@@ -43,9 +43,8 @@ function* furtherEffect(
   const { Skipped = [], UndoFor = [] } = trialOf(failed)
 
   // What only the failed release has added goes with it.
-  const ofFailed = anonymousSince(reader, before)
-  const addedSince = anonymousSince(reader, target).filter((name) => !ofFailed.includes(name))
-  const facts = { ...(yield* dataFactsOf(reader, failed.Stack)), addedSince }
+  const declares = (spec: ServiceSpec, path: string): boolean => hasMounted(reader, spec, path)
+  const facts = { ...(yield* dataFactsOf(reader, failed.Stack)), declares: { before: declares, after: declares } }
   const taken = takenData(before.Services, wantedBy(reader, target).Services, facts).find(
     ({ Stake }) => Stake !== "files",
   )

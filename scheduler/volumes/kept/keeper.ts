@@ -1,5 +1,6 @@
 import { each, scan, type Work } from "../../../core/files/work.ts"
 import { cleanPath } from "../../../core/go/path.ts"
+import { limits } from "../../../core/limits.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { factsIn, sharedPathOf, type VolumeOrigin } from "../../../core/model/kept-volumes.ts"
 import { useOf } from "../../../core/model/mounts.ts"
@@ -96,18 +97,28 @@ function recordAnonymous(tx: Transaction, service: Service, task: Task): void {
 
   for (const { Name, Target } of Status.Volumes ?? []) {
     if (Target === undefined) continue
+    const known = anonymousOfSlot(tx, service, Slot).get(Target)
+    const earlier = known?.Origin?.Kind === "anonymous" ? known.Origin : undefined
+    const Images = withImage(earlier?.Images, specOf(tx, task)?.ContainerSpec?.Image)
     const Origin = {
       Kind: "anonymous",
       Stack: stackNameOf(service.Spec),
       Service: service.Spec.Name,
       Slot,
       Target,
+      Images,
     } as const
-    const known = anonymousOfSlot(tx, service, Slot).get(Target)
     if (known === undefined && tx.get("volumes", Name) === undefined) createRecord(tx, task, Name, Origin)
     else if (known?.ID === Name && isDesiredRunning(task)) changeVolume(tx, Name, { Origin })
+    else if (known && earlier) changeVolume(tx, known.ID, { Origin: { ...earlier, Images } })
   }
 }
+
+/** Enough for all releases that a rollback can name. */
+const images_max = 2 * limits.releases
+
+const withImage = (images: ReadonlyArray<string> = [], image = ""): ReadonlyArray<string> =>
+  images.includes(image) ? images : [...images, image].slice(-images_max)
 
 /** The first written copy of a path becomes its data. Returns the services that may still run on other copies. */
 function recordPaths(tx: Transaction, task: Task): ReadonlyArray<Service> {

@@ -57,6 +57,16 @@ describe("an automatic rollback past a release that failed later", () => {
     expect(shop.shell("web", "cat /data/photo")).toBe("photo")
   })
 
+  it.each(["/tmp", "/app/vendor", "/app/node_modules"])(
+    "stops before it unmounts a named volume at %s",
+    async (path) => {
+      const web = writing(`uploads:${path}`)
+      const before = { ...writing(`other:${path}`), deploy: { labels: { "drydock.volume": "per-node" } } }
+      const shop = await deployed({ web: before, worker: server }, { web: { ...before, ...web }, worker: crashingLate })
+      expect(await failAgain(shop, { ...before, ...web }, 2)).toContain("would also change the volumes of shop_web")
+    },
+  )
+
   it("goes on if nobody has written to the path that it unmounts", async () => {
     const web = writing("./uploads:/data")
     const shop = await deployed({ web: server, worker: server }, { web, worker: crashingLate })
@@ -84,6 +94,25 @@ describe("a rollback", () => {
 
   it.each(withUploads)("asks before it unmounts %s", async (_, web) => {
     await expectQuestion(await deployed({ web: server }, { web }))
+  })
+
+  it("asks before it unmounts a folder of the node at /tmp", async () => {
+    const shop = await deployed({ web: server }, { web: writing("/srv/uploads:/tmp") })
+    expect((await shop.run("stack", "rollback", "shop")).text).toContain("--change-volumes")
+  })
+
+  it("judges an image by the volumes that it has had, however old they are", async () => {
+    const redis = { web: { ...server, image: "redis:alpine" } }
+    const shop = await deployed(redis)
+    shop.save({ web: server })
+    await shop.deploys(0, "--path", /--path (\S+=detach)/.exec(await shop.deploys(1))?.[1] ?? "")
+    shop.save({ web: { ...server, image: "busybox" } })
+    await shop.deploys()
+    expect((await shop.run("stack", "rollback", "shop")).code).toBe(0)
+
+    shop.save(redis)
+    await shop.deploys()
+    await expectQuestion(shop)
   })
 
   describe.each([
@@ -115,6 +144,31 @@ describe("a deploy", () => {
     const [, answer = ""] = /--path (\S+=detach)/.exec(await shop.deploys(1)) ?? []
     expect(shop.shell("web", "cat /data/photo")).toBe("photo")
     await shop.deploys(0, "--path", answer)
+  })
+
+  it("asks before a pulled image drops a volume, and its advice keeps the data", async () => {
+    const shop = await deployed({ web: { ...server, image: "redis:7" } }, { web: { ...server, image: "redis:alpine" } })
+    upload(shop)
+    shop.save({ web: server })
+    expect(await shop.deploys(1)).toContain("web would lose its data in /data")
+    expect(await shop.deploys(1, "--dry-run")).toContain("add /data to its volumes")
+    shop.save({ web: writing("/data") })
+    await shop.deploys()
+    expect(shop.shell("web", "cat /data/photo")).toBe("photo")
+  })
+
+  it("asks once before a built image drops a volume", async () => {
+    const shop = new Checkout({ workers: 1 })
+    shop.save({ web: { ...server, image: undefined, build: "." } })
+    shop.write("Dockerfile", "FROM alpine\nVOLUME /data/\n")
+    await shop.deploys()
+    upload(shop)
+    shop.write("Dockerfile", "FROM alpine\nENV A=1\n")
+    const [, answer = ""] = /--path (\S+=detach)/.exec(await shop.deploys(1)) ?? []
+    expect(shop.shell("web", "cat /data/photo")).toBe("photo")
+    await shop.deploys(0, "--path", answer)
+    shop.write("Dockerfile", "FROM alpine\nENV A=2\n")
+    await shop.deploys()
   })
 
   it("asks when the other writer of a volume is pruned", async () => {

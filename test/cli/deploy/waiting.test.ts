@@ -52,3 +52,16 @@ it("a service that may run on only one node is not told to fail over", async () 
   shop.save({ cache })
   expect(waitingIn(await shop.deploys())).toBeUndefined()
 })
+
+it("a service without data is named with the member of its group that has some", async () => {
+  const shop = new Checkout({ workers: 2 })
+  const deploy = { ...onWorker, labels: { "drydock.together.front": "true" } }
+  const proxy = { ...server, deploy }
+  shop.save({ proxy, db: { ...server, deploy } })
+  expect(waitingIn(await shop.deploys())).toBeUndefined()
+
+  shop.save({ proxy, db: { ...db, deploy } }, { volumes })
+  expect(waitingIn(await shop.deploys())).toBe("db waits for shop_rows; proxy waits for db")
+  shop.save({ proxy: { ...proxy, environment: { A: 1 } }, db: { ...db, deploy } }, { volumes })
+  expect(waitingIn(await shop.deploys())).toBeUndefined()
+})

@@ -72,16 +72,19 @@ describe("services with the same label drydock.together.KEY", () => {
   })
 })
 
-it("a task returns to the host folder that it writes to, but does not wait for a node that is down", () => {
-  const Mounts = [{ Type: "bind", Source: "/srv/data", Target: "/data" }] as const
-  const { cluster, hosts } = running(withTask(plain("db"), { ContainerSpec: { Mounts } }))
-  const [first = ""] = hosts()
-  cluster.createService(withTask(plain("busy", 3), pinnedTo(first)))
-  for (const Command of [["false"], ["sleep", "1d"]]) {
-    cluster.updateService("db", (spec) => withTask(spec, { ContainerSpec: { Command } }))
-    cluster.run(seconds(60))
-  }
-  expect(hosts()).toEqual([first])
-  cluster.crash(first)
-  expect(hosts()).not.toContain(first)
-})
+it.each(["/srv/data", "/", "/var/lib/docker"])(
+  "a task returns to the host folder %s, but does not wait for a node that is down",
+  (Source) => {
+    const Mounts = [{ Type: "bind", Source, Target: "/data" }] as const
+    const { cluster, hosts } = running(withTask(plain("db"), { ContainerSpec: { Mounts } }))
+    const [first = ""] = hosts()
+    cluster.createService(withTask(plain("busy", 3), pinnedTo(first)))
+    for (const Command of [["false"], ["sleep", "1d"]]) {
+      cluster.updateService("db", (spec) => withTask(spec, { ContainerSpec: { Command } }))
+      cluster.run(seconds(60))
+    }
+    expect(hosts()).toEqual([first])
+    cluster.crash(first)
+    expect(hosts()).not.toContain(first)
+  },
+)
