@@ -4,8 +4,9 @@ import { scan, type Work } from "../core/files/work.ts"
 import { containerKeysOf } from "../core/model/carried/container-keys.ts"
 import { hasKeepLabel } from "../core/model/kept-volumes.ts"
 import { type MountKind, useOf } from "../core/model/mounts.ts"
+import type { Node } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
-import type { Task } from "../core/model/task.ts"
+import { hostnamesFeature, type Task } from "../core/model/task.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { type Reader, specOf } from "../core/store/reader.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
@@ -27,6 +28,8 @@ export class HostnameKeeper implements ControlLoop {
     if (first) yield* scan(tx.all("services"), ({ ID }) => services.add(ID))
     yield* scan(changes, ({ table, id, before, after }) => {
       if (table === "services" && before && before.Spec !== after?.Spec) services.add(id)
+      if (table === "nodes" && keepsNames(after) && !keepsNames(before))
+        for (const { ServiceID } of tx.find("tasks", "node", id)) services.add(ServiceID)
       if (table !== "tasks" || !after?.Status.ContainerStatus?.ContainerID || before?.Status === after.Status) return
       const service = tx.get("services", after.ServiceID)
       if (service && lacksName(tx, service, after)) services.add(service.ID)
@@ -40,8 +43,10 @@ export class HostnameKeeper implements ControlLoop {
         const other = latest.get(replicaOf(task))
         if (lacksName(tx, service, task)) latest.set(replicaOf(task), (other && newestOf([other, task])) ?? task)
       })
-      if (latest.size === 0) continue
-      const names = [...latest].map(([replica, task]) => [replica, shortIdOf(task)])
+      const names = [...latest]
+        .filter(([, task]) => keepsNames(tx.get("nodes", task.NodeID ?? "")))
+        .map(([replica, task]) => [replica, shortIdOf(task)])
+      if (names.length === 0) continue
       tx.update("services", { ...service, Hostnames: { ...service.Hostnames, ...Object.fromEntries(names) } })
     }
   }
@@ -52,6 +57,9 @@ export function keptHostname(service: Service | undefined, spec: TaskSpec, task:
   const name = service?.Hostnames?.[replicaOf(task)]
   return name && mayKeepName(spec) ? name : undefined
 }
+
+/** An older node names each container anew. Once it is upgraded, the last of those names counts. */
+const keepsNames = (node: Node | undefined): boolean => node?.Features?.includes(hostnamesFeature) ?? false
 
 const replicaOf = ({ Slot, NodeID }: Task): string => String(Slot ?? NodeID)
 

@@ -17,13 +17,15 @@ import { dataQuestions } from "./data-questions.ts"
 import { findOnNodes } from "./moved-tags.ts"
 import { Unanswered, withAnswers } from "./questions.ts"
 import type { BuiltDeployment } from "./shipments.ts"
-import { recordedTargets } from "./waiting.ts"
 
 /** Asks before an image takes an anonymous volume from its service. */
 export async function checkImageVolumes(cli: Cli, built: BuiltDeployment, lines: LiveLines): Promise<void> {
   const { specs, deployed, held, nodes, volumes } = built
   const reliesOnImage = (spec: ServiceSpec): boolean =>
-    recordedTargets(built, spec).some((path) => !usesOf(spec).some(({ target }) => target === path))
+    volumes.some(({ Origin }) => {
+      if (Origin?.Kind !== "anonymous" || Origin.Service !== spec.Name) return false
+      return !usesOf(spec).some(({ target }) => target === Origin.Target)
+    })
   const wanted = specs.services.filter((spec) => !held.has(spec.Name) && reliesOnImage(spec))
   const present = deployed.filter(({ Name }) => wanted.some((spec) => spec.Name === Name))
   if (present.length === 0) return

@@ -99,8 +99,14 @@ async function declaredVolumes(
   }
 }
 
-export const recordedTargets = ({ volumes }: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> =>
-  volumes.flatMap(({ Origin }) => (Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : []))
+/** The anonymous volumes that a service had before this deploy. Those of a release that was undone do not count. */
+function recordedTargets({ volumes, deployed }: BuiltDeployment, { Name }: ServiceSpec): ReadonlyArray<string> {
+  const [image = ""] = deployed.filter((spec) => spec.Name === Name).map(imageOf)
+  return volumes.flatMap(({ Origin }) => {
+    if (Origin?.Kind !== "anonymous" || Origin.Service !== Name) return []
+    return (Origin.Images?.includes(image) ?? true) ? Origin.Target : []
+  })
+}
 
 /** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
 function awaitedData(

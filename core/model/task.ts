@@ -38,6 +38,9 @@ export interface TaskStatus {
 /** In `Node.Features`: its agent answers `Task.Prefetch`. */
 export const prefetchFeature = "prefetch"
 
+/** In the `Features` of a node that gives a container the host name of its assignment. */
+export const hostnamesFeature = "hostnames"
+
 /**
  * A task as stored. Its spec is the TaskTemplate of ServiceID at SpecVersion, stored once in the table "specs" (see
  * SpecRecord); the API joins them. Tasks of global services have no Slot.

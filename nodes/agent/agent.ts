@@ -4,7 +4,7 @@ import { keepFeature } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import { releasesFeature } from "../../core/model/stack.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
-import { prefetchFeature } from "../../core/model/task.ts"
+import { hostnamesFeature, prefetchFeature } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import { volumesFeature } from "../../core/model/volume.ts"
 import { archivesFeature } from "../../core/model/volume-import.ts"
@@ -256,7 +256,15 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
       ...(this.#offersTasks && this.#tasks.offer()),
       ...(this.#volumes && {
-        features: [volumesFeature, marksFeature, releasesFeature, prefetchFeature, keepFeature, archivesFeature],
+        features: [
+          volumesFeature,
+          marksFeature,
+          releasesFeature,
+          prefetchFeature,
+          keepFeature,
+          archivesFeature,
+          hostnamesFeature,
+        ],
       }),
     }
   }

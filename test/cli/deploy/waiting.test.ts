@@ -65,3 +65,13 @@ it("a service without data is named with the member of its group that has some",
   shop.save({ proxy: { ...proxy, environment: { A: 1 } }, db: { ...db, deploy } }, { volumes })
   expect(waitingIn(await shop.deploys())).toBeUndefined()
 })
+
+it("a volume that only a failed release has had is new when it comes back", async () => {
+  const shop = new Checkout({ workers: 2 })
+  shop.save({ cache: server })
+  await shop.deploys()
+  shop.save({ cache: { ...cache, command: "false" } })
+  await shop.deploys(4)
+  shop.save({ cache })
+  expect(waitingIn(await shop.deploys())).toBe("cache waits for /data")
+})
