@@ -237,7 +237,10 @@ export class Model {
       this.#checkTies()
     } else {
       expect(isRooted, "only a host folder keeps a node from being drained").toBe(true)
-      expect(text).toMatch(/waiting for volume shop_\S+ on \w+ \(drained\)/)
+      // A reader waits if some of its volumes have left, and others are held by the folder.
+      expect(text).toMatch(
+        /waiting for volumes shop_.* to be on one node|waiting for volume shop_\S+ on \w+ \(drained\)/,
+      )
       expect(text).not.toContain("timed out")
     }
     await this.#site.activate(host)
