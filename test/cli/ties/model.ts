@@ -58,7 +58,7 @@ const changes = fc.record({
 const anyServices = casts.chain((cast) => fc.array(servicesIn(cast), { minLength: 3, maxLength: 7, size: "max" }))
 
 /** Three services have a volume each, which only a backup connects. */
-const backedUpServices = anyServices.map((services) => [
+const backedUpServices: typeof anyServices = anyServices.map((services) => [
   ...backupMounts.map(({ name }, index) => ({
     role: services[index]?.role ?? "plain",
     mounts: [{ name, isReadOnly: false }],
