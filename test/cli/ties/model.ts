@@ -46,7 +46,7 @@ const servicesIn = (cast: ReadonlyArray<Role>) =>
     role: fc.constantFrom(...cast),
     mounts: fc.oneof({ weight: 7, arbitrary: someMounts }, { weight: 1, arbitrary: fc.constant(backupMounts) }),
     /** It waits for the service so many places before it. */
-    after: fc.constantFrom(0, 0, 1, 2),
+    after: fc.constantFrom<number>(0, 0, 1, 2),
   })
 
 const changes = fc.record({
