@@ -49,8 +49,8 @@ export const plantedBugs: ReadonlyArray<PlantedBug> = [
     name: "a repeated vote counts twice",
     report: "ktoso/akka-raft#45",
     file: "algorithm.ts",
-    right: "|| state.votes.has(from)) return\n  state.votes.set(from, reply.granted)",
-    wrong: ") return\n  state.votes.set([from, ...voters(state)].find((id) => !state.votes.has(id)), reply.granted)",
+    right: "|| votes.has(from)) return\n  votes.set(from, reply.granted)",
+    wrong: ") return\n  votes.set([from, ...voters(state)].find((id) => !votes.has(id)), reply.granted)",
   },
   {
     name: "a longer log wins against a later term",

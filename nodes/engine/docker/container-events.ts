@@ -23,6 +23,9 @@ export interface EventHandlers {
 
 const pause = "200 millis"
 
+/** An engine that restarts accepts connections long before it answers them. */
+const reopening = "1 second"
+
 /** Follows the events of a node's containers for ever; a stream that breaks is opened again. */
 export const watchEvents = (docker: DockerClient, label: string, watcher: EventHandlers): Effect.Effect<never> => {
   const filters = { type: ["container"], event: ["die", "kill", "oom", "health_status"], label: [label] }
@@ -30,6 +33,8 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
     const event = parseContainerEvent(line)
     if (event !== undefined) watcher.happened(event)
   }
+  const reportRestart = Effect.sync(() => watcher.flowing("it has restarted, and does not answer yet"))
+  let hasFlowed = false
   return Effect.gen(function* () {
     const begun = yield* Deferred.make<void>()
     const events = docker
@@ -46,7 +51,15 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
       watcher.catchUp,
       Effect.sync(() => watcher.flowing(undefined)),
     )
-    yield* Effect.raceFirst(events, Effect.andThen(Deferred.await(begun), Effect.andThen(caughtUp, Effect.never)))
+    const follow = Effect.gen(function* () {
+      // A first stream that is slow to open shows only a busy engine. One that has broken shows an exit.
+      if (hasFlowed) yield* Effect.raceFirst(Deferred.await(begun), Effect.delay(reportRestart, reopening))
+      yield* Deferred.await(begun)
+      hasFlowed = true
+      yield* caughtUp
+      return yield* Effect.never
+    })
+    yield* Effect.raceFirst(events, follow)
   }).pipe(orReport("cannot follow the events of containers"), Effect.andThen(Effect.sleep(pause)), Effect.forever)
 }
 
