@@ -57,7 +57,7 @@ export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Exp
   const fits = Nodes.some((node) => node.Fits)
   const pending = task.NodeID === undefined || task.Status.State === "pending"
 
-  const data = dataOf(reader, task)
+  const data = yield* dataOf(reader, task)
   const isBound = isBoundTask(reader, task)
   const isAtHome = isBound && data.some(([, nodes]) => nodes.has(task.NodeID ?? ""))
   const withData = present.filter(({ id }) => data.length > 0 && data.every(([, nodes]) => nodes.has(id)))
@@ -81,10 +81,13 @@ export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Exp
   }
 }
 
-function dataOf(reader: Reader, task: Task): ReadonlyArray<readonly [volume: string, nodes: ReadonlySet<string>]> {
+function* dataOf(
+  reader: Reader,
+  task: Task,
+): Work<ReadonlyArray<readonly [volume: string, nodes: ReadonlySet<string>]>> {
   const volumes = volumesOfTask(reader, task)
   if (volumes.length === 0) return []
-  const known = volumeNodes(reader)
+  const known = yield* volumeNodes(reader)
   return volumes.flatMap((volume) => {
     const nodes = known.get(volume)
     return nodes ? [[volume, nodes] as const] : []

@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -27,9 +28,10 @@ export function volumesOfTask(reader: Reader, task: Task): ReadonlyArray<string>
 export type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
 
 /** Volumes that several replicas mount have no record, so the tasks that the cluster remembers count too. */
-export function volumeNodes(reader: Reader): VolumeNodes {
+export function* volumeNodes(reader: Reader): Work<VolumeNodes> {
   const nodes = new Map<string, Set<string>>()
   for (const task of reader.all("tasks")) {
+    yield
     const { NodeID, Status } = task
     const hasRun = Status.State === "running" || (Status.ContainerStatus?.ContainerID ?? "") !== ""
     if (NodeID === undefined || !hasRun || !reader.get("nodes", NodeID)) continue
@@ -39,6 +41,7 @@ export function volumeNodes(reader: Reader): VolumeNodes {
     }
   }
   for (const record of reader.all("volumes")) {
+    yield
     const { ID, Home, Fixed } = record
     if (Home === undefined || !reader.get("nodes", Home)) continue
     const isBound = Fixed && bindingOf(reader, record).policy !== "per-node"

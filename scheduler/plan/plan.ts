@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { collect, each, scan, type Work } from "../../core/files/work.ts"
 import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { describeHold } from "../../core/model/carried/dependencies.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
@@ -141,8 +141,8 @@ class Rehearsal {
 
   *execute(change: Change): Work<Plan> {
     const before = new Map([...this.#store.all("services")].map((service) => [service.ID, service]))
-    const waiting = new Set([...this.#store.all("tasks")].filter(waits).map((task) => task.ID))
-    this.#volumes = volumeNodes(this.#store)
+    const waiting = new Set((yield* this.#tasksWhere(waits)).map(({ ID }) => ID))
+    this.#volumes = yield* volumeNodes(this.#store)
     this.#progress = new Progress()
     this.#steps = []
     this.#moves = []
@@ -150,10 +150,12 @@ class Rehearsal {
     this.#since = this.#now
     yield* this.#cycle(change)
     const settled = yield* this.#settle()
-    const leftBehind = [...this.#leftBehind()]
+    const leftBehind = yield* collect(this.#leftBehind(yield* this.#startedTasks()))
+    // Tasks that waited before the change are not its doing.
+    const unplaced = yield* this.#tasksWhere((task) => waits(task) && !waiting.has(task.ID))
     return {
       Steps: this.#steps,
-      Unplaced: [...this.#unplaced(waiting)],
+      Unplaced: [...this.#unplaced(unplaced)],
       ...(leftBehind.length > 0 && { LeftBehind: leftBehind }),
       ...(this.#moves.length > 0 && { Moves: this.#moves }),
       Services: [...this.#changed(before)],
@@ -230,22 +232,29 @@ class Rehearsal {
     return this.#names.get(task.ServiceID) ?? specRecordOf(this.#store, task)?.ServiceName ?? ""
   }
 
-  /** Tasks that waited before the change, and do so for other reasons, are not its doing. */
-  *#unplaced(before: ReadonlySet<string>): Iterable<Plan["Unplaced"][number]> {
-    for (const task of this.#store.all("tasks")) {
-      if (!waits(task) || before.has(task.ID)) continue
+  *#tasksWhere(test: (task: Task) => boolean): Work<ReadonlyArray<Task>> {
+    const tasks: Array<Task> = []
+    yield* scan(this.#store.all("tasks"), (task) => test(task) && tasks.push(task))
+    return tasks
+  }
+
+  #startedTasks(): Work<ReadonlyArray<Task>> {
+    const started = new Set(this.#steps.filter(({ Action }) => Action === "start").map(({ TaskID }) => TaskID))
+    return this.#tasksWhere(({ ID, Status }) => started.has(ID) && Status.State === "running")
+  }
+
+  *#unplaced(tasks: ReadonlyArray<Task>): Iterable<Plan["Unplaced"][number]> {
+    for (const task of tasks) {
       const Reason = task.Status.Err ?? "is waiting for network addresses and ports"
       yield { Service: this.#nameOf(task), ...(task.Slot === undefined ? {} : { Slot: task.Slot }), Reason }
     }
   }
 
   /** The tasks that end up running on another node than their data. */
-  *#leftBehind(): Iterable<LeftBehind> {
+  *#leftBehind(started: ReadonlyArray<Task>): Iterable<LeftBehind> {
     if (this.#volumes.size === 0) return
-    const started = new Set(this.#steps.filter(({ Action }) => Action === "start").map(({ TaskID }) => TaskID))
-    for (const task of this.#store.all("tasks")) {
+    for (const task of started) {
       const { NodeID = "", Slot } = task
-      if (!started.has(task.ID) || task.Status.State !== "running") continue
       const bound = boundVolumes(this.#store, task).map(({ ID }) => ID)
       for (const Volume of volumesOfTask(this.#store, task)) {
         const nodes = this.#volumes.get(Volume)
