@@ -58,7 +58,7 @@ export function keptHostname(service: Service | undefined, spec: TaskSpec, task:
   return name && mayKeepName(spec) ? name : undefined
 }
 
-/** An older node names each container anew. Once it is upgraded, the last of those names counts. */
+/** An older node gives each container a new name. Once it is upgraded, the last of those names counts. */
 const keepsNames = (node: Node | undefined): boolean => node?.Features?.includes(hostnamesFeature) ?? false
 
 const replicaOf = ({ Slot, NodeID }: Task): string => String(Slot ?? NodeID)
