@@ -100,10 +100,10 @@ it.each([
   "maintenance",
   "networking",
   "planning",
-  "project-data",
   "rehearsal",
   "second-day",
   "shipped-images",
+  "volumes",
 ])("docs/%s.md shows what its commands print", async (name) => {
   vi.stubEnv("TZ", "UTC")
   onTestFinished(() => void vi.unstubAllEnvs())

@@ -56,5 +56,5 @@ it.each(stacks)("$name ends as on a real engine, or the simulation says that it 
 
 it("the manual states the result", () => {
   const agreeing = stacks.length - Object.keys(unknowable).length
-  expect(readFileSync("docs/simulated-images.md", "utf8")).toContain(`agrees on ${agreeing} of ${stacks.length}`)
+  expect(readFileSync("docs/containers.md", "utf8")).toContain(`agrees on ${agreeing} of ${stacks.length}`)
 })
