@@ -1,0 +1,3 @@
+#!/bin/sh
+set -e
+psql -h localhost -U postgres -c 'CREATE DATABASE reports'

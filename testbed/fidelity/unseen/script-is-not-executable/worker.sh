@@ -1,0 +1,5 @@
+#!/bin/sh
+while true; do
+  echo "working at $(date)"
+  sleep 10
+done
