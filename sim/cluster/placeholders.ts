@@ -54,6 +54,23 @@ export function placeholdersOf(
 const builtIn =
   /^(redis|valkey\/valkey|postgres|mysql|mariadb|mongo|memcached|registry|dockersamples\/examplevotingapp_\w+)$/
 
+/** What can keep a real server from starting, but means little to the simulated one. */
+function uncheckedOptions(container: SimulatedContainer): ReadonlyArray<string> {
+  const server = originOf(baseOf(container))
+  const isDatabase = /^(postgres|mysql|mariadb|mongo)$/.test(server)
+  const runsServer = container.Argv.length === 0 && (isDatabase || /^(redis|nginx|httpd)$/.test(server))
+  if (!runsServer) return []
+
+  const { ReadOnly, User, CapabilityDrop, Configs = [], Mounts = [] } = container.Request.spec.ContainerSpec ?? {}
+  const files = [...Configs.map(({ File }) => File?.Name ?? ""), ...Mounts.map(({ Target }) => Target ?? "")]
+  return [
+    ...(ReadOnly ? ["read_only"] : []),
+    ...(User ? ["this user"] : []),
+    ...(CapabilityDrop?.length ? ["cap_drop"] : []),
+    ...(isDatabase ? files.filter((path) => /\.(conf|cnf)$|\/conf\.d\/?$/.test(path)) : []),
+  ]
+}
+
 function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Generator<string> {
   const { Id, Argv, Request } = container
   const folders = Request.spec.ContainerSpec?.Mounts?.filter(isHostFolder) ?? []
@@ -66,6 +83,9 @@ function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Gen
     const isWebServer = /^(nginx|httpd)$/.test(repositoryOf(image))
     yield isWebServer ? `${name} answers every request with a test page` : `the program of ${name} is not simulated`
   }
+
+  const unchecked = uncheckedOptions(container).join(", ")
+  if (unchecked) yield `whether ${originOf(image)} starts with ${unchecked} is not simulated`
 
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
   const output = [...engine.logs(Id, {}).map(({ data }) => data), engine.healthLog(Id).at(-1)?.Output ?? ""]

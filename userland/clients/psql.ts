@@ -56,10 +56,10 @@ function tableLines(result: SqlResult, line: CommandLine): ReadonlyArray<string>
 /** The statement behind a backslash command. */
 function metaStatement(text: string): string | undefined {
   const [command = "", name] = text.replace(/;\s*$/, "").trim().split(/\s+/)
-  if (/^\\c(onnect)?$/.test(command)) return `use "${name}"`
+  if (/^\\c(onnect)?$/.test(command)) return `\\use "${name}"`
   if (/^\\l(ist)?$/.test(command)) return 'select datname as "Name" from pg_database'
   if (command === "\\du") return 'select rolname as "Role name" from pg_roles'
-  if (command === "\\d" && name) return `describe ${name}`
+  if (command === "\\d" && name) return `\\describe ${name}`
   if (/^\\dt?$/.test(command))
     return `select 'public' as "Schema", tablename as "Name", 'table' as "Type" from pg_tables`
   return /^\\(q|(un)?restrict)$/.test(command) ? "" : undefined
@@ -68,7 +68,7 @@ function metaStatement(text: string): string | undefined {
 function* dumpAll(process: Process, client: SqlClient): Run<number> {
   const found = yield* client.query("select datname from pg_database where datname not like 'template_'")
   for (const [name] of found?.results[0]?.rows ?? []) {
-    yield* client.query(`use "${name}"`)
+    yield* client.query(`\\use "${name}"`)
     yield* process.write(`${name === "postgres" ? "" : `CREATE DATABASE "${name}";\n`}\\connect ${name}\n`)
     yield* client.dump()
   }

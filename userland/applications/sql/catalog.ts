@@ -167,6 +167,8 @@ const postgresErrors = {
   hasTable: '42P07 relation "%" already exists',
   hasColumn: '42701 column "%" specified more than once',
   noColumn: '42703 column "%" does not exist',
+  noType: '42704 type "%" does not exist',
+  noSetting: '42704 unrecognized configuration parameter "%"',
   ambiguous: '42702 column reference "%" is ambiguous',
   ungrouped: '42803 column "%" must appear in the GROUP BY clause or be used in an aggregate function',
   noDatabase: '3D000 database "%" does not exist',
@@ -198,7 +200,9 @@ const postgresErrors = {
 
 type ErrorKind = keyof typeof postgresErrors
 
-const mysqlErrors: Readonly<Record<Exclude<ErrorKind, "aborted" | "ungrouped" | "zero">, string>> = {
+type OnlyInPostgres = "aborted" | "ungrouped" | "zero" | "noType" | "noSetting"
+
+const mysqlErrors: Readonly<Record<Exclude<ErrorKind, OnlyInPostgres>, string>> = {
   syntax: "1064 (42000) You have an error in your SQL syntax near '%'",
   unsupported: "1235 (42000) not simulated: %",
   noTable: "1146 (42S02) Table '%' doesn't exist",
@@ -234,6 +238,8 @@ const mysqlErrors: Readonly<Record<Exclude<ErrorKind, "aborted" | "ungrouped" | 
 export interface SqlFailure {
   readonly code: string
   readonly message: string
+  /** PostgreSQL's own parser has found it. */
+  readonly isFromGrammar?: true
 }
 
 export class SqlError extends Error {

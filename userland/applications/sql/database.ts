@@ -2,11 +2,12 @@ import { editDistance } from "../../../core/edit-distance.ts"
 import { keep, recall } from "../../../machine/engine/application.ts"
 import type { FileSystem } from "../../../machine/files/file-system.ts"
 import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
-import { SqlError } from "./catalog.ts"
+import { SqlError, warn } from "./catalog.ts"
 import { withInserts } from "./copy.ts"
+import { checkSyntax, type Syntax } from "./grammar.ts"
 import { LockWait } from "./locks.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
-import { endTransaction, executeInTransaction } from "./transactions.ts"
+import { abort, endTransaction, executeInTransaction } from "./transactions.ts"
 
 /** The container of a database server. All its data is in one file of its data folder, so that a volume keeps it. */
 export interface SqlHost {
@@ -82,10 +83,11 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 }
 
 /** Errors that a real server has too, unless something before them was not simulated. */
-const certain = /^(42P0[147]|3D000|42701|1060|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
+const certain = /^(42P0[147]|3D000|4270[14]|1060|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
 
-/** Of syntax errors, only a last comma, a missing semicolon and a misspelt verb are: the parser knows just a part of SQL. */
-function isCertain({ code, message }: SqlFailure, sql: string): boolean {
+/** Our own parser knows just a part of SQL. Of its errors, only a last comma, a missing semicolon and a misspelt verb are certain. */
+function isCertain({ code, message, isFromGrammar }: SqlFailure, sql: string): boolean {
+  if (isFromGrammar) return true
   // A subquery may miss its row, because several types are compared as text.
   if (code === "23502") return !/\bselect\b/i.test(sql)
   if (!/^(42601|1064)/.test(code)) return certain.test(code)
@@ -112,6 +114,13 @@ export function isExactOutcome(sql: string, { error, warnings = [], database }: 
   return error === undefined || error.code === "28000" || isCertain(error, sql)
 }
 
+/** The commands of psql that a script may have. */
+const connect = /^\\c(?:onnect)? +([^\s;]+)/gm
+const restrict = /^\\(un)?restrict .*/gm
+
+/** Clauses that name roles, tables or columns which the simulation does not look up. */
+const withUncheckedNames = /^[ \t]*(grant|comment on|create index|analyze|vacuum)\b|\b(owner to|references)\b/im
+
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
   readonly log: Array<string> = []
@@ -131,7 +140,7 @@ export class InitScripts {
   }
 
   /** False: a statement is wrong, which ends the real entrypoint. One that may only be beyond the simulation is passed over. */
-  run(name: string): boolean {
+  run(name: string, checksSyntax = true): boolean {
     const [host, dialect, path] = [this.#host, this.#dialect, `${scripts}/${name}`]
     const isSql = host.files.find(path)?.type === "file" && name.endsWith(".sql")
     this.log.push(`${isSql ? "running" : "not simulated:"} ${path}`)
@@ -139,9 +148,13 @@ export class InitScripts {
     const text = withInserts(isSql ? host.files.read(path).replace(/^\xef\xbb\xbf/, "") : "")
     const user = dialect === "mysql" ? "root" : (settingOf(host, dialect, "USER") ?? "postgres")
     const session = sessionOf(host, dialect, catalogOf(host, dialect), ownDatabase(host, dialect), { user })
-    const plain = text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;").replace(/^\\(un)?restrict .*/gm, "")
+    const syntax = isSql && checksSyntax ? this.#checkSyntax(name, text, session) : undefined
+
+    // The statements before a syntax error take effect, and a restart on the same volume finds them.
+    const wrong = syntax?.state === "invalid" ? syntax : undefined
+    const plain = text.slice(0, wrong?.offset).replace(connect, "use $1;").replace(restrict, "")
     let isRight = true
-    for (const sql of statementsOf(plain, dialect)) {
+    for (const sql of wrong ? splitStatements(plain, dialect).whole : statementsOf(plain, dialect)) {
       session.work = 0
       this.isIncomplete ||= approximate.test(sql)
       // What refers to something that was passed over is not lost with it.
@@ -159,7 +172,20 @@ export class InitScripts {
       endTransaction(session, "COMMIT")
     }
     keep(host.files, catalogPath(host, dialect), session.catalog)
-    return isRight
+    if (wrong && isRight) this.log.push(`${name}: ERROR:  ${wrong.message}`)
+    return isRight && !wrong
+  }
+
+  /** Also logs what stays unchecked. */
+  #checkSyntax(name: string, text: string, { dialect, version }: SqlSession): Syntax {
+    const blanks = (command: string): string => " ".repeat(command.length)
+    const sql = text.replace(connect, blanks).replace(restrict, blanks)
+    const syntax: Syntax = dialect === "postgres" ? checkSyntax(sql, "script", version) : { state: "unchecked" }
+
+    const clause = withUncheckedNames.exec(sql.replaceAll(";", "\n"))?.[0].trim().toUpperCase()
+    if (syntax.state === "unchecked") this.log.push(`${name}: not simulated: a full check of its syntax`)
+    else if (syntax.state === "valid" && clause) this.log.push(`${name}: not simulated: a full check of ${clause}`)
+    return syntax
   }
 }
 
@@ -168,7 +194,7 @@ export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<strin
   if (!createCatalog(host, dialect)) return undefined
   const all = new InitScripts(host, dialect)
   all.isIncomplete = true
-  for (const name of all.names) all.run(name)
+  for (const name of all.names) all.run(name, false)
   return all.log
 }
 
@@ -243,6 +269,15 @@ function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | und
   }
 }
 
+/** The simulated psql sends its own commands as MySQL's statements, after a backslash. */
+const psqlCommand = /^\\(?=use |describe )/
+
+/** PostgreSQL parses a whole message before it runs any of it. */
+function syntaxOf(sql: string, { dialect, locks, version }: SqlSession): Syntax {
+  if (dialect === "mysql" || psqlCommand.test(sql)) return { state: "valid" }
+  return checkSyntax(sql, locks?.hasSocket ? "message" : "statement", version)
+}
+
 /** Executes statements until one fails. `parameters`: for $1, $2, ... */
 export function runSql(
   host: SqlHost,
@@ -256,7 +291,13 @@ export function runSql(
   const results: Array<SqlResult> = []
   let error: SqlFailure | undefined
   let rest: string | undefined
-  const statements = statementsOf(sql, dialect)
+  const statements = statementsOf(sql.replace(psqlCommand, ""), dialect)
+
+  const syntax = syntaxOf(sql, session)
+  if (syntax.state === "invalid") {
+    error = { code: "42601", message: syntax.message, isFromGrammar: true }
+    if (connection.transaction) abort(session, connection.transaction, new SqlError("syntax"))
+  }
 
   for (let at = 0; at < statements.length && !error && !rest; at++) {
     try {
@@ -273,6 +314,8 @@ export function runSql(
       rest = statements.slice(at).join("\n;")
     }
   }
+
+  if (syntax.state === "unchecked" && !error) warn(session, "a full check of this statement's syntax")
 
   const hasChanged = session.hasCommitted || results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag))
   // An INSERT that fails has used up its numbers.

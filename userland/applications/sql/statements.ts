@@ -46,9 +46,11 @@ function dump(_: Tokens, session: SqlSession): Relation {
   const quoted = (name: string) => (isMysql ? `\`${name}\`` : `"${name}"`)
   const literal = (value: Value) =>
     typeof value === "string" ? `'${value.replace(isMysql ? /['\\]/g : /'/g, "$&$&")}'` : String(value)
+  const typeOf = ({ declared, type, scale }: TableColumn) =>
+    declared === "double" && !isMysql ? "double precision" : (declared ?? `${type}${scale ? `(30, ${scale})` : ""}`)
   const definition = (one: TableColumn) =>
     [
-      `${quoted(one.name)} ${one.declared ?? `${one.type}${one.scale ? `(30, ${one.scale})` : ""}`}`,
+      `${quoted(one.name)} ${typeOf(one)}`,
       one.isRequired && "NOT NULL",
       one.default && `DEFAULT ${one.default}`,
       one.serial !== undefined &&
@@ -145,6 +147,8 @@ export function execute(tokens: Tokens, session: SqlSession): Relation {
     tokens.at += 2
     throw new SqlError("unsupported", tokens.since(0))
   }
+  if (session.dialect === "postgres" && (words === "show tables" || words === "show databases"))
+    throw new SqlError("noSetting", words.replace("show ", ""))
   if (!Object.hasOwn(statements, words)) {
     tokens.skipTo()
     if (!harmless.test(tokens.since(0))) warn(session, `${tokens.since(0).slice(0, 80)} has no effect`)

@@ -12,7 +12,7 @@ export interface Token {
 
 const common = String.raw`\/\*[^]*?(?:\*\/|$)|\d+\.\d+|(?<=[\s(,=-])\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
 const patterns: Readonly<Record<Dialect, RegExp>> = {
-  postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$[a-z_]*\$)[^]*?\1|--.*|${common}`, "g"),
+  postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$(?:[a-zA-Z_]\w*)?\$)[^]*?\1|--.*|${common}`, "g"),
   // Drivers write `n-?` with a negative value as `n--1`, which is no comment there.
   mysql: new RegExp(
     String.raw`(?:'(?:[^'\\]|\\.)*')+|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|--(?!\d).*|${common}`,

@@ -100,7 +100,7 @@ function keepSerials({ catalog }: SqlSession, { changes }: Transaction, after: C
   }
 }
 
-function abort(session: SqlSession, transaction: Transaction, { kind }: SqlError): void {
+export function abort(session: SqlSession, transaction: Transaction, { kind }: SqlError): void {
   if (session.dialect === "mysql") {
     if (kind === "rowDeadlock") endTransaction(session, "ROLLBACK")
   } else if (kind !== "unsupported") {

@@ -18,9 +18,13 @@ const types: ReadonlyArray<readonly [RegExp, ColumnType]> = [
   [/^((tiny|medium|long)?text|varchar|char(acter)?|enum|uuid|regclass)$/, "text"],
 ]
 
+const onlyInMysql = /^(datetime|double|enum|(tiny|medium)int|(tiny|medium|long)(text|blob))$/
+
 /** Reads the type of a column or of a cast. One that is not implemented keeps any text, with a warning. */
 export function readType(tokens: Tokens, session: SqlSession): Omit<Column, "name"> {
   let name = tokens.name().toLowerCase()
+  if (session.dialect === "postgres" && onlyInMysql.test(name) && !tokens.sees("precision"))
+    throw new SqlError("noType", name)
   if (tokens.take(".")) name = tokens.name()
   if (tokens.take("varying", "precision") === "varying") name = "varchar"
   const sizes = tokens.parenthesized().replace(/ ?([(,)]) ?/g, "$1")

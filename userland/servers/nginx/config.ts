@@ -60,6 +60,19 @@ function checkLocations(outer: Directive): void {
   for (const inner of outer.block) checkLocations(inner)
 }
 
+/** A path in `proxy_pass` replaces the location's prefix, so there has to be one. */
+function checkProxyPaths(outer: Directive): void {
+  const hasPrefix = outer.name === "location" && !/^[~@]/.test(outer.args[0] ?? "")
+  const wrong = named(outer, "proxy_pass").find(({ args }) => /^https?:\/\/(?!unix:)[^/$]+\/[^$]*$/.test(args[0] ?? ""))
+  if (wrong && !hasPrefix)
+    throw new ConfigError(
+      '"proxy_pass" cannot have URI part in location given by regular expression, or inside named location, ' +
+        'or inside "if" statement, or inside "limit_except" block',
+      wrong.place,
+    )
+  for (const inner of outer.block) if (contexts.test(inner.name)) checkProxyPaths(inner)
+}
+
 /** Directives that a block may have only once. */
 const single = ["daemon", "root", "alias", "proxy_pass", "try_files", "client_max_body_size"]
 
@@ -110,6 +123,7 @@ export class ConfigReader {
     if (named(main, "events").length === 0) throw new ConfigError('no "events" section in configuration')
     checkDuplicates(main)
     checkLocations(main)
+    checkProxyPaths(main)
     return main
   }
 

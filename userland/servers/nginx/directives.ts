@@ -60,6 +60,21 @@ const unimplemented =
 const knownVariables =
   /^(\d|(http|arg)_\w+|uri|args|is_args|query_string|host(name)?|scheme|nginx_version|remote_addr|server_(addr|name|port|protocol)|request_(uri|method|filename)|proxy_(host|add_x_forwarded_for)|upstream_addr)$/
 
+/** Values that nginx certainly accepts, for directives that the simulation does not validate. */
+const usualValues: ReadonlyArray<readonly [names: RegExp, values: RegExp]> = [
+  [/^(daemon|sendfile|tcp_no\w+|autoindex|proxy_buffering|multi_accept|server_tokens)$/, /^(on|off)$/],
+  [/^worker_processes$/, /^(\d+|auto)$/],
+  [/^(worker_(connections|rlimit_nofile)|keepalive(_requests)?|\w+_hash_\w+_size)$/, /^[1-9]\d*$/],
+  [/^client_max_body_size$/, /^\d+[kmg]?$/i],
+  [/^keepalive_time(out)?$/, /^\d+(ms|[smh])?( \d+s?)?$/],
+  [/^proxy_http_version$/, /^1\.[01]$/],
+  [/^gzip_comp_level$/, /^[1-9]$/],
+  [/^use$/, /^epoll$/],
+  [/^error_log$/, /^(stderr|\/dev\/\w+|\/(var\/log\/nginx|tmp)\/[^/ ]+)( (debug|info|notice|warn|error|crit))?$/],
+  // Whether these are valid depends on each other.
+  [/^proxy_(buffers|buffer_size|busy_buffers_size)$/, /^$/],
+]
+
 /** What a configuration has that the simulation does not implement. */
 export function unsimulatedIn(outer: Directive, all: string = JSON.stringify(outer)): ReadonlyArray<string> {
   return outer.block.flatMap((directive) => {
@@ -68,6 +83,9 @@ export function unsimulatedIn(outer: Directive, all: string = JSON.stringify(out
     const isByMethod = outer.name === "limit_except" && /^(proxy_pass|access_log)$/.test(name)
     if (isByMethod || (rules.has(name) ? unimplemented.test(text) : !silent.test(name)))
       return name === "types" && block.length === 0 ? [] : `"${text.slice(0, 60)}" has no effect in ${place}`
+    if (usualValues.some(([names, values]) => names.test(name) && !values.test(args.join(" "))))
+      return `a check of "${text.slice(0, 60)}" in ${place}`
+
     // `set`, `map` and named groups define variables.
     const isOwn = (variable: string) =>
       new RegExp(`"(set","args":\\[|map","args":\\["[^"]*",)"\\$${variable}"|<${variable}>`).test(all)
