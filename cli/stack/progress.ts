@@ -14,7 +14,7 @@ import { linesOf } from "./output.ts"
 
 interface Watched {
   readonly name: string
-  readonly judge: { readonly condition: ServiceCondition<Task> | undefined }
+  readonly condition?: ServiceCondition<Task>
 }
 
 /** Shows how the services of a release get on. */
@@ -86,14 +86,14 @@ export class ProjectProgress implements Progress {
   }
 
   show(service: Watched, _: ReadonlyArray<Line>, error?: string): void {
-    const { condition } = service.judge
+    const { condition } = service
     if (condition === undefined) return
     const { state, running, completed, desired } = condition
     if (state !== "running" && state !== "completed") this.#hidden.delete(service.name)
 
     const count = `${running + completed} of ${desired} ready`
     const text = state === "working" ? `running, ${completed} of ${desired} completed` : count
-    // A lack of room usually ends when an old task has stopped.
+    // A lack of room usually ends when an old task has stopped. The Engine API has only Docker's words for it.
     if (error) this.#set(service, error, error.includes("insufficient resources") ? "busy" : "news")
     else if (state === "rolling-back") this.#set(service, "rolling back", "news")
     else
@@ -123,7 +123,7 @@ export class ProjectProgress implements Progress {
   }
 }
 
-function describeRunning({ judge }: Watched): string {
-  const running = judge.condition?.running ?? 1
+function describeRunning({ condition }: Watched): string {
+  const running = condition?.running ?? 1
   return running === 1 ? "running" : `${running} tasks running`
 }

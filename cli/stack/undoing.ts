@@ -1,7 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { stopMigrationHint } from "../../core/model/carried/dependencies.ts"
-import type { StackHistory } from "../../nodes/protocol/release.ts"
+import { kindOfWait, type StackHistory } from "../../nodes/protocol/release.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
 import type { Verdict } from "./exit-codes.ts"
 import { linesOf } from "./output.ts"
@@ -48,7 +47,7 @@ function progressOf(
   release: number,
 ): ReadonlyArray<string> {
   const to = Releases.find(({ Undoes }) => Undoes === release)?.Restores
-  const migration = Releases.at(-1)?.WaitsFor?.find(({ Reason }) => Reason.includes(stopMigrationHint))
+  const migration = Releases.at(-1)?.WaitsFor?.find((wait) => kindOfWait(wait) === "migration")
   return [
     ...(to ? [linesOf(rollbackLines(stack, { Steps: UndoneSteps, Restores: to }))] : []),
     ...(migration ? [linesOf([`${migration.Name}: ${migration.Reason}`])] : []),

@@ -20,11 +20,14 @@ import { withRegistryAuth } from "./services.ts"
 export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/stacks/:name/releases", (call) =>
     Effect.gen(function* () {
-      const undone = call.query("undone")
+      const [undone, verdicts, waiter] = ["undone", "verdicts", "waiter"].map((name) => call.query(name))
       const history = yield* ask(gateway, {
         op: "stack.history",
         name: call.param("name"),
         ...(undone !== undefined && { undone: yield* fromAnswer(parseCount("undone", undone)) }),
+        ...(verdicts !== undefined && { verdicts: yield* fromAnswer(parseCount("verdicts", verdicts)) }),
+        ...(waiter !== undefined && { waiter: yield* fromAnswer(parseCount("waiter", waiter)) }),
+        ...(call.flag("failsFast") && { failsFast: true }),
       })
       return json(history)
     }),

@@ -12,7 +12,7 @@ import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
 import { type ConsensusGroup, groupOf } from "./consensus-group.ts"
-import type { ControlContext } from "./controlapi/context.ts"
+import type { ControlContext, Judging } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
 import { entriesOf } from "./entries.ts"
@@ -165,6 +165,11 @@ export class Leader {
     return true
   }
 
+  judging(now: Instant): Judging {
+    const { index } = this.#options.raft.store
+    return { now, index, examinerFor: (record, waiter) => this.#releases.examinerFor(record, waiter, now) }
+  }
+
   clockChanged(now: Instant, { wallOffset, paused_ms }: ClockChange): void {
     this.#clockSteps += wallOffset - this.#wallOffset
     this.#wallOffset = wallOffset
@@ -275,7 +280,7 @@ export class Leader {
     const group = (): ConsensusGroup => groupOf(raft.status())
     const context = (): ControlContext => ({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
     if ((this.#releases.nextWake() ?? Number.POSITIVE_INFINITY) <= now) yield* this.#releases.turn(context(), now)
-    if (this.#queue.length > 0) yield* this.#executeRequests(context())
+    if (this.#queue.length > 0) yield* this.#executeRequests({ ...context(), judging: this.judging(now) })
     const requested = tx.steps.length
 
     yield* this.dispatcher.write(tx, now)

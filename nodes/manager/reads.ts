@@ -34,8 +34,10 @@ const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> =
 }
 
 /** Undefined: the request needs a control cycle. */
-export const readerOf = ({ op }: ControlRequest): "any manager" | "leader" | undefined =>
-  Object.hasOwn(readers, op) ? readers[op] : undefined
+export function readerOf(request: ControlRequest): "any manager" | "leader" | undefined {
+  if (request.op === "stack.history" && request.verdicts !== undefined) return "leader"
+  return Object.hasOwn(readers, request.op) ? readers[request.op] : undefined
+}
 
 export interface ReadsOptions {
   readonly meter: WorkMeter

@@ -108,6 +108,6 @@ export class RequestRouter {
     if (isLeaders && !leader) return undefined
     const tx = store.begin(now + wallOffset)
     const managers = isLeaders ? membership.reachable(groupOf(raft.status())) : unknownManagers
-    return { tx, now: tx.wallTime, random: options.random, managers }
+    return { tx, now: tx.wallTime, random: options.random, managers, judging: leader?.judging(now) }
   }
 }

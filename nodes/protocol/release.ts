@@ -3,7 +3,7 @@ import type { Labels } from "../../core/model/common.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import type { Release } from "../../core/model/stack.ts"
+import type { Release, ServiceFailure } from "../../core/model/stack.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { ShownGroup } from "../../scheduler/groups/split.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
@@ -161,14 +161,43 @@ export interface Deployed extends StackPlan {
   readonly Groups?: ReadonlyArray<ShownGroup>
 }
 
-/** The reason in `WaitsFor` of a one-shot service that still runs. */
-export const unfinishedReason =
-  "waiting for it to finish, as it did last time. It counts as a server at the timeout, or if it always restarts"
+/** A service that a release waits for. */
+export interface ReleaseWait {
+  readonly Name: string
+  readonly Reason: string
+  /** "migration": one that is left to finish. "one-shot": the service runs, but finished last time. Absent before 0.7.0. */
+  readonly Kind?: "migration" | "one-shot" | "other"
+}
+
+/** A manager with Drydock 0.6.0 says it only in these words. */
+export function kindOfWait({ Kind, Reason }: ReleaseWait): ReleaseWait["Kind"] {
+  if (Kind) return Kind
+  if (Reason.includes("--stop-migrations")) return "migration"
+  return Reason.startsWith("waiting for it to finish") ? "one-shot" : "other"
+}
+
+export interface ServiceVerdict {
+  readonly ID: string
+  /** Absent while it is not decided. A later answer may revoke it. */
+  readonly Verdict?: "converged" | "completed" | ServiceFailure["Verdict"]
+  readonly Reason?: string | undefined
+}
+
+export interface HistoryOptions {
+  /** Asks for the `UndoneSteps` of this release. */
+  readonly undone?: number
+  /** Asks the leader for its `Verdicts` on this release. */
+  readonly verdicts?: number
+  /** Any number that stays the same while a client waits. A repeated deploy thus gives a service its whole time again. */
+  readonly waiter?: number
+  /** If the release had ended before the wait: a service that is unlikely to recover fails. */
+  readonly failsFast?: boolean
+}
 
 export interface ShownRelease extends Release {
   readonly At: string
   /** While it is deploying, or its rollback is pending: the services that it waits for, and why. */
-  readonly WaitsFor?: ReadonlyArray<{ readonly Name: string; readonly Reason: string }>
+  readonly WaitsFor?: ReadonlyArray<ReleaseWait>
   /** By the name of the service. */
   readonly Images: Readonly<Record<string, string>>
 }
@@ -180,8 +209,12 @@ export interface StackHistory {
   readonly ChangedSince: ReadonlyArray<string>
   /** Whether the leader decides outcomes. One with Drydock 0.5.0 does not. */
   readonly IsSupervised?: boolean
-  /** By path: the last answer to `--path`, also if its release was rolled back. Managers before 0.7.0 do not say. */
+  /** By path: the last answer to `--path`, also if its release was rolled back. Absent before 0.7.0, and beside `Verdicts`. */
   readonly PathAnswers?: Readonly<Record<string, string>>
   /** Only with the query `undone=N`: what the automatic rollback of that release has changed. */
   readonly UndoneSteps?: ReadonlyArray<ShownStep>
+  /** Only with the query `verdicts=N`: one for each service of that release that still exists. Absent before 0.7.0. */
+  readonly Verdicts?: ReadonlyArray<ServiceVerdict>
+  /** With `Verdicts`: the last entry of the log. No object changes while it stays the same. */
+  readonly Index?: number
 }

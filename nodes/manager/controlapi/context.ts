@@ -1,7 +1,9 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { Version } from "../../../core/model/common.ts"
+import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Examiner } from "../stacks/examiner.ts"
 
 /** The leader's live view of the managers, which is not in the store. */
 export interface Managers {
@@ -11,6 +13,15 @@ export interface Managers {
   readonly reachable: ReadonlySet<string>
 }
 
+/** What the leader has seen of releases over time, which is not in the store either. */
+export interface Judging {
+  /** By its monotonic clock. */
+  readonly now: Instant
+  /** Of the last entry that it has applied. */
+  readonly index: number
+  readonly examinerFor: (record: ReleaseRecord, waiter: number) => Examiner
+}
+
 /** Context of a request: the transaction of the leader's control cycle, shared with the cycle's other requests. */
 export interface ControlContext {
   readonly tx: Transaction
@@ -18,6 +29,7 @@ export interface ControlContext {
   readonly now: Instant
   readonly random: Random
   readonly managers: Managers
+  readonly judging?: Judging | undefined
   /** The write is one step of a release, which checks published ports and keeps its records as a whole. */
   readonly isRelease?: boolean
   /** The write is part of a deploy's preview, which comes before its images are uploaded. */

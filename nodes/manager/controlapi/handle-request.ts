@@ -64,7 +64,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.remove": (context, request) => removeService(context, request.name),
   "stack.deploy": releaseOrPreview,
   "stack.rollback": releaseOrPreview,
-  "stack.history": (context, request) => stackHistory(context.tx, request.name, request.undone),
+  "stack.history": (context, request) => stackHistory(context, request.name, request),
   "image.find": (context, request) => findImages(context.tx, request),
   "image.announce": (context, request) => announceImage(context, request.image),
   "image.report": reportImage,

@@ -7,7 +7,7 @@ import type { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-con
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ShippedImage } from "../../../core/model/shipped-image.ts"
 import type { VolumePolicy } from "../../../core/model/volume.ts"
-import type { PlanOptions, ReleaseOptions, WantedStack } from "../../protocol/release.ts"
+import type { HistoryOptions, PlanOptions, ReleaseOptions, WantedStack } from "../../protocol/release.ts"
 import type { RootKeys } from "../../transport/ca/root-ca.ts"
 
 /** Filters of the Engine API: values by key. Values of one key are alternatives, except that all labels must match. */
@@ -56,7 +56,7 @@ export type ControlRequest =
   | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
   | ({ readonly op: "stack.deploy"; readonly stack: WantedStack } & PlanOptions & Releasing)
   | ({ readonly op: "stack.rollback"; readonly name: string; readonly to?: number } & Releasing)
-  | { readonly op: "stack.history"; readonly name: string; readonly undone?: number }
+  | ({ readonly op: "stack.history"; readonly name: string } & HistoryOptions)
   /** The shipped images of a repository, and the layers with these diff IDs in any image. */
   | { readonly op: "image.find"; readonly repository: string; readonly layers: ReadonlyArray<string> }
   | { readonly op: "image.announce"; readonly image: ShippedImage }

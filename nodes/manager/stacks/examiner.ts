@@ -12,17 +12,16 @@ import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
-import { unfinishedReason } from "../../protocol/release.ts"
+import type { ReleaseWait, ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
-import { Judge, type Look, type Outcome } from "./judge.ts"
+import { Judge, type Look, type Outcome, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
-import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
+import { haveSameTasks, isSameButForScale, isSameSpec, trialOf } from "./records.ts"
+import { type Subject, verdictsOn } from "./verdicts.ts"
 
 /** A service that does not work yet. */
-export interface Undecided {
-  readonly Name: string
-  readonly Reason: string
+export interface Undecided extends Required<ReleaseWait> {
   /** Something has gone wrong with it, for which no lost node is to blame. */
   readonly isUnwell: boolean
 }
@@ -43,6 +42,9 @@ interface Seen {
   readonly outcome: Outcome | undefined
 }
 
+const unfinishedReason =
+  "waiting for it to finish, as it did last time. It counts as a server at the timeout, or if it always restarts"
+
 /** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
@@ -51,6 +53,33 @@ export class Examiner {
   /** `slack_ms`: how much of a monitor period may be missing. */
   constructor(slack_ms = 0) {
     this.#slack_ms = slack_ms
+  }
+
+  /** It knows what this one has seen, and its looks do not change this one. */
+  copy(): Examiner {
+    const copy = new Examiner(this.#slack_ms)
+    for (const [id, judge] of this.#judges) copy.#judges.set(id, judge.copy())
+    return copy
+  }
+
+  /** `release`: the record as the history shows it, if its outcome counts. */
+  *verdicts(
+    tx: Transaction,
+    record: ReleaseRecord,
+    release: ShownRelease | undefined,
+    now: Instant,
+    failsFast = false,
+  ): Work<ReadonlyArray<ServiceVerdict>> {
+    const subjects: Array<Subject<Task>> = []
+    for (const spec of record.Services) {
+      const [service] = tx.find("services", "name", spec.Name)
+      if (service === undefined) continue
+      const tasks = yield* presentTasks(tx, service)
+      const isAsReleased = isSameSpec(spec, service.Spec)
+      subjects.push({ service: isAsReleased ? withoutEarlierRollback(service) : service, tasks, isAsReleased })
+    }
+    const judgeOf = (id: string): Judge<Task> => Judge.of(this.#judges, id, failsFast)
+    return yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms))
   }
 
   /** `now`: by any monotonic clock. */
@@ -100,9 +129,10 @@ export class Examiner {
 
       if (outcome === undefined) {
         const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
-        undecided.push({ Name, Reason, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
+        const Kind = waitsForMigration(service) ? "migration" : "other"
+        undecided.push({ Name, Reason, Kind, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
       } else if (outcome.verdict === "converged" && now < finishBy && OneShots.includes(Name) && isUnfinished(entry)) {
-        undecided.push({ Name, Reason: unfinishedReason, isUnwell: false })
+        undecided.push({ Name, Reason: unfinishedReason, Kind: "one-shot", isUnwell: false })
         until = earliest(until, finishBy)
       } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
         if (unproven.has(Name) && !haveSameTasks(spec, service.Spec)) failures.push(changedByHand(Name))
@@ -113,18 +143,8 @@ export class Examiner {
   }
 
   *#see(tx: Transaction, service: Service, look: Look, failsFast = false): Work<Pick<Seen, "judge" | "outcome">> {
-    const judge = this.#judges.get(service.ID) ?? new Judge<Task>(failsFast)
-    this.#judges.set(service.ID, judge)
-
-    const tasks: Array<Task> = []
-    for (const task of tx.find("tasks", "service", service.ID)) {
-      yield
-      if (service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(tx, service, task)) tasks.push(task)
-    }
-    // A rollback that has led to this very spec was that of another change.
-    const { UpdateStatus, ...settled } = service
-    const judged = UpdateStatus?.State === "rollback_completed" ? settled : service
-    const outcome = yield* judge.see(judged, tasks, look)
+    const judge = Judge.of(this.#judges, service.ID, failsFast)
+    const outcome = yield* judge.see(withoutEarlierRollback(service), yield* presentTasks(tx, service), look)
 
     const keepsFailing = judge.condition?.slots.some(({ failures }) => failures.length >= rollbackJobAttempts_max)
     if (outcome === undefined && keepsFailing && isRunByRollback(tx, service.Spec.Name))
@@ -143,6 +163,18 @@ const lookAt = (tx: Transaction, now: Instant, slack_ms: number): Look => ({
   isDown: (id) => isNodeDown(tx.get("nodes", id)),
   nodeOf: (id) => tx.get("nodes", id),
 })
+
+function* presentTasks(tx: Transaction, service: Service): Work<ReadonlyArray<Task>> {
+  const tasks: Array<Task> = []
+  for (const task of tx.find("tasks", "service", service.ID)) {
+    yield
+    if (service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(tx, service, task)) tasks.push(task)
+  }
+  return tasks
+}
+
+const waitsForMigration = ({ Hold }: Service): boolean =>
+  Hold?.For.some(({ Condition }) => Condition === "earlier_run_stopped") ?? false
 
 const isUnfinished = ({ service, judge }: Seen): boolean => mayBeOneShot(service) && Boolean(judge.condition?.running)
 

@@ -5,22 +5,30 @@ import { stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import type { ShownRelease, StackHistory } from "../../protocol/release.ts"
+import type { HistoryOptions, ShownRelease, StackHistory } from "../../protocol/release.ts"
 import { supervisesReleases } from "../cluster-format.ts"
+import type { ControlContext } from "../controlapi/context.ts"
 import { Examiner } from "./examiner.ts"
 import { runningMigrations } from "./migrations.ts"
 import { pathAnswersOf } from "./path-answers.ts"
 import { differingServices, releasesOf, specsOf } from "./records.ts"
 import { undoneSteps } from "./undone-steps.ts"
+import { supervisedRelease } from "./verdicts.ts"
 
 /** GET /drydock/stacks/NAME/releases. */
-export function* stackHistory(tx: Transaction, stack: string, undone?: number): Work<Answer<StackHistory>> {
+export function* stackHistory(
+  { tx, judging }: ControlContext,
+  stack: string,
+  { undone, verdicts, waiter = 0, failsFast }: HistoryOptions,
+): Work<Answer<StackHistory>> {
   const records = releasesOf(tx, stack)
   const last = records.at(-1)
-  const WaitsFor = last && (yield* waitsOf(tx, last))
-  const PathAnswers = pathAnswersOf(records)
+  const awaited = records.find(({ Release }) => Release.Number === verdicts)
+  const examiner = awaited && judging?.examinerFor(awaited, waiter)
+  const WaitsFor = last && (yield* waitsOf(tx, last, awaited === last ? examiner : undefined, judging?.now))
+
   const imageOf = ({ Name, TaskTemplate }: ServiceSpec) => [Name, TaskTemplate.ContainerSpec?.Image ?? ""] as const
-  return Result.succeed({
+  const history: StackHistory = {
     Releases: records.map(({ ID, Release, CreatedAt, Services }) => ({
       ...Release,
       At: CreatedAt,
@@ -29,18 +37,34 @@ export function* stackHistory(tx: Transaction, stack: string, undone?: number): 
     })),
     ChangedSince: yield* differingServices(last?.Services ?? [], specsOf(tx, stack)),
     IsSupervised: supervisesReleases(tx),
-    ...(Object.keys(PathAnswers).length > 0 && { PathAnswers }),
     ...(undone !== undefined && { UndoneSteps: yield* undoneSteps(records, undone) }),
-  })
+  }
+
+  if (awaited && examiner && judging) {
+    const release = supervisedRelease(history, awaited.Release.Number)
+    const Verdicts = yield* examiner.verdicts(tx, awaited, release, judging.now, failsFast)
+    return Result.succeed({ ...history, Verdicts, Index: judging.index })
+  }
+  const PathAnswers = pathAnswersOf(records)
+  return Result.succeed({ ...history, ...(Object.keys(PathAnswers).length > 0 && { PathAnswers }) })
 }
 
-function* waitsOf(tx: Transaction, record: ReleaseRecord): Work<ShownRelease["WaitsFor"]> {
+function* waitsOf(
+  tx: Transaction,
+  record: ReleaseRecord,
+  examiner = new Examiner(),
+  now = 0,
+): Work<ShownRelease["WaitsFor"]> {
   const { State, Undo } = record.Release.Outcome ?? {}
   if (Undo?.State === "pending") {
     const Reason = `it is left to finish ${stopMigrationHint}`
-    return runningMigrations(tx, record.Stack, true).map(({ job }) => ({ Name: job.Spec.Name, Reason }))
+    return runningMigrations(tx, record.Stack, true).map(({ job }) => ({
+      Name: job.Spec.Name,
+      Reason,
+      Kind: "migration",
+    }))
   }
   if (State !== "deploying") return undefined
-  const { undecided } = yield* new Examiner().examine(tx, record)
-  return undecided.map(({ Name, Reason }) => ({ Name, Reason }))
+  const { undecided } = yield* examiner.examine(tx, record, now)
+  return undecided.map(({ Name, Reason, Kind }) => ({ Name, Reason, Kind }))
 }

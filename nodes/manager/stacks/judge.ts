@@ -1,6 +1,5 @@
 import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
-import type { ServiceFailure } from "../../../core/model/stack.ts"
 import { isToRun } from "../../../core/model/task-state.ts"
 import {
   blamedTask,
@@ -12,10 +11,11 @@ import {
   type ServiceCondition,
 } from "../../../scheduler/condition/condition.ts"
 import { probationOf, type SeenTask } from "../../../scheduler/condition/slot.ts"
+import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
 
 export interface Outcome {
-  readonly verdict: "converged" | "completed" | ServiceFailure["Verdict"]
+  readonly verdict: NonNullable<ServiceVerdict["Verdict"]>
   readonly reason?: string | undefined
 }
 
@@ -46,11 +46,35 @@ export const probationEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyAr
     .filter((slot) => slot.state === "running" && probationOf(slot) > 0)
     .map((slot) => Date.parse(slot.task.Status.Timestamp) + probationOf(slot))
 
+export type JudgedTask = SeenTask & { readonly UpdatedAt: string }
+
+/** For a service with the spec of its release. A rollback that has led to this very spec was that of another change. */
+export function withoutEarlierRollback<Service extends SeenService>(
+  service: Service,
+): Service | Omit<Service, "UpdateStatus"> {
+  const { UpdateStatus, ...settled } = service
+  return UpdateStatus?.State === "rollback_completed" ? settled : service
+}
+
+/** `tasks`: those that have the service's present spec. */
+export function conditionInDeploy<Task extends SeenTask>(
+  service: SeenService,
+  tasks: ReadonlyArray<Task>,
+  look: Look,
+): Work<ServiceCondition<Task>> {
+  const { State, StartedAt = "" } = service.UpdateStatus ?? {}
+  // An older release may have had the same spec.
+  const isCurrent = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
+  // Its stopped tasks would pass for replicas that were given up, until the update reaches their slots.
+  const counted = State === "updating" ? tasks.filter((task) => isCurrent(task) || isToRun(task.DesiredState)) : tasks
+  return conditionOf(service, counted, { ...look, now: Math.max(look.clusterNow, look.managerNow), isCurrent })
+}
+
 /**
  * Turns the conditions of one service, over time, into a deploy's verdict on it. No verdict is kept: each look may revoke
  * it. The leader judges releases with it, and a client the services that no leader judges.
  */
-export class Judge<Task extends SeenTask & { readonly UpdatedAt: string }> {
+export class Judge<Task extends JudgedTask> {
   condition: ServiceCondition<Task> | undefined
   /** Its replicas as they were last seen, and since when they are so. */
   #replicas: string | undefined
@@ -65,6 +89,24 @@ export class Judge<Task extends SeenTask & { readonly UpdatedAt: string }> {
 
   constructor(failsFast = false) {
     this.#failsFast = failsFast
+  }
+
+  /** The judge of a service, which is added at its first look. */
+  static of<Task extends JudgedTask>(judges: Map<string, Judge<Task>>, id: string, failsFast = false): Judge<Task> {
+    const judge = judges.get(id) ?? new Judge<Task>(failsFast)
+    judges.set(id, judge)
+    return judge
+  }
+
+  copy(): Judge<Task> {
+    const copy = new Judge<Task>(this.#failsFast)
+    copy.#replicas = this.#replicas
+    copy.#since = this.#since
+    copy.#hasConverged = this.#hasConverged
+    copy.#aloneSince = this.#aloneSince
+    copy.#degradedSince = this.#degradedSince
+    copy.hasGivenUp = this.hasGivenUp
+    return copy
   }
 
   /** It had converged, and has crashed repeatedly since. */
@@ -84,17 +126,8 @@ export class Judge<Task extends SeenTask & { readonly UpdatedAt: string }> {
 
   /** `tasks`: those that have the service's present spec. */
   *see(service: SeenService, tasks: ReadonlyArray<Task>, look: Look): Work<Outcome | undefined> {
-    const { State: update, Message, StartedAt = "" } = service.UpdateStatus ?? {}
-    // An older release may have had the same spec.
-    const isCurrent = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
-    // Its stopped tasks would pass for replicas that were given up, until the update reaches their slots.
-    const counted =
-      update === "updating" ? tasks.filter((task) => isCurrent(task) || isToRun(task.DesiredState)) : tasks
-    const condition = yield* conditionOf(service, counted, {
-      ...look,
-      now: Math.max(look.clusterNow, look.managerNow),
-      isCurrent,
-    })
+    const { State: update, Message } = service.UpdateStatus ?? {}
+    const condition = yield* conditionInDeploy(service, tasks, look)
     this.condition = condition
     const replicas = condition.slots
       .map(({ state, task }) => `${task.ID} ${state}`)

@@ -27,6 +27,9 @@ interface Watch {
   readonly examiner: Examiner
 }
 
+/** A client that waits asks several times a second. */
+const waiterSilence_ms_max = seconds(30)
+
 /**
  * Takes each stack's last release to its outcome, and undoes it if it fails. It runs at the start of a control cycle: it
  * sees what the other loops have made of earlier requests, and a rollback is committed whole, as a request is.
@@ -37,7 +40,27 @@ export class ReleaseSupervisor {
   readonly #watches = new Map<string, Watch>()
   /** The stacks that have changed since their last look. */
   readonly #changed = new Set<string>()
+  /** By release and client. */
+  readonly #waiters = new Map<string, { readonly examiner: Examiner; readonly askedAt: Instant }>()
   #hasBegun = false
+
+  /**
+   * For a client that waits. It gets a copy of the release's examiner, so that waiting changes no outcome. It keeps the
+   * last one when the release has ended, because some of its services may be undecided then.
+   */
+  examinerFor(record: ReleaseRecord, waiter: number, now: Instant): Examiner {
+    this.#forgetWaiters(now)
+    const key = `${record.ID} ${waiter}`
+    const watch = this.#watches.get(record.Stack)
+    const isOpen = watch?.version === versionOf(record) && record.Release.Outcome?.State === "deploying"
+    const examiner = isOpen ? watch.examiner.copy() : (this.#waiters.get(key)?.examiner ?? new Examiner())
+    this.#waiters.set(key, { examiner, askedAt: now })
+    return examiner
+  }
+
+  #forgetWaiters(now: Instant): void {
+    for (const [key, { askedAt }] of this.#waiters) if (now - askedAt > waiterSilence_ms_max) this.#waiters.delete(key)
+  }
 
   nextWake(): Instant | undefined {
     return this.#timers.next()
@@ -53,6 +76,7 @@ export class ReleaseSupervisor {
 
   /** Call it at the end of a cycle. */
   *observe(tx: Transaction, now: Instant): Work<void> {
+    this.#forgetWaiters(now)
     const stacks = new Set<string | undefined>()
     if (!this.#hasBegun) yield* scan(tx.all("releases"), ({ Stack }) => stacks.add(Stack))
     this.#hasBegun = true
@@ -105,14 +129,16 @@ export class ReleaseSupervisor {
     return earliest(nextReview, findings.until)
   }
 
-  #watch({ Stack, ID, UpdatedAt }: ReleaseRecord, now: Instant): Watch {
-    const version = `${ID} ${UpdatedAt}`
-    const known = this.#watches.get(Stack)
+  #watch(record: ReleaseRecord, now: Instant): Watch {
+    const version = versionOf(record)
+    const known = this.#watches.get(record.Stack)
     const watch = known?.version === version ? known : { version, since: now, examiner: new Examiner() }
-    this.#watches.set(Stack, watch)
+    this.#watches.set(record.Stack, watch)
     return watch
   }
 }
+
+const versionOf = ({ ID, UpdatedAt }: ReleaseRecord): string => `${ID} ${UpdatedAt}`
 
 /** Once a release is undone, `service rollback` must not bring a part of it back. */
 function forgetUndoneSpecs(context: ControlContext, { Release, Services }: ReleaseRecord): void {

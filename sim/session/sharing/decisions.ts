@@ -81,7 +81,7 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "service.remove": { ...named, ...attributed },
   "stack.deploy": { ...releasing, stack: "text", prune: "plain", rotate: "plain", keepImages: "plain" },
   "stack.rollback": { ...releasing, ...named, to: "plain" },
-  "stack.history": { ...named, undone: "plain" },
+  "stack.history": { ...named, undone: "plain", verdicts: "plain", waiter: "plain", failsFast: "plain" },
   "image.find": { repository: "text", layers: "text" },
   "image.announce": { image: "text" },
   "image.report": { ...named, createdAt: "text", member: "plain", holds: "plain", problem: "text" },

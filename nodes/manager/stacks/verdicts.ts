@@ -1,0 +1,76 @@
+// The verdict on each service of a release, for a command that waits. It includes those that the release left alone.
+
+import type { Work } from "../../../core/files/work.ts"
+import { isStopped } from "../../../core/model/lifecycle.ts"
+import type { SeenService } from "../../../scheduler/condition/condition.ts"
+import type { ServiceVerdict, ShownRelease, StackHistory } from "../../protocol/release.ts"
+import type { Judge, JudgedTask, Look, Outcome } from "./judge.ts"
+
+/** A service of a release, as it is now. */
+export interface Subject<Task> {
+  readonly service: SeenService & { readonly ID: string }
+  /** Those that have its present spec. */
+  readonly tasks: ReadonlyArray<Task>
+  /** It still has the spec that the release gave it. */
+  readonly isAsReleased: boolean
+}
+
+interface Judged {
+  readonly service: Subject<JudgedTask>["service"]
+  readonly judge: Pick<Judge<JudgedTask>, "hasGivenUp" | "hasRelapsed" | "leaveAlone" | "reason">
+  readonly outcome: Outcome | undefined
+}
+
+/** The release, if its stored outcome counts. It does not once the leader has gone on to another deploy. */
+export function supervisedRelease({ Releases, IsSupervised }: StackHistory, number: number): ShownRelease | undefined {
+  const release = Releases.find((kept) => kept.Number === number)
+  if (release?.Outcome?.Undo?.State === "committed") return release
+  return IsSupervised && release?.Outcome && release === Releases.at(-1) ? release : undefined
+}
+
+/** `release`: from `supervisedRelease`. */
+export function* verdictsOn<Task extends JudgedTask>(
+  subjects: ReadonlyArray<Subject<Task>>,
+  release: ShownRelease | undefined,
+  judgeOf: (serviceId: string) => Judge<Task>,
+  look: Look,
+): Work<ReadonlyArray<ServiceVerdict>> {
+  const all: Array<Judged> = []
+  for (const { service, tasks, isAsReleased } of subjects) {
+    const judge = judgeOf(service.ID)
+    const isReplaced = !isAsReleased && !release && !service.UpdateStatus?.State.startsWith("rollback")
+    all.push({ service, judge, outcome: isReplaced ? replaced : yield* judge.see(service, tasks, look) })
+  }
+  if (all.every(({ service, judge, outcome }) => outcome || judge.hasRelapsed || isStopped(service.Spec)))
+    for (const { judge } of all) judge.leaveAlone(look)
+
+  const givenUp = givenUpAmong(all)
+  const awaited = new Set(release?.Outcome?.State === "deploying" ? release.WaitsFor?.map(({ Name }) => Name) : [])
+  return all.map(({ service: { ID, Spec }, judge, outcome }) => {
+    const { Name } = Spec
+    const decided = awaited.has(Name) ? undefined : (storedFailure(release, Name) ?? outcome)
+    if (decided) return { ID, Verdict: decided.verdict, Reason: decided.reason }
+    return { ID, Reason: judge.reason, ...(givenUp.has(Name) && !awaited.has(Name) && { Verdict: "failed" }) }
+  })
+}
+
+const replaced: Outcome = { verdict: "superseded", reason: "another command has changed it" }
+
+/** The managers go on trying a service that the deploy has given up, so its dependents would wait for ever. */
+function givenUpAmong(all: ReadonlyArray<Judged>): ReadonlySet<string> {
+  const names = new Set(all.filter(({ judge }) => judge.hasGivenUp).map(({ service }) => service.Spec.Name))
+  for (const name of names)
+    for (const { service } of all)
+      if (service.Hold?.For.some(({ Service }) => Service === name)) names.add(service.Spec.Name)
+  return names
+}
+
+function storedFailure(release: ShownRelease | undefined, name: string): Outcome | undefined {
+  const { State, Failures = [], Undo } = release?.Outcome ?? {}
+  const failure = Failures.find(({ Name }) => Name === name)
+  if (failure === undefined || State === "failed later") return undefined
+
+  // If only this service is rolled back, the command waits until that is done.
+  const isRollingBack = failure.Verdict === "rolled back" && Undo === undefined
+  return isRollingBack ? undefined : { verdict: failure.Verdict, reason: failure.Reason }
+}
