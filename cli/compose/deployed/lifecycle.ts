@@ -2,12 +2,14 @@
 
 import * as api from "../../../client/api/index.ts"
 import { CliError, ResponseError } from "../../../client/errors.ts"
-import type { Service } from "../../../client/types.ts"
+import type { Service, Task } from "../../../client/types.ts"
+import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { keepLabel } from "../../../core/model/kept-volumes.ts"
 import { isStopped, stoppedLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isOnNode, isTerminal, isToRun } from "../../../core/model/task-state.ts"
+import { conditionOf } from "../../../scheduler/condition/condition.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import type { Deployed } from "./find.ts"
@@ -155,7 +157,10 @@ async function awaitStop(cli: Cli, service: Service): Promise<void> {
   }
 }
 
-/** Updates a service, and waits until all its tasks are new ones that run or have completed. */
+/**
+ * Updates a service, and waits until its replicas have started anew. This is no release: as with docker compose, the
+ * command does not wait to see whether they keep running.
+ */
 async function startService(
   cli: Cli,
   service: Service,
@@ -164,21 +169,23 @@ async function startService(
 ): Promise<void> {
   const { Name } = service.Spec
   const earlier = new Set((await tasksOf(cli, service)).map(({ ID }) => ID))
+  const isCurrent = ({ ID }: Task): boolean => !earlier.has(ID)
   await changeService(cli, service.ID, (spec) => change(withoutLabel(spec, stoppedLabel)))
 
   const deadline = cli.now() + (timeout_s || startTimeout_s) * 1000
   for (; ; await cli.sleep(poll_ms)) {
     const tasks = await tasksOf(cli, service)
-    const { UpdateStatus } = await api.inspectService(cli.engine, service.ID)
-    const fresh = tasks.filter(({ ID }) => !earlier.has(ID))
-    const failed = fresh.find(({ Status }) => Status.State === "failed" || Status.State === "rejected")
-    const awaited = tasks.filter(
-      ({ ID, Status: { State }, DesiredState }) =>
-        isToRun(DesiredState) && !isTerminal(State) && (earlier.has(ID) || State !== "running" || service.JobStatus),
+    const present = await api.inspectService(cli.engine, service.ID)
+    const { UpdateStatus } = present
+    const { slots, running, completed } = complete(
+      conditionOf(present, tasks, { now: cli.now(), isDown: () => false, isCurrent }),
     )
+
+    const unstarted = slots.filter(({ state, task }) => state !== "running" || !isCurrent(task) || service.JobStatus)
+    const awaited = unstarted.flatMap(({ state, next }) => (state !== "completed" && next) || [])
+    const failed = slots.flatMap(({ failures }) => failures).find(({ Status }) => Status.State !== "complete")
     const isRefused = /paused|rollback/.test(UpdateStatus?.State ?? "")
-    const hasGivenUp =
-      failed && awaited.length === 0 && !fresh.some(({ Status }) => /running|complete/.test(Status.State))
+    const hasGivenUp = failed && awaited.length + running + completed === 0
 
     if (isRefused || hasGivenUp || (awaited.length > 0 && cli.now() > deadline)) {
       const reason = failed?.Status.Err ?? awaited[0]?.Status.Err ?? UpdateStatus?.Message ?? "timed out"
