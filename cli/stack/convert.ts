@@ -57,7 +57,7 @@ const simulationNotes = ({ namespace, services }: StackSpecs): ReadonlyArray<str
 
 /** sudo drops DOCKER_HOST, so `sudo docker swarm init` reaches the engine instead of the daemon. */
 export function checkNotInDockerSwarm(info: api.Info): void {
-  if (info.Swarm?.LocalNodeState === "inactive" && info.Warnings?.some((text) => text.includes("own swarm mode")))
+  if (info.Swarm?.LocalNodeState === "inactive" && api.swarmModeWarningOf(info))
     throw new CliError(
       "this host is in Docker's own swarm, not in Drydock's. 'drydock migrate' moves its services.\nIf 'sudo docker swarm init' has made it by mistake: sudo docker swarm leave --force && sudo drydock swarm init",
     )

@@ -50,7 +50,8 @@ export const command = define({
     cli.out("To add a manager to this swarm, run 'drydock swarm join-token manager' and follow the instructions.\n")
     if (flags.autolock) printUnlockCommand(cli, await unlockKey(cli))
     const info = await api.getInfo(cli.engine).catch(() => undefined)
-    for (const warning of info?.Warnings ?? []) if (warning.includes("own swarm mode")) cli.err(`\n${warning}\n`)
+    const warning = info && api.swarmModeWarningOf(info)
+    if (warning) cli.err(`\n${warning}\n`)
   },
 })
 

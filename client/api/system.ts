@@ -3,6 +3,10 @@ import type { TlsInfo } from "../types.ts"
 import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
 import type { RemovedImage } from "./images.ts"
 
+/** A daemon before 0.7.0 has it only among its other warnings. */
+export const swarmModeWarningOf = ({ SwarmModeWarning, Warnings }: Info): string | undefined =>
+  SwarmModeWarning ?? Warnings?.find((text) => text.includes("own swarm mode"))
+
 /** GET /info, as far as it is displayed. Durations are in nanoseconds. */
 export interface Info {
   readonly ID?: string
@@ -45,6 +49,8 @@ export interface Info {
   } | null
   readonly LiveRestoreEnabled?: boolean
   readonly Warnings?: ReadonlyArray<string> | null
+  /** Only from Drydock's daemon, if its engine is in Docker's own swarm. */
+  readonly SwarmModeWarning?: string
 }
 
 export interface SwarmInfo {

@@ -177,12 +177,15 @@ describe("an upgrade", () => {
   })
 })
 
-it("a deploy to a host that is only in Docker's own swarm says so", async () => {
-  const body = { Swarm: { LocalNodeState: "inactive" }, Warnings: [swarmModeWarning] }
-  const stdin = "services: { web: { image: nginx } }"
-  const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
-  expect(stderr).toContain("sudo drydock swarm init")
-})
+it.each([{ SwarmModeWarning: "in any words" }, { Warnings: [swarmModeWarning] }])(
+  "a deploy to a host that is only in Docker's own swarm says so (%#)",
+  async (warning) => {
+    const body = { Swarm: { LocalNodeState: "inactive" }, ...warning }
+    const stdin = "services: { web: { image: nginx } }"
+    const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
+    expect(stderr).toContain("sudo drydock swarm init")
+  },
+)
 
 it("a demotion is sent again if a new leader has written to the node meanwhile", async () => {
   let Index = 0

@@ -24,9 +24,15 @@ export const infoRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArray
       const swarm = yield* swarmSection(gateway)
       const engineInfo: Readonly<Record<string, unknown>> = { ...own }
       const local = gateway.local()
-      const warnings = [...(local.warnings ?? []), ...(isInSwarmMode(own) ? [swarmModeWarning] : [])]
+      const SwarmModeWarning = isInSwarmMode(own) ? swarmModeWarning : undefined
+      const warnings = [...(local.warnings ?? []), ...(SwarmModeWarning ? [SwarmModeWarning] : [])]
       const Warnings = infoWarnings(engineInfo.Warnings, { ...local, warnings })
-      return json({ ...engineInfo, Swarm: swarm, ...(Warnings && { Warnings }) })
+      return json({
+        ...engineInfo,
+        Swarm: swarm,
+        ...(Warnings && { Warnings }),
+        ...(SwarmModeWarning && { SwarmModeWarning }),
+      })
     }),
   ),
 ]
