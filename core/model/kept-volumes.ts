@@ -72,5 +72,8 @@ export const originKey = (origin: VolumeOrigin): string =>
 /** Whether an engine has made up this name. */
 export const isRandomName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 
+/** On the mount of an anonymous volume that has got a name. */
+export const namedAnonymousLabel = "drydock.anonymous"
+
 /** An engine gives such volumes this label, and a prune goes by it. */
 export const anonymousLabel = "com.docker.volume.anonymous"

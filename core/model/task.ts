@@ -76,6 +76,8 @@ export interface Task extends Meta {
   }
   /** Counts how often its project's files have got other times (not shown by the Engine API). */
   readonly Retimed?: number
+  /** The anonymous volumes of a predecessor that a recovery has stopped (not shown by the Engine API). */
+  readonly Inherited?: { readonly NodeID: string; readonly Volumes: ReadonlyArray<TaskVolume> }
   /** Why it was created, and why it was told to stop (not shown by the Engine API). */
   readonly Cause?: Cause
   readonly StopCause?: Cause

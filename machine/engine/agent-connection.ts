@@ -148,7 +148,7 @@ export class AgentConnection {
       case "stop":
         return this.#signal(now, number, command) ? undefined : this.#stopped(command.containerId)
       case "remove":
-        return this.#remove(now, command.containerId)
+        return this.#remove(now, command)
       case "list":
         return {
           op: "list",
@@ -167,11 +167,14 @@ export class AgentConnection {
   }
 
   /** An anonymous volume that the managers have adopted has a mark, and stays. */
-  #remove(now: Instant, containerId: string): EngineReply | string | undefined {
+  #remove(
+    now: Instant,
+    { containerId, keepsVolumes }: Extract<EngineCommand, { readonly op: "remove" }>,
+  ): EngineReply | string | undefined {
     const { containers, requests, lifecycle } = this.#engine
     const container = containers.get(containerId)
     const isAdopted = container && anonymousVolumes(container).some((name) => lifecycle.volumeMarks.has(name))
-    const reply = requests.execute(now, { op: "remove", containerId, volumes: !isAdopted })
+    const reply = requests.execute(now, { op: "remove", containerId, volumes: !isAdopted && !keepsVolumes })
     if (container) this.projectFiles.sweep(container)
     return reply
   }

@@ -216,7 +216,8 @@ export class ContainerLifecycle {
     this.#engine.logs.remove(id)
     this.#engine.disks.removeContainer(id)
     if (!this.#engine.containers.use(container.ImageID)) this.#engine.images.release(container.ImageID)
-    if (volumes) for (const name of anonymousVolumes(container)) this.removeVolume(name)
+    for (const name of volumes ? anonymousVolumes(container) : [])
+      if (!this.#engine.containers.list().some(({ Volumes }) => Volumes.includes(name))) this.removeVolume(name)
     return { op: "remove" }
   }
 

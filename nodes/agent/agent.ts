@@ -209,7 +209,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#leaving !== undefined) return
     this.#leaving = new LeaveNotice(this.#now, this.#connection.managers, this.#connection.session?.manager)
     this.#volumes?.assign(this.#now, [])
-    if (this.#tasks.isListed) this.#tasks.replaceAll([])
+    if (this.#tasks.isListed) this.#tasks.removeAll()
   }
 
   /** Continues leaving the swarm. Outputs `left` once all tasks are removed and the managers are notified. */
@@ -313,7 +313,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const isNext = message.complete ? message.sequence > this.#taken : message.sequence === this.#taken + 1
     if (isNext) {
       this.#taken = message.sequence
-      if (message.complete && !message.keepsTasks) this.#tasks.replaceAll(message.assign)
+      if (message.complete) this.#tasks.replaceAll(message)
       for (const taskId of message.remove) this.#tasks.remove(taskId)
       const { complete } = message
       const changes = networkChangesIn(message, this.view)
@@ -390,7 +390,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       if (op !== "list") return
       if (event.type === "done" && event.reply.op === "list") {
         this.#tasks.listed(event.reply.containers)
-        if (this.#leaving !== undefined) this.#tasks.replaceAll([])
+        if (this.#leaving !== undefined) this.#tasks.removeAll()
       } else this.#listAt = this.#now + this.#timing.engineRetry
       return
     }

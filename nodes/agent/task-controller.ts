@@ -61,6 +61,7 @@ export class TaskController {
   /** Creating the container hit a name conflict, probably with this task's own container from before a restart. */
   #nameTaken = false
   #removing = false
+  #keepsVolumes = false
   /** How often the container was lost before its start, as to `docker system prune`. */
   #losses = 0
   /** The container has to be created again, after the present one, if any, is removed. */
@@ -183,7 +184,8 @@ export class TaskController {
     if (this.#busy === "pull" && this.#shouldStop) this.#busy = undefined
   }
 
-  remove(): void {
+  remove(keepsVolumes = false): void {
+    this.#keepsVolumes ||= keepsVolumes
     this.#removing = true
     if (this.#busy === "pull") this.#busy = undefined
   }
@@ -318,7 +320,7 @@ export class TaskController {
     if (abort !== undefined || container === undefined) return abort
     return container.state === "running"
       ? this.#stopCommand(now, container)
-      : { op: "remove", containerId: container.id }
+      : { op: "remove", containerId: container.id, ...(this.#keepsVolumes && { keepsVolumes: true }) }
   }
 
   #advance(now: Instant): EngineCommand | undefined {

@@ -5,7 +5,7 @@ import type { TaskStatus } from "../../core/model/task.ts"
 import { stateRank } from "../../core/model/task-state.ts"
 import { TimerQueue } from "../../core/timer-queue.ts"
 import type { ContainerSummary, EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
-import type { Assignment } from "../protocol/dispatcher.ts"
+import type { Assignment, AssignmentMessage } from "../protocol/dispatcher.ts"
 import { FoundContainers } from "./container.ts"
 import { DrainRequests } from "./drain-requests.ts"
 import type { AgentOutput } from "./io.ts"
@@ -47,6 +47,8 @@ export class Tasks {
   /** Undefined until the engine has listed its containers. */
   #found: FoundContainers | undefined
   #isShuttingDown = false
+  /** When the managers were recovered, as the last leader has said. */
+  #restoredAt: number | undefined
 
   constructor(options: TasksOptions) {
     this.#options = options
@@ -113,13 +115,26 @@ export class Tasks {
     }
   }
 
-  replaceAll(assignments: ReadonlyArray<Assignment>): void {
+  /** After a recovery, a missing task may only be forgotten. Its anonymous volumes stay, in case the recovery is undone. */
+  replaceAll({ assign, keepsTasks, restoredAt }: AssignmentMessage): void {
+    if (!keepsTasks) this.#removeExcept(assign, restoredAt !== this.#restoredAt)
+    this.#restoredAt = restoredAt
+  }
+
+  /** The node leaves its swarm, which is also the first step of undoing a recovery. */
+  removeAll(): void {
+    this.#removeExcept([], this.#restoredAt !== undefined)
+  }
+
+  #removeExcept(assignments: ReadonlyArray<Assignment>, keepsVolumes: boolean): void {
     const wanted = new Set(assignments.map((assignment) => assignment.task.ID))
-    for (const taskId of this.controllers.keys()) if (!wanted.has(taskId)) this.remove(taskId)
+    for (const taskId of this.controllers.keys()) if (!wanted.has(taskId)) this.remove(taskId, keepsVolumes)
     for (const taskId of this.#found?.taskIds ?? []) {
       const container = wanted.has(taskId) || this.controllers.has(taskId) ? undefined : this.#found?.take(taskId)
       if (container === undefined) continue
-      this.#enter(TaskController.leftover(this.#controllerOptions, this.#now, taskId, container))
+      const leftover = TaskController.leftover(this.#controllerOptions, this.#now, taskId, container)
+      leftover.remove(keepsVolumes)
+      this.#enter(leftover)
     }
   }
 
@@ -145,11 +160,11 @@ export class Tasks {
     this.#enter(TaskController.assigned(this.#controllerOptions, this.#now, assignment, found))
   }
 
-  remove(taskId: string): void {
+  remove(taskId: string, keepsVolumes = false): void {
     this.#returned.delete(taskId)
     const controller = this.controllers.get(taskId)
     if (controller === undefined) return
-    controller.remove()
+    controller.remove(keepsVolumes)
     this.#drive(controller)
   }
 

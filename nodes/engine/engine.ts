@@ -33,7 +33,8 @@ export type EngineCommand =
   | { readonly op: "start"; readonly containerId: string }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
-  | { readonly op: "remove"; readonly containerId: string }
+  /** `keepsVolumes`: its anonymous volumes stay. */
+  | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
   /** Runs a command in a running container. It is done when that has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**

@@ -184,6 +184,8 @@ export interface AssignmentMessage {
   readonly unchanged?: ReadonlyArray<string>
   /** Complete messages: the node's digest of its tasks was right, so it keeps them, and `assign` is empty. */
   readonly keepsTasks?: true
+  /** Complete messages: the cluster's `RestoredAt`. Leaders before 0.7.0 do not say. */
+  readonly restoredAt?: number
   /** All of the node's orders for volumes. Absent: as before, or in a complete message none. */
   readonly volumes?: ReadonlyArray<VolumeOrder>
 }

@@ -16,6 +16,7 @@ import { runsOnce } from "../dependencies/run-once.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, isOfIteration, newTask, slotOrNodeOf, stopTask } from "../tasks.ts"
 import { isKeptForMove } from "../volumes/binding.ts"
+import { inheritanceOf } from "../volumes/inherited.ts"
 import { releasedNode } from "../volumes/touched.ts"
 import { Handovers } from "./handovers.ts"
 import { isLost, isStranded, mayGetTask, mayLoseTasks } from "./nodes.ts"
@@ -105,7 +106,9 @@ export class RestartSupervisor implements ControlLoop {
   }
 
   #restart(turn: CycleInput, service: Service, old: Task, node: Node | undefined, cause: Cause): void {
-    const replacement = newTask(turn, service, slotOrNodeOf(old), cause, "ready", restartVersion(turn.tx, service, old))
+    const fresh = newTask(turn, service, slotOrNodeOf(old), cause, "ready", restartVersion(turn.tx, service, old))
+    const Inherited = inheritanceOf(turn.tx, service, old)
+    const replacement = Inherited ? turn.tx.update("tasks", { ...fresh, Inherited }) : fresh
     const drained = node?.Spec.Availability === "drain"
     const delay = drained ? 0 : restartDelayOf(specOf(turn.tx, old))
     this.#starts.add(turn.tx, turn.now, replacement, delay)

@@ -135,6 +135,7 @@ export class Placer {
     if (task.NodeID !== undefined) this.#changedNodes.add(task.NodeID)
     else if (
       request.hasLocalVolumes ||
+      task.Inherited ||
       claimsOfTask(reader, task).length > 0 ||
       pullerFor(reader, task) ||
       this.pins.pinOf(reader, task) ||

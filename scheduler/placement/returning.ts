@@ -21,8 +21,8 @@ export function nodeWithData(
   chosen: ReadonlyMap<string, string>,
 ): NodeInfo | "wait" | undefined {
   if (awaitsSurvey(reader, task)) return "wait"
-  const folder = nodeWithFolder(reader, task)
-  const preferred = [...preferredNodes(reader, task, chosen), ...(folder ? [{ nodeId: folder, isShared: false }] : [])]
+  const own = [nodeWithFolder(reader, task), task.Inherited?.NodeID].filter((nodeId) => nodeId !== undefined)
+  const preferred = [...preferredNodes(reader, task, chosen), ...own.map((nodeId) => ({ nodeId, isShared: false }))]
   for (const { nodeId, isShared } of preferred) {
     const info = nodes.get(nodeId)
     const node = info?.node

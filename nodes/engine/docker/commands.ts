@@ -143,7 +143,7 @@ export class Commands {
       case "stop":
         return this.#stop(command, answer)
       case "remove":
-        return Effect.andThen(this.#remove(command.containerId, answer), this.#sweep)
+        return Effect.andThen(this.#remove(command, answer), this.#sweep)
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)
       case "list":
@@ -300,12 +300,15 @@ export class Commands {
     )
   }
 
-  #remove(containerId: string, answer: (reply: EngineReply) => void): Effect.Effect<void, EngineError> {
+  #remove(
+    { containerId, keepsVolumes }: Extract<EngineCommand, { readonly op: "remove" }>,
+    answer: (reply: EngineReply) => void,
+  ): Effect.Effect<void, EngineError> {
     const { tracker, files } = this.#options
     return this.#inspect(containerId).pipe(
       Effect.tap((container) =>
         Effect.flatMap(hasAdoptedVolume(this.#options.disk, container), (isAdopted) =>
-          this.#delete(containerId, !isAdopted),
+          this.#delete(containerId, !isAdopted && !keepsVolumes),
         ),
       ),
       Effect.tapError((error) => Effect.sync(() => this.#forgetMissing(containerId, error))),

@@ -2,15 +2,18 @@
 import { bytesOf } from "../../../core/files/bytes.ts"
 import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { sharedPathLabel, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
+import {
+  namedAnonymousLabel,
+  sharedPathLabel,
+  sharedPathOf,
+  type TaskVolume,
+} from "../../../core/model/kept-volumes.ts"
 import { imageVolume, useOf } from "../../../core/model/mounts.ts"
 import { filesImageOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ContainerRequest, KeptVolumes } from "../engine.ts"
 import { digestOf, readManifest, writesOf } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
 
-/** On the mount of an anonymous volume that has got a name. */
-const anonymousLabel = "drydock.anonymous"
 /** On the mount of a path's copy, with the ID of the node that may remove it while it is unwritten. */
 export const copyLabel = "drydock.copy-of"
 /** On the mount of a path's copy that is data whether or not this node sees a write. */
@@ -51,7 +54,7 @@ export function namedMounts(
       const { kind, isDisposable } = useOf(mount)
       if (kept?.prefix === undefined || kind !== "anonymous" || isDisposable) return mount
       const recorded = kept.volumes.find(({ Target }) => Target === target)
-      return named(recorded?.Name ?? `${kept.prefix}_${pathKey(target)}`, { [anonymousLabel]: target })
+      return named(recorded?.Name ?? `${kept.prefix}_${pathKey(target)}`, { [namedAnonymousLabel]: target })
     }
 
     const recorded = kept?.volumes.find(({ Path }) => Path === path)
@@ -116,7 +119,7 @@ export function reportedVolume(mount: Mount, Name: string, files: VolumeFiles | 
     return [{ Name, Path, ...(files && writesOf(readManifest(files, Name))) }]
   }
   const { kind, target, isDisposable } = useOf(mount)
-  const isKept = kind === "anonymous" || mount.VolumeOptions?.Labels?.[anonymousLabel] !== undefined
+  const isKept = kind === "anonymous" || mount.VolumeOptions?.Labels?.[namedAnonymousLabel] !== undefined
   return isKept && !isDisposable ? [{ Name, Target: target }] : []
 }
 

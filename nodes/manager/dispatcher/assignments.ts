@@ -5,6 +5,7 @@ import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
+import { withInherited } from "../../../scheduler/volumes/inherited.ts"
 import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
 import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
@@ -29,7 +30,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     return network === undefined || network.Spec.Ingress ? [] : [network]
   })
   const service = store.get("services", task.ServiceID)
-  const spec = isEnding(task) ? record.Spec : withNewestLogin(record.Spec, service)
+  const spec = withInherited(isEnding(task) ? record.Spec : withNewestLogin(record.Spec, service), task)
   // Older clients put networks beside the task template.
   const serviceNetworks = spec.Networks?.length ? undefined : service?.Spec.Networks
   const ports = record.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? []

@@ -5,6 +5,7 @@ import { type Node, roleOf } from "../../../core/model/node.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { restoredAtOf } from "../../../scheduler/volumes/inherited.ts"
 import { volumeOrders } from "../../../scheduler/volumes/orders.ts"
 import { managersIn } from "../member-directory.ts"
 import { assignmentOf, assignmentsOf, isRelevantChange } from "./assignments.ts"
@@ -133,7 +134,8 @@ export class Distributor {
     liveness.registered(now, peer.id)
     engines.registered(now, node, engineError)
     session.putVolumes(volumeOrders(store, peer.id))
-    sessions.start(session, session.begin(now, assignmentsOf(store, peer.id, tasks), networks, unchanged))
+    const assignments = assignmentsOf(store, peer.id, tasks)
+    sessions.start(session, session.begin(now, assignments, networks, unchanged, restoredAtOf(store)))
     yield
   }
 

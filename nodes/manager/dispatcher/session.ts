@@ -74,6 +74,7 @@ export class Session {
     assign: ReadonlyArray<Assignment> | undefined,
     networks: ReadonlyMap<string, RecordChanges>,
     unchanged: ReadonlyArray<string>,
+    restoredAt?: number,
   ): AssignmentMessage {
     for (const [id, records] of networks) this.putNetwork(id, records)
     return this.#send(now, {
@@ -82,6 +83,7 @@ export class Session {
       remove: [],
       ...(unchanged.length > 0 && { unchanged }),
       ...(assign === undefined && { keepsTasks: true }),
+      ...(restoredAt !== undefined && { restoredAt }),
     })
   }
 

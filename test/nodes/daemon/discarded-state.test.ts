@@ -9,6 +9,7 @@ import { openBackup } from "../../../cli/swarm/backup/file.ts"
 import { chunksOf } from "../../../core/model/shipped-image.ts"
 import { saveDiscardedState } from "../../../nodes/daemon/platform/discarded-state.ts"
 import { ChunkFolder } from "../../../nodes/daemon/shipping/chunk-folder.ts"
+import { Checkout } from "../../cli/deploy/project.ts"
 import { Shop } from "../shipping/shop.ts"
 
 /** A manager's store with one shipped image, and a data directory with its chunks. */
@@ -42,6 +43,24 @@ describe("the state that a replaced manager saves", () => {
       ...hashes.map((Hash) => ({ type: "chunk", header: { Hash, Images: [image] }, packed: gzipSync(Hash) })),
       { type: "end", header: { Lacking: [] } },
     ])
+  })
+
+  it("lets a host that has never had a built image run it after a restore", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("Dockerfile", "FROM nginx:alpine\nRUN echo built >/page\n")
+    shop.save({ web: { build: "." } })
+    await shop.deploys()
+
+    const { world } = shop.cluster
+    const chunks = new ChunkFolder(join(shop.folder, "shipped"))
+    for (const [hash, packed] of world.host("manager1")?.chunks ?? []) await chunks.write(hash, packed)
+    const file = await saveDiscardedState(world.bestStore() ?? expect.unreachable(), shop.folder, chunks, 0)
+
+    const other = new Checkout({ seed: "other", workers: 0 })
+    await other.run("swarm", "leave", "--force")
+    expect(await other.run("swarm", "restore", file)).toMatchObject({ code: 0 })
+    other.cluster.run(90_000)
+    expect(other.shell("web", "cat /page")).toBe("built")
   })
 
   it.each([

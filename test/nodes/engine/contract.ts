@@ -250,6 +250,21 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect([...(await engine.volumes())].sort()).toEqual([...new Set([...before, "kept"])].sort())
     })
 
+    test.each(["the agent keeps it", "another container mounts it"])(
+      "a volume without a name stays if %s",
+      async (why) => {
+        const before = await engine.volumes()
+        const containerId = await create(request(["true"], { Mounts: [{ Type: "volume", Target: "/data" }] }))
+        const Source = (await engine.volumes()).find((name) => !before.includes(name)) ?? ""
+        const isKept = why === "the agent keeps it"
+        if (!isKept) await create(request(["true"], { Mounts: [{ Type: "volume", Source, Target: "/data" }] }))
+
+        const answer = await engine.ask({ op: "remove", containerId, ...(isKept && { keepsVolumes: true }) })
+        expect(answer.type).toBe("done")
+        expect(await engine.volumes()).toContain(Source)
+      },
+    )
+
     test.each([
       ["tail /dev/zero"],
       ["sleep 1; tail /dev/zero"],

@@ -1,0 +1,38 @@
+// A recovery stops the tasks that it has forgotten. When it is undone, their replacements get their anonymous volumes.
+
+import { hasKeepLabel, namedAnonymousLabel } from "../../core/model/kept-volumes.ts"
+import { imageVolume, useOf } from "../../core/model/mounts.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { TaskSpec } from "../../core/model/task-spec.ts"
+import type { Reader } from "../../core/store/reader.ts"
+
+/** When the managers were last recovered, if ever. */
+export const restoredAtOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.RestoredAt
+
+/** What the replacement of a task takes over, if that was to run. Nothing if it has ended by itself, as in Docker's swarm. */
+export function inheritanceOf(reader: Reader, service: Service, { NodeID, Status }: Task): Task["Inherited"] {
+  const Volumes = Status.Volumes?.filter(({ Target }) => Target !== undefined) ?? []
+  // The volumes of jobs are disposable, and those of `drydock deploy` have records.
+  if (Volumes.length === 0 || service.JobStatus || hasKeepLabel(service.Spec.Labels)) return undefined
+  if (NodeID === undefined || restoredAtOf(reader) === undefined) return undefined
+
+  // These managers have ordered neither its stop nor its removal.
+  const wasRemoved = Status.Failure?.Type === "node-restarted" && !Status.ContainerStatus?.ContainerID
+  return wasRemoved || Status.State === "shutdown" ? { NodeID, Volumes } : undefined
+}
+
+/** Mounts the volumes that a task has inherited, if it has got their node. */
+export function withInherited(spec: TaskSpec, { Inherited, NodeID }: Task): TaskSpec {
+  if (Inherited === undefined || Inherited.NodeID !== NodeID) return spec
+
+  let Mounts = spec.ContainerSpec?.Mounts ?? []
+  for (const { Name: Source, Target = "" } of Inherited.Volumes) {
+    const mount = Mounts.find((own) => useOf(own).target === Target) ?? imageVolume(Target)
+    if (useOf(mount).kind !== "anonymous") continue
+    const Labels = { ...mount.VolumeOptions?.Labels, [namedAnonymousLabel]: Target }
+    const named = { ...mount, Source, VolumeOptions: { ...mount.VolumeOptions, Labels } }
+    Mounts = [...Mounts.filter((other) => other !== mount), named]
+  }
+  return { ...spec, ContainerSpec: { ...spec.ContainerSpec, Mounts } }
+}
