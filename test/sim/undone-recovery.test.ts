@@ -8,7 +8,7 @@ const withMount: ContainerSpec = { Image: "nginx:1", Mounts: [{ Type: "volume", 
 
 /** Three replicas, each with its slot's number in an anonymous volume. `recover` returns to before their creation. */
 function notes(ContainerSpec = withMount, Constraints = ["node.role==worker"]) {
-  const cluster = new Cluster({ seed: "undone", managers: 1, workers: 2 })
+  const cluster = new Cluster({ seed: "undone", managers: 1, workers: 2, strict: true })
   cluster.converge()
   const recover = backUp(cluster)
   const TaskTemplate = { ContainerSpec, Placement: { Constraints } }

@@ -54,9 +54,9 @@ it("a follower gets verdicts from each leader, and the deploy lists no tasks whi
   const { cluster } = shop
   const replaceLeader = (): void => {
     const leader = cluster.leader() ?? ""
-    cluster.isolate(leader)
+    cluster.apply({ type: "isolate", host: leader })
     cluster.run(5_000)
-    cluster.heal()
+    cluster.apply({ type: "heal" })
   }
   if (cluster.leader() === "manager1") replaceLeader()
   cluster.converge()
