@@ -5,6 +5,8 @@ import { Cluster } from "../../sim/index.ts"
 import { backUp } from "./volumes/helper.ts"
 
 const withMount: ContainerSpec = { Image: "nginx:1", Mounts: [{ Type: "volume", Target: "/data" }] }
+/** A simulated engine reports an image's volumes only for a task that has a mount. */
+const withImageVolume: ContainerSpec = { Image: "redis:7", Mounts: [{ Type: "tmpfs", Target: "/run" }] }
 
 /** Three replicas, each with its slot's number in an anonymous volume. `recover` returns to before their creation. */
 function notes(ContainerSpec = withMount, Constraints = ["node.role==worker"]) {
@@ -29,7 +31,7 @@ const containersOf = ({ world }: Cluster) => world.hosts.flatMap(({ engine }) =>
 describe("undoing a recovery brings back the anonymous volumes", () => {
   it.each([
     ["a mount", withMount],
-    ["an image", { Image: "redis:7" }],
+    ["an image", withImageVolume],
   ])("that %s has given to forgotten tasks, also a second time", (_, container) => {
     const { cluster, recover, read } = notes(container)
     for (const _round of [1, 2]) {
