@@ -22,7 +22,14 @@ export class ResponseError extends CliError {
 }
 
 /** The engine was not reached, or the connection broke: the request may or may not have taken effect. */
-export class ConnectionError extends CliError {}
+export class ConnectionError extends CliError {
+  /** What happened, without the guess at why that follows it in the message. */
+  readonly fact: string
+  constructor(fact: string, addition = "") {
+    super(fact + addition)
+    this.fact = fact
+  }
+}
 
 /** A build needs BuildKit, which the caller has turned off. */
 export class BuildKitOffError extends CliError {

@@ -111,10 +111,11 @@ function unreachable(host: string, error: unknown): CliError {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
   if (refused.has(code)) {
     const isLocal = isLoopback(host) || isSocket(host)
-    return new ConnectionError(`cannot reach ${host}: ${isLocal ? "is a cluster running? try: drydock sim" : code}`)
+    if (isLocal) return new ConnectionError(`cannot reach ${host}`, ": is a cluster running? try: drydock sim")
+    return new ConnectionError(`cannot reach ${host}: ${code}`)
   }
   if (code === "ECONNRESET")
-    return new ConnectionError(`${host} closed the connection without an answer: is that machine down?`)
+    return new ConnectionError(`${host} closed the connection without an answer`, ": is that machine down?")
   if (code === "EACCES") return new ConnectionError(`permission denied while trying to connect to ${host}`)
   return new ConnectionError(`error during connect: ${host}: ${error instanceof Error ? error.message : String(error)}`)
 }

@@ -1,10 +1,12 @@
-import * as api from "../../client/api/index.ts"
+import { ifAnswered, ResponseError } from "../../client/errors.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import { problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { withShortImagesIf } from "../format/short-images.ts"
+import { askWhy } from "./ask-why.ts"
 import { jsonText, statementLine } from "./format.ts"
-import { withLastLine } from "./last-lines.ts"
-import { needingHistory } from "./supported.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK|SERVICE|TASK|NODE",
@@ -17,10 +19,20 @@ export const command = define({
     ["drydock why worker1", "Show what happened to a node and its tasks"],
   ],
   async run(cli, { flags, args: [name = ""] }) {
-    const { Statements } = await needingHistory(api.explainState(cli.engine, name))
-    const why = { Statements: (await Promise.all(Statements.map((one) => withLastLine(cli, one)))).flat() }
+    const why = await askWhy(cli.engine, name).catch(async (error: unknown) => {
+      if (error instanceof ResponseError && error.status >= 500) await printProblems(cli)
+      throw error
+    })
     if (flags.json) return cli.out(jsonText(why))
     const lines = why.Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, cli.now())}\n`)
     cli.out(withShortImagesIf(cli.isTerminal, lines.join("")))
   },
 })
+
+/** The history needs a quorum. The status does not, and says why there is none. */
+async function printProblems(cli: Cli): Promise<void> {
+  const { fetchStatus } = await import("../watch/fetch.ts")
+  const { problemsIn } = await import("../../client/problems/listed.ts")
+  const status = await ifAnswered(fetchStatus(cli.engine, cli.host))
+  for (const line of status ? problemsIn(status).flatMap(problemLines) : []) cli.err(`${shownLine(line)}\n`)
+}

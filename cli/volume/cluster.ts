@@ -27,7 +27,7 @@ export async function volumesIfKnown(cli: Pick<Cli, "engine">, stack?: string): 
   }
 }
 
-export async function findVolume(cli: Cli, name: string): Promise<ShownVolume | undefined> {
+export async function findVolume(cli: Pick<Cli, "engine">, name: string): Promise<ShownVolume | undefined> {
   return (await needingHomes(api.listClusterVolumes(cli.engine, { query: { name } }))).Volumes[0]
 }
 

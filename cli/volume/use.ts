@@ -42,7 +42,7 @@ export const command = define({
 })
 
 /** Nothing where the cluster will refuse, or where nothing is given up. */
-function consequences(volume: ShownVolume, host: string, isEmpty: boolean, now: number): Array<string> {
+export function consequences(volume: ShownVolume, host: string, isEmpty: boolean, now: number): Array<string> {
   const { Name, Home, Copies, Policy, IsUnconfirmed, IsMissing, Status } = volume
   const copy = Copies.find(({ Node }) => Node === host)
   if (Policy === "per-node" && isEmpty) return []

@@ -1,7 +1,9 @@
-import { quorumOf } from "../../client/managers/quorum.ts"
+import { problemsIn } from "../../client/problems/listed.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Service } from "../../core/model/service.ts"
+import type { Problem } from "../../nodes/protocol/problem.ts"
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import { namespaceLabel } from "../stack/namespace.ts"
 import { type CellStyle, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
@@ -20,6 +22,8 @@ export interface ClusterView {
   readonly simulation: ClusterStatus["simulation"]
   readonly index: number
   readonly health: ClusterHealth
+  /** Their texts are not printable yet. */
+  readonly problems: ReadonlyArray<Problem>
   /** The real manager that reported this. */
   readonly via: string | undefined
   readonly managers: ReadonlyArray<ManagerRow>
@@ -57,11 +61,13 @@ export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterVie
   })
   const quorum = quorumOf(status)
   const nodes = nodeRows(status, { tasks: nodeTasks(known, style, glyphs), outages: known.outages, quorum, clean })
-  const services = serviceRows(status, known, colours, glyphs)
+  const problems = problemsIn(status)
+  const services = serviceRows(status, known, colours, glyphs, problems)
   const own = status.simulation ? undefined : status.managers.find(({ partial }) => !partial)
   return {
     now: status.now,
-    health: clusterHealth(status, quorum, nodes, services),
+    health: clusterHealth(status, quorum, nodes, services, problems),
+    problems,
     via: own && clean(own.name),
     simulation: status.simulation && { ...status.simulation, seed: clean(status.simulation.seed) },
     index: status.index,

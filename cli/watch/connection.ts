@@ -1,9 +1,12 @@
 import type { Endpoint } from "../../client/context.ts"
 import type { Engine } from "../../client/engine-client.ts"
-import { CliError, messageOf } from "../../client/errors.ts"
+import { CliError, ConnectionError, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { failoverEngine } from "../../client/managers/failover.ts"
 import { Managers } from "../../client/managers/managers.ts"
+import { LastLines } from "../../client/problems/last-lines.ts"
+import { problemsIn } from "../../client/problems/listed.ts"
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { fetchStatus, userAgent } from "./fetch.ts"
 
@@ -21,18 +24,21 @@ export function connectScreen({
 }: Pick<Endpoint, "host" | "others"> & Partial<Endpoint>): Connection {
   const managers = new Managers({ hosts: [host, ...others], connect: (to) => httpEngine(to, userAgent, tls) })
   const engine = failoverEngine(managers)
+  const lastLines = new LastLines(engine)
   let hasAnswered = false
   const status = async (): Promise<ClusterStatus> => {
     try {
       const latest = await fetchStatus(engine, managers.host, true)
       hasAnswered = true
       managers.observe(latest)
-      return latest
+      // A simulation reads the logs itself.
+      if (latest.simulation && latest.problems) return latest
+      return { ...latest, problems: await lastLines.addTo(problemsIn(latest), quorumOf(latest).problem === undefined) }
     } catch (error) {
       // The advice for a first connection, to start a cluster, would be wrong now.
-      throw hasAnswered
-        ? new CliError(messageOf(error).replace(/: is (a cluster running|that machine down)\?.*|\n.*/s, ""))
-        : error
+      if (!hasAnswered) throw error
+      const [line = ""] = (error instanceof ConnectionError ? error.fact : messageOf(error)).split("\n")
+      throw new CliError(line)
     }
   }
   return { managers, engine, status }

@@ -1,6 +1,6 @@
-import type { Quorum } from "../../client/managers/quorum.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Node } from "../../core/model/node.ts"
+import type { Quorum } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import type { NodeUsage } from "../../nodes/protocol/usage.ts"
 import type { NodeTasks } from "./cells.ts"

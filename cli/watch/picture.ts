@@ -2,6 +2,7 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { type ClusterView, clusterViewOf } from "./cluster-view.ts"
 import { asciiGlyphs, type Glyphs, unicodeGlyphs } from "./glyphs.ts"
 import { nodesHeight, nodesSection } from "./nodes.ts"
+import { problemsHeading, problemsHeight, problemsList } from "./problems.ts"
 import { eventsSection, managersSection, servicesSection } from "./sections.ts"
 import { beside, blank, clip, type Picture, span } from "./text.ts"
 import { titleLine } from "./title.ts"
@@ -114,7 +115,12 @@ function mainParts(cluster: ClusterView, width: number, glyphs: Glyphs): Readonl
     draw,
   })
   const some = (n: number): number => (n === 0 ? 0 : 1 + n)
+  const { problems } = cluster
+  const ofProblems = part(6, some(problemsHeight(problems, width, glyphs)), (height) =>
+    height < 2 ? [] : [problemsHeading(problems), ...problemsList(problems, -1, width, height - 1, glyphs)],
+  )
   return [
+    ...(problems.length > 0 ? [ofProblems] : []),
     part(4, some(cluster.managers.length), (height) => managersSection(cluster, width, height, glyphs)),
     part(6, nodesHeight(cluster, width, glyphs), (height) => nodesSection(cluster, width, height, glyphs)),
     part(4, some(cluster.services.length), (height) => servicesSection(cluster, width, height, glyphs)),

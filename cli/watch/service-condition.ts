@@ -1,11 +1,11 @@
-import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
-import { describeFailure, describeReason } from "../../nodes/manager/history/condition-words.ts"
+import { describeReason } from "../../nodes/manager/history/condition-words.ts"
+import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { ServiceCondition, ServiceState } from "../../scheduler/condition/condition.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
-import { counted, type Level, listed } from "./words.ts"
+import { counted, type Level } from "./words.ts"
 
 /** How a service is, in a word, and why. `reason` is "" if there is nothing to explain. */
 export interface Condition {
@@ -29,11 +29,18 @@ const looks: Readonly<Record<ServiceState, readonly [Level, string]>> = {
 }
 
 /** A service's condition in the screen's words. */
-export function shownCondition(service: Service, condition: ServiceCondition<Task>, status: ClusterStatus): Condition {
+export function shownCondition(
+  service: Service,
+  condition: ServiceCondition<Task>,
+  status: ClusterStatus,
+  problem: Problem | undefined,
+): Condition {
   const moving = status.volumes?.find(({ Move, Services }) => Move && Services.includes(service.Spec.Name))
   if (moving) return moveCondition(moving)
   const [level, state] = looks[condition.state]
-  const shown = { level, state, reason: reasonOf(service, condition, status) }
+  const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"
+  const reason = problem?.Cause ?? progressOf(service, condition)
+  const shown: Condition = isStuck ? { level: "bad", state: "degraded", reason } : { level, state, reason }
   if (service.UpdateStatus?.State === "rollback_paused") return { ...shown, state: "rollback paused" }
   return condition.state === "running" && condition.desired === 0 ? { ...shown, state: "no tasks" } : shown
 }
@@ -51,22 +58,9 @@ export function hasHealthCheck({ Spec }: Service): boolean {
   return test.length > 0 && test[0] !== "NONE"
 }
 
-function reasonOf(
-  service: Service,
-  { state, reasons, slots }: ServiceCondition<Task>,
-  { nodes }: ClusterStatus,
-): string {
-  const [reason] = reasons
-  if (reason?.type === "lost") {
-    const ids = new Set(reason.tasks.map(({ NodeID }) => NodeID))
-    const names = nodes.filter(({ ID }) => ids.has(ID)).map(nodeName)
-    return `${counted(reason.tasks.length, "task")} lost with ${listed(names)}`
-  }
+/** What a service without a problem is waiting for. */
+function progressOf(service: Service, { state, reasons: [reason], slots }: ServiceCondition<Task>): string {
   if (reason) return describeReason(reason)
-  if (state === "paused") {
-    const [failed] = slots.flatMap(({ failures }) => failures)
-    return failed ? describeFailure(failed) : (service.UpdateStatus?.Message ?? "")
-  }
   const starting = slots.filter(({ next }) => next?.Status.State === "starting").length
   if (starting > 0 && hasHealthCheck(service)) return `health check not passed yet by ${counted(starting, "task")}`
   return state === "running" && service.UpdateStatus?.State === "rollback_completed"

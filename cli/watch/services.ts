@@ -4,6 +4,7 @@ import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { specId } from "../../core/model/task.ts"
+import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { outlooks, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"
@@ -34,6 +35,8 @@ export interface ServiceRow {
   readonly stuck: boolean
   readonly health: Health | undefined
   readonly condition: Condition
+  /** Its reason is in the list of problems. */
+  readonly hasProblem: boolean
 }
 
 /** Numbers of healthy tasks, of tasks that are not healthy yet, and of slots whose last task was unhealthy. */
@@ -48,12 +51,16 @@ export function serviceRows(
   { conditions }: TaskCounts,
   colours: ReadonlyMap<string, Colour>,
   glyphs: Glyphs,
+  problems: ReadonlyArray<Problem>,
 ): ReadonlyArray<ServiceRow> {
+  const worst = new Map(
+    problems.toReversed().flatMap((problem) => problem.Services.map((name) => [name, problem] as const)),
+  )
   const earlier = earlierImages(status)
   return [...conditions]
     .map(([service, own]) => {
       const progress = progressOf(service, own)
-      const condition = shownCondition(service, own, status)
+      const condition = shownCondition(service, own, status, worst.get(service.Spec.Name))
       const update = updateWords[service.UpdateStatus?.State ?? "completed"]
       return {
         id: service.ID,
@@ -66,6 +73,7 @@ export function serviceRows(
         image: printable(imageText(service, earlier.get(service.ID), glyphs), glyphs.unicode),
         update,
         stuck: update.includes("paused"),
+        hasProblem: worst.has(service.Spec.Name),
         health: healthOf(service, own),
         condition: { ...condition, reason: printable(withShortImages(condition.reason), glyphs.unicode) },
       }

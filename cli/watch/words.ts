@@ -1,14 +1,7 @@
+export { counted, listed } from "../../core/counted.ts"
+
 /** How well something is. Also the name of its colour. */
 export type Level = "good" | "warn" | "bad"
-
-/** "1 node", "2 nodes". */
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
-
-/** "a, b, c and 4 more". */
-export function listed(names: ReadonlyArray<string>, named_max = 3): string {
-  const more = names.length - named_max
-  return `${names.slice(0, named_max).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
-}
 
 /** Formats bytes: 512M, 1.5G. */
 export function bytes(amount: number): string {

@@ -1,5 +1,5 @@
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
-import { quorumOf } from "./quorum.ts"
 
 const port = (host = ""): string => host.slice(host.lastIndexOf(":"))
 

@@ -111,7 +111,8 @@ class Requests {
         if (await movesOn()) continue
         const others = managers.named.filter((other) => other !== host).join(", ")
         if (others === "" || !(error instanceof ConnectionError) || options.signal?.aborted) throw error
-        throw new ConnectionError(`${error.message}\nNo other manager took over: ${others}`)
+        const fact = error instanceof ConnectionError ? error.fact : error.message
+        throw new ConnectionError(fact, `${error.message.slice(fact.length)}\nNo other manager took over: ${others}`)
       }
     }
   }

@@ -1,4 +1,5 @@
 import { reportUnless } from "../../core/unexpected.ts"
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { isLoopback } from "../address.ts"
 import * as api from "../api/index.ts"
@@ -6,7 +7,6 @@ import type { Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { branchOf } from "../interruptible.ts"
 import { otherManagers, usableHost } from "./addresses.ts"
-import { quorumOf } from "./quorum.ts"
 import { type Standing, searchManager } from "./search.ts"
 import { isStatus } from "./status.ts"
 

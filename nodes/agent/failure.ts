@@ -15,12 +15,15 @@ const secretLength_min = 4
  * history keeps this text, so the task's secrets are removed before it leaves the node.
  */
 export function failureWithDetail(type: Incident["Type"], text: string, assignment: Secrets | undefined): Incident {
-  const line = maskSecrets(without(secretsOf(assignment), text))
+  const line = withoutSecrets(text, assignment)
     .replace(/\p{Surrogate}/gu, "\ufffd")
     .replace(/\s+/g, " ")
     .trim()
   return line === "" ? { Type: type } : { Type: type, Detail: shortened(line, detail_max) }
 }
+
+export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
+  maskSecrets(without(secretsOf(assignment), text))
 
 /**
  * An engine's error, which may quote the options of a volume or a log driver. The task's other secrets never appear

@@ -1,7 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import { type ApiError, apiError } from "../../core/errors.ts"
-import type { Work } from "../../core/files/work.ts"
 import { limits } from "../../core/limits.ts"
 import { createBackup } from "../node/backup/create.ts"
 import { backupFormat, encodeHeader } from "../node/backup/format.ts"
@@ -9,6 +8,7 @@ import type { RestoreRequest } from "../node/backup/restore.ts"
 import type { Gateway } from "./backend.ts"
 import { layersOf } from "./backup-layers.ts"
 import { ask, noManager } from "./control-request.ts"
+import { inPortions } from "./in-portions.ts"
 import { json, streamed } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
 
@@ -43,15 +43,6 @@ export const backupRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     }),
   ),
 ]
-
-/** Lets the manager's timers and messages run between two steps. */
-const inPortions = <A>(work: Work<A>): Effect.Effect<A> =>
-  Effect.gen(function* () {
-    for (let step = work.next(); ; step = work.next()) {
-      if (step.done) return step.value
-      yield* Effect.yieldNow
-    }
-  })
 
 const availabilities = ["active", "pause", "drain"] as const
 

@@ -9,6 +9,7 @@ import { plannable } from "../protocol/plannable.ts"
 import type { Gateway } from "./backend.ts"
 import { actorOf, ask } from "./control-request.ts"
 import { decodeWith } from "./decode.ts"
+import { parseCount } from "./history.ts"
 import { highestApiVersion } from "./protocol-version.ts"
 import { json } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
@@ -68,6 +69,8 @@ function plannedRequest({ Method, Path, Query = {}, Body }: Change): Answer<Plan
       const rollback = Query.rollback === "previous"
       return Result.map(read(ServiceSpec), (spec) => ({ op: "service.update", name, version, spec, rollback }))
     }
+    case "service.restore":
+      return Result.map(parseCount("to", Query.to ?? ""), (revision) => ({ op: "service.restore", name, revision }))
     case "service.remove":
       return Result.succeed({ op: "service.remove", name })
     case "node.update":

@@ -1,5 +1,6 @@
 import type { Actor, HistoryEvent, Incident } from "../../core/model/history.ts"
 import type { ServiceState } from "../../scheduler/condition/condition.ts"
+import type { Problem } from "./problem.ts"
 
 /** A fact in words, in parts, so that each client can put the time where it wants it and in its own zone. */
 export interface Statement {
@@ -56,6 +57,8 @@ export interface WhyStatement extends Statement {
   readonly State?: ServiceState
   /** The ID of a task that has crashed, whose log may say why. */
   readonly CrashedTask?: string
+  /** The ID of the problem whose cause it states. */
+  readonly Problem?: string
   /** It names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
 }
@@ -63,6 +66,8 @@ export interface WhyStatement extends Statement {
 /** The response to GET /drydock/why/NAME. */
 export interface Why {
   readonly Statements: ReadonlyArray<WhyStatement>
+  /** The problems among those statements. Absent before release 0.7.0. */
+  readonly Problems?: ReadonlyArray<Problem>
 }
 
 /** A statement as one sentence. `formatTime` gets an RFC 3339 time; without it, times are left out. */

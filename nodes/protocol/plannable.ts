@@ -10,7 +10,7 @@ const operations = [
 ] as const
 
 export interface Plannable {
-  readonly op: (typeof operations)[number][1] | "volume.move"
+  readonly op: (typeof operations)[number][1] | "volume.move" | "service.restore"
   /** Of the object, as the path encodes it. */
   readonly name: string
 }
@@ -19,6 +19,9 @@ export interface Plannable {
 export function plannable(method: string, path: string): Plannable | undefined {
   const volume = /^\/drydock\/volumes\/([^/]+)\/move$/.exec(path)?.[1]
   if (method === "POST" && volume !== undefined) return { op: "volume.move", name: volume }
+  const service = /^\/drydock\/services\/([^/]+)\/rollback$/.exec(path)?.[1]
+  if (method === "POST" && service !== undefined) return { op: "service.restore", name: service }
+
   const [kind = "", name = "", verb = ""] = path.replace(/^\//, "").split("/")
   const asked = `${method} ${kind} ${name === "create" && verb === "" ? "create" : verb}`
   const [, op] = operations.find(([form]) => form === asked) ?? []

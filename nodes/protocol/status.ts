@@ -5,6 +5,7 @@ import type { Release } from "../../core/model/stack.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { ShownEvent } from "./history.ts"
+import type { Problem } from "./problem.ts"
 import type { ClusterUsage } from "./usage.ts"
 
 /** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the hosts as the simulation does. */
@@ -26,6 +27,8 @@ export interface ClusterStatus {
   readonly releases?: ReadonlyArray<ReleaseView>
   /** By the ID of their spec: the images of running tasks that are older than their service's spec. */
   readonly earlierImages?: Readonly<Record<string, string>>
+  /** What is wrong, root causes first. Absent before release 0.7.0. */
+  readonly problems?: ReadonlyArray<Problem>
   /** Newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */

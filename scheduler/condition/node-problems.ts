@@ -1,4 +1,4 @@
-import { describeDisk, type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
+import { type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
 
 type FindNode = (id: string) => Node | undefined
 
@@ -8,12 +8,6 @@ export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<Node
   return (Status.Problems ?? []).filter(
     ({ Type, Subject }) => Type === "port-taken" || Type === "cloned" || find(Subject)?.Status.State === "ready",
   )
-}
-
-/** What a node reports about its disk, as a sentence. The last report of a node that is not ready may be outdated. */
-export function diskProblemOf(node: Node): ReadonlyArray<string> {
-  const { State, Disk } = node.Status
-  return State === "ready" && Disk ? [describeDisk(nodeName(node), Disk)] : []
 }
 
 /** The port, or the name of the other node. */

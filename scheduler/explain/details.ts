@@ -1,12 +1,12 @@
 import { describeNeed } from "../../core/model/carried/needs.ts"
-import { nodeMatches } from "../placement/constraint.ts"
+import { type Constraint, nodeMatches } from "../placement/constraint.ts"
 import { unmetIn } from "../placement/needs.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import type { Request } from "../placement/request.ts"
 
 const gib = 1024 ** 3
-const cpusText = (nano: number): string => `${Number((nano / 1e9).toFixed(3))} CPU`
-const memoryText = (bytes: number): string =>
+export const cpusText = (nano: number): string => `${Number((nano / 1e9).toFixed(3))} CPU`
+export const memoryText = (bytes: number): string =>
   bytes >= gib ? `${Number((bytes / gib).toFixed(2))} GiB` : `${Number((bytes / 1024 ** 2).toFixed(1))} MiB`
 
 /** CPU, memory and generic resources that a node lacks for one more such task. */
@@ -26,6 +26,8 @@ const genericText = ({
 }: Request["generic"][number]): string =>
   named ? `${named.Kind}=${named.Value}` : `${discrete?.Kind}=${discrete?.Value}`
 
+export const constraintText = ({ key, equal, value }: Constraint): string => `${key}${equal ? "==" : "!="}${value}`
+
 export const unmet = ({ constraints }: Request, { node }: NodeInfo): Request["constraints"] =>
   constraints.filter((one) => !node || !nodeMatches([one], node))
 
@@ -42,7 +44,7 @@ export function detailOf(filter: string, request: Request, info: NodeInfo): stri
       return `needs ${request.plugins.map(({ Type, Name }) => `${Type.toLowerCase()} plugin ${Name}`).join(", ")}`
     case "constraint":
       return unmet(request, info)
-        .map(({ key, equal, value }) => `${key}${equal ? "==" : "!="}${value} does not hold`)
+        .map((constraint) => `${constraintText(constraint)} does not hold`)
         .join(", ")
     case "platform":
       return `is ${node?.Description.Platform.OS}/${node?.Description.Platform.Architecture}`

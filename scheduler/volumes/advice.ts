@@ -24,7 +24,7 @@ export function useAdvice(reader: Reader, record: VolumeRecord): string {
 }
 
 /** A host that has joined again shares its name with its former node. */
-function nodeArgument(reader: Reader, nodeId: string): string {
+export function nodeArgument(reader: Reader, nodeId: string): string {
   const name = hostOf(reader, nodeId)
   const isAmbiguous = [...reader.all("nodes")].some((node) => node.ID !== nodeId && nodeName(node) === name)
   return isAmbiguous ? nodeId : name
@@ -73,7 +73,7 @@ function describeReplacement({ Replaced, Older }: VolumeRecord): string {
   return "; the volume of that name there was created later"
 }
 
-function isLatest(record: VolumeRecord, { age, copy }: Candidate): boolean {
+export function isLatest(record: VolumeRecord, { age, copy }: Candidate): boolean {
   const expected = ageOf(expectedCopy(record)?.mark)
   return copy !== undefined && expected !== undefined && compareAges(age, expected) >= 0
 }

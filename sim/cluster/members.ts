@@ -1,5 +1,5 @@
-import type { Member } from "../../client/managers/quorum.ts"
 import { votersIn } from "../../nodes/manager/member-status.ts"
+import type { Member } from "../../nodes/protocol/quorum.ts"
 import type { Host } from "./host.ts"
 import type { World } from "./world.ts"
 

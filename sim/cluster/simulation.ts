@@ -30,6 +30,7 @@ import {
   toMillis,
 } from "./arguments.ts"
 import { Convergence } from "./convergence/convergence.ts"
+import { reportOf } from "./convergence/report.ts"
 import { containerOf } from "./convergence/tasks.ts"
 import { ConvergenceError, RequestError, TimeoutError } from "./errors.ts"
 import type { Host } from "./host.ts"
@@ -133,8 +134,9 @@ export class Simulation {
     const within = toMillis("within", options.within ?? defaultWithin)
     const result = yield* this.#convergence.wait(within, options.allowRollback === true)
     if (result.outcome === "converged") return result.reachedAt - started
-    const lines = result.problems.slice(0, listed_max).map(({ text }) => text)
-    if (result.problems.length > lines.length) lines.push(`and ${result.problems.length - lines.length} more`)
+    const report = reportOf(this.world, result.problems)
+    const lines = report.slice(0, listed_max)
+    if (report.length > lines.length) lines.push(`and ${report.length - lines.length} more`)
     const isFinal = result.outcome === "failed"
     const verdict = isFinal ? "the cluster cannot converge" : `convergence did not happen within ${within} ms`
     const message = this.explain(`${lines.join("\n")}\n(${verdict}; seed ${this.world.seed})`)

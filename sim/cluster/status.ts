@@ -10,6 +10,7 @@ import type { Host } from "./host.ts"
 import type { Journal } from "./journal.ts"
 import { memberOf } from "./members.ts"
 import { messagesOf } from "./messages.ts"
+import { problemsOf } from "./problems.ts"
 import type { World } from "./world.ts"
 
 /** What a world does not know of itself. */
@@ -62,6 +63,7 @@ export function statusOf(
     tasks: store ? [...store.all("tasks")] : [],
     ...(store && volumesForStatus(store)),
     ...(store && releasesForStatus(store)),
+    problems: problemsOf(world, store),
     events: journal.events.slice(-events_max),
     history: store ? historyForStatus(store) : [],
     index: store?.index ?? 0,

@@ -1,10 +1,14 @@
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import { apiError } from "../../core/errors.ts"
+import { complete } from "../../core/files/work.ts"
 import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
 import type { HostFolders } from "../../nodes/api/backend.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"
+import { why } from "../../nodes/manager/history/why.ts"
 import type { Why } from "../../nodes/protocol/history.ts"
 import type { Host } from "../cluster/host.ts"
+import { factsOf } from "../cluster/problems.ts"
 import type { World } from "../cluster/world.ts"
 import type { ClusterRequests } from "./cluster-requests.ts"
 import { localEngineOf } from "./local-engine.ts"
@@ -39,13 +43,20 @@ export class HostGateways {
     return gateway
   }
 
+  /** Adds what only a simulation knows to a manager's answer: why a host is lost, and what is a placeholder. */
+  #explain({ manager }: Host, name: string, answered: Why): Why {
+    const facts = manager && factsOf(this.#world, manager.store)
+    const exact = facts?.hosts?.size ? Result.getOrUndefined(complete(why(facts, name))) : undefined
+    return withPlaceholders(this.#world, name, exact ?? answered)
+  }
+
   #create(host: Host): SimulatedGateway {
     return {
       request: (request) => {
         const answer = this.#requests.request(host, request)
         if (request.op !== "why") return answer
         // Answers lose their type on the way between hosts.
-        return Effect.map(answer, (why) => withPlaceholders(this.#world, request.name, why as Why))
+        return Effect.map(answer, (found) => this.#explain(host, request.name, found as Why))
       },
       local: () => localViewOf(this.#world, host),
       engine: localEngineOf(this.#requests, host, this.#hostFolders),

@@ -3,7 +3,7 @@ import { describePlaceholder, placeholdersOf, serviceNameOf } from "../cluster/p
 import type { World } from "../cluster/world.ts"
 
 /** Adds what only the simulation knows to a manager's explanation of a stack, a service or one of its replicas. */
-export function withPlaceholders(world: World, name: string, { Statements }: Why): Why {
+export function withPlaceholders(world: World, name: string, why: Why): Why {
   const placeholders = placeholdersOf(world, (container) => {
     const { labels } = container.Request
     const isNamed = [labels["com.docker.stack.namespace"], labels["com.docker.swarm.service.id"]].includes(name)
@@ -17,5 +17,5 @@ export function withPlaceholders(world: World, name: string, { Statements }: Why
       IsPlaceholder: true,
     }),
   )
-  return { Statements: [...Statements, ...added] }
+  return { ...why, Statements: [...why.Statements, ...added] }
 }

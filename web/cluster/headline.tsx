@@ -1,4 +1,4 @@
-import { quorumOf } from "../../client/managers/quorum.ts"
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { LessonStep } from "../lessons/lesson.ts"
 import { lessonAddress } from "../page/address.ts"
 import { quoted } from "../shell/quoted.ts"

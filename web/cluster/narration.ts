@@ -1,4 +1,4 @@
-import { quorumOf, reachedBy } from "../../client/managers/quorum.ts"
+import { quorumOf, reachedBy } from "../../nodes/protocol/quorum.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
 import type { Scene } from "../simulation/scene.ts"
 

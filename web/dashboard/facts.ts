@@ -5,6 +5,7 @@ import { type NodeRow, nodeGlyph, troubledNodesFirst } from "../../cli/watch/nod
 import { problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
 import { clock, staleHealth, zoneName } from "../../cli/watch/title.ts"
 import type { Level } from "../../cli/watch/words.ts"
+import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 
 /** What the dashboard shows: the first view of `drydock watch`, from the same code, as plain data. */
@@ -14,6 +15,8 @@ export interface Facts {
   readonly staleHealth: ClusterHealth
   readonly time: string
   readonly via: string | undefined
+  readonly problems: ReadonlyArray<Problem>
+  readonly problemCount: number
   readonly nodes: ReadonlyArray<NodeFacts>
   readonly nodeCount: number
   readonly readyCount: number
@@ -33,12 +36,14 @@ export interface NodeFacts extends Omit<NodeRow, "tasks"> {
 const shown_max = { rows: 100, tasks: 12, events: 50 } as const
 
 export function dashboardFacts(status: ClusterStatus): Facts {
-  const { health, now, via, nodes, services, events } = clusterViewOf(status, unicodeGlyphs)
+  const { health, now, via, problems, nodes, services, events } = clusterViewOf(status, unicodeGlyphs)
   return {
     health,
     staleHealth: staleHealth(now),
     time: `${clock(now)} ${zoneName(now)}`,
     via,
+    problems: problems.slice(0, shown_max.rows),
+    problemCount: problems.length,
     nodes: troubledNodesFirst(nodes).slice(0, shown_max.rows).map(nodeFacts),
     nodeCount: nodes.length,
     readyCount: nodes.filter(({ state }) => state === "ready").length,

@@ -73,6 +73,8 @@ const availabilityVerbs = new Map([
 async function titleOf(handler: Handler, method: string, path: string, body: unknown): Promise<string> {
   const [, stack, action] = releasePath.exec(path) ?? []
   if (stack !== undefined) return `${action === "rollback" ? "Roll back" : "Deploy"} stack ${stack}?`
+  const planned = plannable(method, path)
+  if (planned?.op === "service.restore") return `Roll back service ${planned.name}?`
   const [, kind = "", id = "", verb = ""] = path.split("/")
   const noun = kind.replace(/s$/, "")
   if (id === "create") return `Create ${noun} ${nameIn({ Spec: body })}`.trimEnd().concat("?")

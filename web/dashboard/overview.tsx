@@ -1,6 +1,7 @@
 import type { Use } from "../../cli/watch/node-rows.ts"
 import { quoted } from "../shell/quoted.ts"
 import type { Facts, NodeFacts } from "./facts.ts"
+import { Problems } from "./problems.tsx"
 
 interface OverviewProps {
   readonly facts: Facts
@@ -8,10 +9,11 @@ interface OverviewProps {
   readonly onCommand: ((line: string) => void) | undefined
 }
 
-/** Nodes, services with their problems first, and the latest events. */
+/** Problems if there are any, nodes, services, and the latest events. */
 export const Overview = ({ facts, onCommand }: OverviewProps) => (
   <div class="overview">
     <div>
+      {facts.problemCount > 0 && <Problems facts={facts} onCommand={onCommand} />}
       <section class="panel" aria-label="Nodes">
         <h2>
           Nodes: {facts.readyCount} of {facts.nodeCount} ready
@@ -105,7 +107,7 @@ const Services = ({ facts: { services, serviceCount, healthyCount } }: Pick<Over
     </h2>
     <table>
       <Head names={["Service", "Replicas", "State", "Ports", "Image"]} />
-      {services.map(({ id, name, done, desired, condition: { level, state, reason }, ports, image }) => (
+      {services.map(({ id, name, done, desired, condition: { level, state, reason }, ports, image, hasProblem }) => (
         <tbody key={id}>
           <tr>
             <th>{name}</th>
@@ -116,7 +118,7 @@ const Services = ({ facts: { services, serviceCount, healthyCount } }: Pick<Over
             <td>{ports}</td>
             <td class="wraps faint">{image}</td>
           </tr>
-          {reason !== "" && (
+          {reason !== "" && !hasProblem && (
             <tr class="reason">
               <td />
               <td class="wraps" colSpan={4}>

@@ -1,4 +1,4 @@
-import { quorumOf } from "../../client/managers/quorum.ts"
+import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import type { HostView, Scene, ServiceView } from "../simulation/scene.ts"

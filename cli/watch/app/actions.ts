@@ -1,7 +1,7 @@
 import type { Task } from "../../../core/model/task.ts"
 import { withoutDigest } from "../words.ts"
 import type { Availability, Change } from "./changes.ts"
-import { chosenItem, pageOf, withPosition } from "./items.ts"
+import { chosenItem, chosenProblem, pageOf, withPosition } from "./items.ts"
 import { modelOf, taskName, tasksInOrder } from "./model.ts"
 import type { Effect, Message, State } from "./state.ts"
 import { isResourceView } from "./views.ts"
@@ -30,7 +30,7 @@ export function selectedNode(state: State): Named | undefined {
   const item = chosenItem(state)
   if (item?.type === "node") return { id: item.id, name: item.node.name }
   if (item?.type === "manager") return { id: item.manager.nodeId, name: item.manager.name }
-  const nodeId = item?.type === "task" ? item.task.NodeID : undefined
+  const nodeId = item?.type === "task" ? item.task.NodeID : chosenProblem(state)?.Subject.ID
   const node = modelOf(state.status, state.unicode).nodes.get(nodeId ?? "")
   return node && { id: node.ID, name: node.Description.Hostname }
 }
@@ -41,7 +41,7 @@ export function selectedService(state: State): Named | undefined {
   if (page?.type === "service") return { id: page.id, name: page.name }
   const item = chosenItem(state)
   if (item?.type === "service") return { id: item.id, name: item.service.name }
-  const id = item?.type === "task" ? item.task.ServiceID : undefined
+  const id = item?.type === "task" ? item.task.ServiceID : chosenProblem(state)?.Subject.ID
   const service = modelOf(state.status, state.unicode).services.get(id ?? "")
   return service && { id: service.ID, name: service.Spec.Name }
 }
@@ -54,6 +54,15 @@ export function propose(state: State, change: Change): Transition {
   const request = state.requests + 1
   const prompt = { type: "change", change, request, dryRun: undefined, scroll: 0 } as const
   return doing({ ...state, requests: request, prompt }, { type: "dry run", change, request })
+}
+
+/** Offers the command of the selected problem. A last resort has no key: it has to be typed. */
+export function repair(state: State): Transition {
+  const problem = chosenProblem(state)
+  if (problem === undefined) return showMessage(state, "select a problem first (view 1)")
+  const { Subject, Repair, Advice } = problem
+  if (Repair === undefined) return showMessage(state, `no command repairs this: ${Advice}`)
+  return propose(state, { type: "repair", id: Subject.ID, name: Subject.Name, repair: Repair })
 }
 
 export function setAvailability(state: State, node: Named | undefined, to: Availability): Transition {

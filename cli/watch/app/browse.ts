@@ -72,7 +72,7 @@ export function browse(state: State, key: string): Transition {
   }
 }
 
-const acting = new Set(["D", "P", "A", "S", "R", "i", "U", "X", "c", "s", "x", "h"])
+const acting = new Set(["D", "P", "A", "S", "R", "r", "i", "U", "X", "c", "s", "x", "h"])
 
 function action(state: State, key: string): Transition {
   const refused = acting.has(key) ? refusal(state) : undefined
@@ -89,6 +89,8 @@ function action(state: State, key: string): Transition {
       return act.askScale(state)
     case "R":
       return act.changeService(state, "restart", act.selectedService(state))
+    case "r":
+      return act.repair(state)
     case "U":
       if (state.view === "stacks" && !pageOf(state)) return act.rollBackStack(state)
       return act.changeService(state, "rollback", act.selectedService(state))
@@ -101,7 +103,9 @@ function action(state: State, key: string): Transition {
     case "s": {
       const item = chosenItem(state)
       if (item?.type === "task") return act.openShell(state, act.selectedService(state), item.task)
-      if (item?.type === "service" || !state.status.simulation) return act.openShell(state, act.selectedService(state))
+      const isService =
+        item?.type === "service" || (item?.type === "problem" && item.problem.Subject.Kind === "service")
+      if (isService || !state.status.simulation) return act.openShell(state, act.selectedService(state))
       return act.confirmMachine(state, "start", act.selectedNode(state))
     }
     case "x":
@@ -198,7 +202,7 @@ export function select(state: State, index: number, first?: number): Transition 
 export const move = (state: State, by: number): Transition =>
   select(state, selectionOf(state, itemsOf(state)).index + by)
 
-/** The first view has two lists, and stays in the one that has the selection. */
+/** The first view has several lists, and stays in the one that has the selection. */
 function toEnd(state: State, end: "first" | "last"): Transition {
   const items = itemsOf(state)
   const type = items[selectionOf(state, items).index]?.type

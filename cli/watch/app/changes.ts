@@ -1,3 +1,4 @@
+import type { Repair } from "../../../nodes/protocol/problem.ts"
 import type { ResourceView } from "./views.ts"
 
 export type Availability = "active" | "pause" | "drain"
@@ -5,6 +6,7 @@ export type Availability = "active" | "pause" | "drain"
 /** A change of the cluster that is confirmed with its dry run. `id` and `name` are those of its object. */
 export type Change = { readonly id: string; readonly name: string } & (
   | { readonly type: "availability"; readonly to: Availability }
+  | { readonly type: "repair"; readonly repair: Repair }
   | { readonly type: "restart" }
   | { readonly type: "image"; readonly image: string }
   | { readonly type: "rollback" }
@@ -39,6 +41,8 @@ export function wordsFor(change: Change): { readonly question: string; readonly 
       const [verb, state] = availabilityWords[change.to]
       return { question: `${verb} ${name}?`, done: `${name} is now ${state}` }
     }
+    case "repair":
+      return { question: change.repair.Command, done: `sent: ${change.repair.Command}` }
     case "restart":
       return { question: `Restart all tasks of ${name}?`, done: `restarting ${name}` }
     case "image":

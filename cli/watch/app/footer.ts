@@ -1,7 +1,7 @@
 import { clickable, type Line, lineWidth, type Style, span } from "../text.ts"
 import { printable } from "../width.ts"
 import { changeQuestion, questionLine } from "./dialog.ts"
-import { chosenItem, pageOf } from "./items.ts"
+import { chosenItem, chosenProblem, pageOf } from "./items.ts"
 import { completions } from "./palette.ts"
 import { canGoBack, isRecorded } from "./past.ts"
 import type { Prompt, State } from "./state.ts"
@@ -42,6 +42,17 @@ function keysFor(state: State): ReadonlyArray<string> {
   if (state.past) {
     const now = isRecorded(state) ? [] : ["T now"]
     return [...back, ...now, "space play", "< -10 s", "> +10 s", "t go to", "[ event back", "] event forward"]
+  }
+
+  const problem = chosenProblem(state)
+  if (problem) {
+    const { Repair, Subject } = problem
+    return [
+      ...(back.length > 0 ? back : ["enter evidence"]),
+      ...(Repair ? ["r repair"] : []),
+      ...(Subject.Kind === "cluster" ? [] : ["w why"]),
+      ...(Subject.Kind === "service" ? ["l logs"] : []),
+    ]
   }
 
   const item = chosenItem(state)

@@ -27,7 +27,7 @@ const changing: Keys = [
   ["D P A", "node: drain, pause, activate"],
   ["S R", "service: scale, restart"],
   ["i U", "new image; roll back"],
-  ["X", "remove what is selected"],
+  ["r X", "repair a problem; remove"],
 ]
 
 const simulating: Keys = [

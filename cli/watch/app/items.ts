@@ -1,4 +1,5 @@
 import type { Task } from "../../../core/model/task.ts"
+import type { Problem } from "../../../nodes/protocol/problem.ts"
 import type { StatusEvent } from "../../../nodes/protocol/status.ts"
 import { outcomeOf, userOf } from "../../stack/release-words.ts"
 import type { ManagerRow } from "../cluster-view.ts"
@@ -16,6 +17,7 @@ import { isResourceView } from "./views.ts"
 
 /** A row of the focused list, with the text that filters search. */
 export type Item =
+  | { readonly type: "problem"; readonly id: string; readonly words: string; readonly problem: Problem }
   | { readonly type: "node"; readonly id: string; readonly words: string; readonly node: NodeRow }
   | { readonly type: "manager"; readonly id: string; readonly words: string; readonly manager: ManagerRow }
   | { readonly type: "service"; readonly id: string; readonly words: string; readonly service: ServiceRow }
@@ -54,6 +56,13 @@ export function selectionOf(state: State, items: ReadonlyArray<Item>): Selection
     id === "" ? state.isDemo && item.type === "node" && item.node.leader : item.id === id
   const found = items.findIndex(isSelected)
   return { index: found >= 0 ? found : Math.min(index, items.length - 1), first }
+}
+
+/** The problem that is selected, or whose evidence is open, as it is now. */
+export function chosenProblem(state: State): Problem | undefined {
+  const page = pageOf(state)
+  const id = page?.type === "text" ? page.problem : chosenItem(state)?.id
+  return modelOf(state.status, state.unicode).cluster.problems.find(({ ID }) => ID === id)
 }
 
 export function chosenItem(state: State): Item | undefined {
@@ -102,7 +111,11 @@ function viewItems(state: State, model: Model): ReadonlyArray<Item> {
   }
   switch (view) {
     case "cluster":
-      return [...troubledNodesFirst(cluster.nodes).map(nodeItem), ...problemsFirst(cluster.services).map(serviceItem)]
+      return [
+        ...cluster.problems.map(problemItem),
+        ...troubledNodesFirst(cluster.nodes).map(nodeItem),
+        ...problemsFirst(cluster.services).map(serviceItem),
+      ]
     case "raft":
       return cluster.managers.map(managerItem)
     case "services":
@@ -115,6 +128,13 @@ function viewItems(state: State, model: Model): ReadonlyArray<Item> {
       return allEvents(state).map(eventItem)
   }
 }
+
+const problemItem = (problem: Problem): Item => ({
+  type: "problem",
+  id: problem.ID,
+  words: `${problem.Cause} ${problem.Services.join(" ")}`,
+  problem,
+})
 
 const nodeItem = (node: NodeRow): Item => ({
   type: "node",

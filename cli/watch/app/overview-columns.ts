@@ -81,5 +81,5 @@ export const overviewServiceColumns = (glyphs: Glyphs): ReadonlyArray<Column<Ser
   },
   { title: "PORTS", rank: 3, optional: true, maxWidth: 24, cell: ({ ports }) => [span(ports)] },
   { title: "IMAGE", rank: 4, least: 16, maxWidth: 50, cell: ({ image }) => [span(image, faint)] },
-  { title: "REASON", rank: 0, optional: true, least: 70, cell: reasonCell },
+  { title: "REASON", rank: 0, optional: true, least: 70, cell: (row) => (row.hasProblem ? [] : reasonCell(row)) },
 ]

@@ -1,5 +1,6 @@
 import type { LatestEvent } from "../latest-events.ts"
 import { shareRows } from "../picture.ts"
+import { problemsHeading, problemsHeight, problemsList } from "../problems.ts"
 import { listing, titleStyle } from "../table.ts"
 import { beside, blank, type Line, type Picture, type Style, span, withHeight, wrap } from "../text.ts"
 import { clock } from "../title.ts"
@@ -16,6 +17,9 @@ const faint: Style = { fg: "faint" }
 /** From this size on, panels have borders, and the selected item has a panel beside the events. */
 const roomy = { columns: 110, rows: 28 } as const
 
+/** Enough for two problems in full. Only a tall screen gives them more. */
+const problemRows_max = 12
+
 interface Panel {
   readonly title: string
   readonly hasSelection: boolean
@@ -24,7 +28,7 @@ interface Panel {
   draw(width: number, height: number): Picture
 }
 
-/** The first view: nodes, services with their problems first, and the latest events, which take the rest. */
+/** The first view: problems if there are any, nodes, services, and the latest events, which take the rest. */
 export function overview(state: State, items: ReadonlyArray<Item>): Picture {
   const model = modelOf(state.status, state.unicode)
   const { glyphs } = model
@@ -38,28 +42,63 @@ export function overview(state: State, items: ReadonlyArray<Item>): Picture {
     min: 4 + border,
     preferred: lines + border,
   }))
-  const shares = shareRows(height, demands)
+  // Problems take what they need, but leave the two lists a few lines each.
+  const problems = problemsPanel(state, model, items, columns - border, !isRoomy)
+  const room = Math.max(Math.floor(height * 0.4), Math.min(problemRows_max + border, height - 2 * (4 + border)))
+  const problemRows = problems ? Math.min(problems.preferred + border, room) : 0
+  const shares = shareRows(height - problemRows, problems ? demands.slice(0, 2) : demands)
+
   const framed = (panel: Panel, width: number, rows: number): Picture => {
     if (!isRoomy) return withHeight(panel.draw(width, rows), rows)
     const edge: Style = { fg: panel.hasSelection ? "title" : "rule" }
     const box = { width, height: rows, title: [span(panel.title, { bold: true })], edge }
     return boxed(panel.draw(width - 2, rows - 2), box, glyphs)
   }
-  const above = lists.flatMap((panel, i) => framed(panel, columns, shares[i] ?? 0))
+  const above = [
+    ...(problems ? framed(problems, columns, problemRows) : []),
+    ...lists.flatMap((panel, i) => framed(panel, columns, shares[i] ?? 0)),
+  ]
   const rest = height - above.length
+  if (rest < (isRoomy ? 3 : 2)) return [...guide, ...above]
+
   const events = eventsPanel(model, !isRoomy)
   const selected = items[selectionOf(state, items).index]
-  if (!isRoomy || selected === undefined) return [...guide, ...above, ...framed(events, columns, rest)]
+  if (!isRoomy || selected === undefined || selected.type === "problem")
+    return [...guide, ...above, ...framed(events, columns, rest)]
   const detailsWidth = Math.min(70, Math.floor(columns * 0.36))
   const eventsWidth = columns - detailsWidth
   const details = framed(detailsPanel(state, selected), detailsWidth, rest)
   return [...guide, ...above, ...beside(framed(events, eventsWidth, rest), eventsWidth, blank, details)]
 }
 
+function problemsPanel(
+  state: State,
+  { glyphs }: Model,
+  items: ReadonlyArray<Item>,
+  width: number,
+  hasHeading: boolean,
+): Panel | undefined {
+  const problems = items.flatMap((item) => (item.type === "problem" ? [item.problem] : []))
+  if (problems.length === 0) return undefined
+  const { index } = selectionOf(state, items)
+  const hasSelection = index < problems.length
+  const heading = hasHeading ? [problemsHeading(problems)] : []
+  return {
+    title: `Problems: ${problems.length}`,
+    hasSelection,
+    preferred: heading.length + problemsHeight(problems, width, glyphs),
+    draw: (_, height) => [
+      ...heading,
+      ...problemsList(problems, hasSelection ? index : -1, width, height - heading.length, glyphs),
+    ],
+  }
+}
+
 function nodesPanel(state: State, { cluster, glyphs }: Model, items: ReadonlyArray<Item>): Panel {
   const rows = items.flatMap((item) => (item.type === "node" ? [item.node] : []))
   const { index, first } = selectionOf(state, items)
-  const hasSelection = index >= 0 && index < rows.length
+  const offset = items.findIndex(({ type }) => type === "node")
+  const hasSelection = items[index]?.type === "node"
   const outside: Picture =
     cluster.outside.length > 0 ? [[span(` not in the swarm: ${cluster.outside.join(" ")}`, faint)]] : []
   const ready = cluster.nodes.filter((node) => node.state === "ready").length
@@ -70,7 +109,7 @@ function nodesPanel(state: State, { cluster, glyphs }: Model, items: ReadonlyArr
     draw(width, height) {
       const hint = cluster.nodes.length === 0 ? "none yet: docker swarm init creates a swarm" : "none match the filter"
       if (rows.length === 0) return [...emptyList("NODES", hint), ...outside]
-      const selection = hasSelection ? { index, first } : { index: -1 }
+      const selection = hasSelection ? { index: index - offset, first, offset } : { index: -1, offset }
       return [
         ...listing(width, height - outside.length, glyphs, nodeColumns(glyphs, width), rows, selection),
         ...outside,

@@ -1,3 +1,4 @@
+import { evidenceOf, remediesOf } from "../../../nodes/protocol/problem.ts"
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
 import { chosenItem, pageOf } from "./items.ts"
@@ -12,6 +13,12 @@ export const open = (state: State, page: Page): State => ({ ...state, pages: [..
 export function openSelected(state: State): Transition {
   const item = chosenItem(state)
   switch (item?.type) {
+    case "problem": {
+      const { ID, Subject, Cause } = item.problem
+      const evidence = evidenceOf(item.problem).map((line) => `  ${line}`)
+      const lines = [Cause, ...evidence, ...remediesOf(item.problem).flatMap((line) => ["", line])]
+      return still(open(state, { type: "text", name: `${Subject.Name} problem`, problem: ID, lines, position: top }))
+    }
     case "node":
       return still(open(state, { type: "node", id: item.id, name: item.node.name, position: top }))
     case "manager": {
@@ -49,6 +56,8 @@ export function openText(state: State, what: string, lines: (object: unknown) =>
   switch (item?.type) {
     case "node":
       return named(item.node.name, model.nodes.get(item.id))
+    case "problem":
+      return named(item.problem.Subject.Name, item.problem)
     case "manager":
       return named(item.manager.name, item.manager)
     case "service":

@@ -3,10 +3,11 @@ import { type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
 import { frames } from "../../../client/stream.ts"
 import { withShortImages } from "../../format/short-images.ts"
+import { askWhy } from "../../history/ask-why.ts"
 import { statementLine } from "../../history/format.ts"
-import { needingHistory } from "../../history/supported.ts"
 import { type Change, wordsFor } from "./changes.ts"
 import { type PreparedChange, prepareChange } from "./prepare-change.ts"
+import { prepareRepair } from "./prepare-repair.ts"
 import type { ScreenEvent } from "./reduce.ts"
 import type { Effect } from "./state.ts"
 
@@ -39,7 +40,7 @@ export class Performer {
 
   async #explain(id: string, request: number): Promise<void> {
     const engine = this.#engine()
-    const answer = await needingHistory(api.explainState(engine, id)).then(
+    const answer = await askWhy(engine, id).then(
       ({ Statements }) => {
         const now = engineNow({ engine, now: Date.now })
         return {
@@ -52,7 +53,9 @@ export class Performer {
   }
 
   async #prepare(change: Change, request: number): Promise<void> {
-    const prepared = retriedIfOutdated(() => prepareChange(this.#engine(), change))
+    const prepared = retriedIfOutdated(() =>
+      change.type === "repair" ? prepareRepair(this.#engine(), change.repair) : prepareChange(this.#engine(), change),
+    )
     this.#prepared = { request, prepared }
     const dryRun = await prepared.then(
       ({ lines }) => ({ lines, isRefused: false }),

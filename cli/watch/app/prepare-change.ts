@@ -21,7 +21,10 @@ export interface PreparedChange {
 }
 
 /** Makes the dry run of a change. Rejects with the reason if the cluster would refuse it. */
-export async function prepareChange(engine: Engine, change: Change): Promise<PreparedChange> {
+export async function prepareChange(
+  engine: Engine,
+  change: Exclude<Change, { type: "repair" }>,
+): Promise<PreparedChange> {
   if (change.type === "stack rollback") return prepareStackRollback(engine, change.id, change.to)
   if (change.type === "remove resource") return prepareResourceRemoval(engine, change)
   if (change.type === "remove") {
@@ -64,8 +67,9 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
   const send = async (manager: Engine, query: ReleaseOptions & { to?: number | undefined }): Promise<Deployed> => {
     const answer = await api.rollBackStack(manager, stack, { query: { to, after, ...query } })
     const [refusal] = answer.Refusals
-    if (refusal)
-      throw new CliError(refusal.Message.replace(/\bname (a release|it|one) with --to/i, "select $1 in the list"))
+    // Without a target, the managers have found no release to return to by default.
+    const hint = answer.Restores === undefined && to === undefined ? ". Here, select a release in the list" : ""
+    if (refusal) throw new CliError(refusal.Message + hint)
     return answer
   }
 
@@ -97,7 +101,7 @@ interface Update {
   readonly notes: ReadonlyArray<string>
 }
 
-async function prepareUpdate(
+export async function prepareUpdate(
   engine: Engine,
   { path, before, read, body, query, notes }: Update,
 ): Promise<PreparedChange> {

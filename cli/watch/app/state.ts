@@ -53,6 +53,8 @@ export type Page =
       readonly type: "text"
       /** The request whose answer will replace the lines. */
       readonly request?: number
+      /** The ID of the problem that it shows. */
+      readonly problem?: string
       readonly name: string
       readonly lines: ReadonlyArray<string>
       readonly position: ListPosition

@@ -1,6 +1,6 @@
 import { clock } from "../title.ts"
 import { doing, type Named, selectedNode, selectedService, showMessage, still, type Transition } from "./actions.ts"
-import { chosenItem, pageOf } from "./items.ts"
+import { chosenItem, chosenProblem, pageOf } from "./items.ts"
 import { modelOf } from "./model.ts"
 import { open } from "./pages.ts"
 import { type State, top } from "./state.ts"
@@ -9,6 +9,13 @@ import { type State, top } from "./state.ts"
 export function selectedSubject(state: State): Named | undefined {
   const item = chosenItem(state)
   if (item?.type === "task") return { id: item.id, name: item.name }
+  const problem = chosenProblem(state)
+  if (problem) {
+    // `why` knows neither volumes nor the cluster as a whole.
+    const { Kind, ID, Name } = problem.Subject
+    if (Kind !== "volume" && Kind !== "cluster") return { id: ID, name: Name }
+    return problem.Services.map((name) => ({ id: name, name }))[0]
+  }
   return item?.type === "service" || pageOf(state)?.type === "service" ? selectedService(state) : selectedNode(state)
 }
 

@@ -5,6 +5,8 @@ import { limits } from "../../../core/limits.ts"
 import type { DiskReport, Node } from "../../../core/model/node.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { volumesForStatus } from "../../../scheduler/volumes/view.ts"
+import { inPortions } from "../../api/in-portions.ts"
+import { diagnose } from "../../diagnosis/diagnose.ts"
 import { historyForStatus } from "../../manager/history/for-status.ts"
 import type { ManagerOutput } from "../../manager/io.ts"
 import type { Manager } from "../../manager/manager.ts"
@@ -24,6 +26,9 @@ import { ManagerContact } from "./manager-contact.ts"
 const events_max = 200
 /** So long after somebody has asked for messages, they are noted. */
 const noted_ms = 60_000
+
+/** Objects that the diagnosis reads before heartbeats and requests get their turn. */
+const itemsPerPortion = 2_000
 
 /** The status of a real swarm from a manager's view: its store, and its own Raft member. */
 export class LiveStatus {
@@ -88,7 +93,7 @@ export class LiveStatus {
       const views = managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#clock.now(), withSaid))
       const disks = manager.disks(this.#clock.now())
 
-      return Effect.succeed({
+      const status: ClusterStatus = {
         now: this.#clock.wall(),
         managers: views.map((view) => withDisk(view, disks.get(view.nodeId))),
         ...(withSaid && {
@@ -102,7 +107,9 @@ export class LiveStatus {
         events: this.#events.slice(-events_max),
         history: historyForStatus(store),
         index: store.index,
-      })
+      }
+      const diagnosis = diagnose({ reader: store, now: status.now, managers: status.managers })
+      return Effect.map(inPortions(diagnosis, itemsPerPortion), (problems) => ({ ...status, problems }))
     })
   }
 

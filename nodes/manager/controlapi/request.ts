@@ -159,6 +159,7 @@ export type Planned = Extract<
     readonly op:
       | "service.create"
       | "service.update"
+      | "service.restore"
       | "service.remove"
       | "node.update"
       | "volume.move"

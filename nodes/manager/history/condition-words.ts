@@ -13,7 +13,7 @@ export function describeReason(reason: Reason<SeenTask>): string {
   return type === "given-up" ? `not restarted: ${error}` : error
 }
 
-export function describeFailure({ Status: { Failure, Err, State } }: SeenTask): string {
+function describeFailure({ Status: { Failure, Err, State } }: SeenTask): string {
   if (Failure) return describeIncident(Failure, "a task")
   if (Err) return Err
   if (State === "complete") return "a task exited with code 0"

@@ -3,21 +3,21 @@ import type { Instant } from "../../../core/instant.ts"
 import { describeHold } from "../../../core/model/carried/dependencies.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
+import type { VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
-import { conditionIn, isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { showGroups } from "../../../scheduler/groups/split.ts"
+import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
-import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import { isDesiredRunning, isOfIteration, newestOf } from "../../../scheduler/tasks.ts"
 import { keptDataOf } from "../../../scheduler/volumes/kept/words.ts"
 import { withoutData } from "../../../scheduler/volumes/left-data.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
+import type { Problem } from "../../protocol/problem.ts"
 import { describeReason } from "./condition-words.ts"
 import { pausedBy } from "./object-events.ts"
 import { isOwnFailure, recordsOfService, showRecord } from "./records.ts"
-import { problemsFor } from "./why-problems.ts"
+import { problemStatements } from "./why-problems.ts"
 import { abandonmentOf, creationOf, detail, hasCrashed, isWell, main, originOf, stateOf, taskName } from "./why-task.ts"
 import { becauseFailed, describeDeploy } from "./words.ts"
 
@@ -28,12 +28,18 @@ const groups_max = 6
 export const currentTask = (slot: ReadonlyArray<Task>): Task | undefined =>
   newestOf(slot.filter(isDesiredRunning)) ?? newestOf(slot)
 
-/** A service's state, then its tasks by cause: those with problems first, then the latest incidents. */
-export function* whyService(reader: Reader, service: Service, now: Instant): Work<ReadonlyArray<WhyStatement>> {
+/** A service's state and its problems, then its tasks by cause: those with problems first, then the latest incidents. */
+export function* whyService(
+  reader: Reader,
+  service: Service,
+  now: Instant,
+  problems: ReadonlyArray<Problem>,
+): Work<ReadonlyArray<WhyStatement>> {
   const tasks = yield* slotsIn(reader, service)
   const groups = yield* groupByCause(reader, tasks)
   const statements = [
     ...(yield* summaryOf(reader, service, now)),
+    ...problemStatements(problems.filter(({ Services }) => Services.includes(service.Spec.Name))),
     ...keptDataOf(reader, service)
       .slice(0, groups_max)
       .flatMap(({ Details = [], ...remark }) => [
@@ -87,11 +93,12 @@ function* slotsIn(reader: Reader, service: Service): Work<ReadonlyArray<Task>> {
 
 /** A service's condition, and what concerns it as a whole. */
 export function* summaryOf(reader: Reader, service: Service, now: Instant): Work<ReadonlyArray<WhyStatement>> {
-  const leftData = leftDataOf(reader, service)
-  const condition = yield* conditionIn(reader, service, now, leftData[0]?.What)
+  const left = leftVolumesOf(reader, service)
+    .flatMap((record) => withoutData(reader, record))
+    .find(({ Service }) => Service === service.Spec.Name)
+  const condition = yield* conditionIn(reader, service, now, left?.Message)
   const { state, desired, running, completed, reasons, slots } = condition
   const [count, verb] = service.JobStatus || state === "completed" ? [completed, "complete"] : [running, "running"]
-  const hasNoNode = reasons.some(({ type }) => type === "unplaced" || type === "no-eligible-node")
   const crashed = outlooks[state] === "well" ? undefined : slots.flatMap(({ failures }) => failures).find(hasCrashed)
   const summary: WhyStatement = {
     What: `${service.Spec.Name} has ${count} of ${desired} ${desired === 1 ? "task" : "tasks"} ${verb}`,
@@ -101,47 +108,16 @@ export function* summaryOf(reader: Reader, service: Service, now: Instant): Work
     State: state,
     ...(crashed && { CrashedTask: crashed.ID }),
   }
-  const constraints = hasNoNode ? unmetConstraints(reader, service) : []
-  const tasks = slots.map(({ task }) => task)
-  const problems = problemsFor(reader, service, tasks).slice(0, groups_max)
-  const rest = [
-    ...constraints,
-    ...problems,
-    ...leftData,
-    ...splitGroupOf(reader, service),
-    ...updateOf(reader, service),
-  ]
-  return [summary, ...rest.map(main)]
+  return [summary, ...updateOf(reader, service).map(main)]
 }
 
-const splitGroupOf = (reader: Reader, service: Service): ReadonlyArray<Statement> =>
-  showGroups(reader, [service]).flatMap(({ Split }) => (Split ? { What: Split, Level: "warning" } : []))
-
-/** The constraints that no available node meets, or all of them if only their combination fails. */
-function unmetConstraints(reader: Reader, { Spec }: Service): ReadonlyArray<Statement> {
-  const all = Spec.TaskTemplate.Placement?.Constraints ?? []
-  const nodes = [...reader.all("nodes")].filter((node) => node.Spec.Availability === "active" && !isNodeDown(node))
-  const areMet = (Constraints: ReadonlyArray<string>): boolean => {
-    const parsed = constraintsOf({ Placement: { Constraints } })
-    return nodes.some((node) => nodeMatches(parsed, node))
-  }
-  if (all.length === 0 || areMet(all)) return []
-  const unmet = all.filter((one) => !areMet([one])).map((one) => `the constraint ${one}`)
-  const parts = unmet.length > 0 ? unmet : [`all of the constraints ${all.join(", ")}`]
-  return parts.map((part) => ({ What: `no available node meets ${part}`, Level: "warning" }))
-}
-
-/** With `slot`, only about the volumes that this slot mounts. */
-export const leftDataOf = (reader: Reader, { Spec }: Service, slot?: number): ReadonlyArray<Statement> =>
+/** The volumes whose data a task has left behind. With `slot`, only those that this slot mounts. */
+export const leftVolumesOf = (reader: Reader, { Spec }: Service, slot?: number): ReadonlyArray<VolumeRecord> =>
   reader
     .find("volumes", "state", "left")
     .filter(({ Users }) =>
       Users.some(({ Service, Slot }) => Service === Spec.Name && (Slot ?? slot) === (slot ?? Slot)),
     )
-    .flatMap((record) => withoutData(reader, record))
-    .filter(({ Service }) => Service === Spec.Name)
-    .slice(0, groups_max)
-    .map(({ Message }) => ({ What: Message, Level: "warning" }))
 
 function updateOf(reader: Reader, service: Service): ReadonlyArray<Statement> {
   const name = service.Spec.Name

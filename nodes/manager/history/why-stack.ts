@@ -3,14 +3,20 @@ import { naturalCompare } from "../../../core/go/natural-order.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
-import { showGroups } from "../../../scheduler/groups/split.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
+import type { Problem } from "../../protocol/problem.ts"
 import { releasesOf } from "../stacks/records.ts"
+import { problemStatements } from "./why-problems.ts"
 import { summaryOf, whyService } from "./why-service.ts"
 import { main } from "./why-task.ts"
 
-/** A stack's last release, the services that are not well in full, and a summary of the others. Empty if there is none. */
-export function* whyStack(reader: Reader, stack: string, now: Instant): Work<ReadonlyArray<WhyStatement>> {
+/** A stack's last release and problems, its unwell services in full, and a summary of the others. Empty if there is none. */
+export function* whyStack(
+  reader: Reader,
+  stack: string,
+  now: Instant,
+  problems: ReadonlyArray<Problem>,
+): Work<ReadonlyArray<WhyStatement>> {
   const services = reader.find("services", "stack", stack).toSorted((a, b) => naturalCompare(a.Spec.Name, b.Spec.Name))
   if (services.length === 0) return []
   const well: Array<ReadonlyArray<WhyStatement>> = []
@@ -19,15 +25,17 @@ export function* whyStack(reader: Reader, stack: string, now: Instant): Work<Rea
     const summary = yield* summaryOf(reader, service, now)
     const state = summary[0]?.State
     if (state && outlooks[state] === "well") well.push(summary)
-    else unwell.push(yield* whyService(reader, service, now))
+    else unwell.push(yield* whyService(reader, service, now, []))
   }
   const What = `stack ${stack} has ${well.length} of ${services.length} services running or complete`
   const head = main({ What, Level: unwell.length > 0 ? "warning" : "info" })
-  // Each member of a split group says so. Once is enough.
-  const splits = showGroups(reader, services).flatMap(({ Split }) => Split ?? [])
-  const others = [...unwell.flat(), ...well.flat()].filter((statement) => !splits.includes(statement.What))
-  const aboutGroups = splits.map((split) => main({ What: split, Level: "warning" }))
-  return [head, ...lastRelease(reader, stack).map(main), ...aboutGroups, ...others]
+
+  const names = new Set(services.map(({ Spec }) => Spec.Name))
+  const own = problems.filter(
+    ({ Subject, Services }) =>
+      (Subject.Kind === "stack" && Subject.Name === stack) || Services.some((name) => names.has(name)),
+  )
+  return [head, ...lastRelease(reader, stack).map(main), ...problemStatements(own), ...unwell.flat(), ...well.flat()]
 }
 
 function lastRelease(reader: Reader, stack: string): ReadonlyArray<Statement> {

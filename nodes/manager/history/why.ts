@@ -7,55 +7,66 @@ import { type Node, nodeName } from "../../../core/model/node.ts"
 import { isTerminal } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
-import { diskProblemOf } from "../../../scheduler/condition/node-problems.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
+import { diagnose } from "../../diagnosis/diagnose.ts"
+import type { ClusterFacts } from "../../diagnosis/facts.ts"
 import type { ShownEvent, Why, WhyStatement } from "../../protocol/history.ts"
+import type { Problem } from "../../protocol/problem.ts"
 import { byName, resolve } from "../controlapi/resolve.ts"
 import { foldRepeats, recordsOfService, showRun } from "./records.ts"
-import { problemsOn } from "./why-problems.ts"
-import { currentTask, leftDataOf, whyService } from "./why-service.ts"
+import { problemStatements } from "./why-problems.ts"
+import { currentTask, leftVolumesOf, whyService } from "./why-service.ts"
 import { whyStack } from "./why-stack.ts"
-import { detail, main, whyTask } from "./why-task.ts"
+import { detail, isWell, main, whyTask } from "./why-task.ts"
 
 /** Earlier events that are listed for a slot, a node, or something that was removed. */
 const events_max = 8
 
+type Problems = ReadonlyArray<Problem>
 type Statements = ReadonlyArray<WhyStatement>
 
 /**
  * GET /drydock/why/NAME. A name is that of a service, a stack or a node, a task as `docker service ps` or `docker ps` shows it,
  * or an ID or its beginning. What was removed is looked up in the history.
  */
-export function* why(reader: Reader, name: string, now: Instant): Work<Answer<Why>> {
+export function* why(facts: ClusterFacts, name: string): Work<Answer<Why>> {
+  const problems = yield* diagnose(facts)
+  return Result.map(yield* statementsAbout(facts, name, problems), (Statements) => {
+    const stated = new Set(Statements.map(({ Problem }) => Problem))
+    return { Statements, Problems: problems.filter(({ ID }) => stated.has(ID)) }
+  })
+}
+
+function* statementsAbout({ reader, now }: ClusterFacts, name: string, problems: Problems): Work<Answer<Statements>> {
   const [service] = byName(reader, "services", name)
   const named = [
-    ...(service ? yield* whyService(reader, service, now) : []),
-    ...(yield* whyStack(reader, name, now)),
-    ...byName(reader, "nodes", name).flatMap((node) => whyNode(reader, node)),
+    ...(service ? yield* whyService(reader, service, now, problems) : []),
+    ...(yield* whyStack(reader, name, now, problems)),
+    ...byName(reader, "nodes", name).flatMap((node) => whyNode(reader, node, problems)),
   ]
-  if (named.length > 0) return Result.succeed({ Statements: named })
-  const slot = whySlot(reader, name)
-  if (slot.length > 0) return Result.succeed({ Statements: slot })
+  if (named.length > 0) return Result.succeed(named)
+  const slot = whySlot(reader, name, problems)
+  if (slot.length > 0) return Result.succeed(slot)
   // A name comes before the beginning of an ID, also if it is the name of something that was removed.
   const removed = whyGone(reader, name, (event) => namesIn(event).includes(name))
-  if (removed.length > 0) return Result.succeed({ Statements: removed })
+  if (removed.length > 0) return Result.succeed(removed)
   // A container's name is its slot's, and its task's ID.
   const id = /\.([0-9a-z]{25})$/.exec(name)?.[1] ?? name
-  const found = yield* whyId(reader, id, now)
-  if (!isNotFound(found)) return Result.map(found, (Statements) => ({ Statements }))
+  const found = yield* whyId(reader, id, now, problems)
+  if (!isNotFound(found)) return found
   const hasId = (event: HistoryEvent): boolean => idsIn(event).some((one) => one.startsWith(id))
   const byId = id.length < idLength_min ? [] : whyGone(reader, name, hasId)
-  return byId.length > 0 ? Result.succeed({ Statements: byId }) : refuse(404, `no such service, task or node: ${name}`)
+  return byId.length > 0 ? Result.succeed(byId) : refuse(404, `no such service, task or node: ${name}`)
 }
 
 /** An ambiguous ID is an error of its own, which ends the search. */
 const isNotFound = (answer: Answer<unknown>): boolean => Result.isFailure(answer) && answer.failure.status === 404
 
-function* whyId(reader: Reader, id: string, now: Instant): Work<Answer<Statements>> {
+function* whyId(reader: Reader, id: string, now: Instant, problems: Problems): Work<Answer<Statements>> {
   const service = resolve(reader, "services", id)
-  if (Result.isSuccess(service)) return Result.succeed(yield* whyService(reader, service.success, now))
+  if (Result.isSuccess(service)) return Result.succeed(yield* whyService(reader, service.success, now, problems))
   if (!isNotFound(service)) return Result.fail(service.failure)
-  const node = Result.map(resolve(reader, "nodes", id), (found) => whyNode(reader, found))
+  const node = Result.map(resolve(reader, "nodes", id), (found) => whyNode(reader, found, problems))
   return isNotFound(node) ? Result.map(resolve(reader, "tasks", id), (task) => whyTask(reader, task)) : node
 }
 
@@ -91,7 +102,7 @@ const latest = (reader: Reader, records: ReadonlyArray<HistoryRecord>): Readonly
     .map((run) => showRun(reader, run))
 
 /** "web.2", or "agent.worker1": the slot's present task, and what happened there before. */
-function whySlot(reader: Reader, name: string): Statements {
+function whySlot(reader: Reader, name: string, problems: Problems): Statements {
   // Names of services have no dot.
   const [, serviceName = "", place = ""] = /^([^.]+)\.(.+)$/.exec(name) ?? []
   const [service] = byName(reader, "services", serviceName)
@@ -112,15 +123,21 @@ function whySlot(reader: Reader, name: string): Statements {
     .slice(-events_max)
     .toReversed()
     .map((run) => detail(showRun(reader, run)))
+
+  // A replica that runs does not share the problems of the others.
+  const left = leftVolumesOf(reader, service, task.Slot).map(({ ID }) => ID)
+  const own = problems.filter(
+    ({ Services, Subject }) => Services.includes(serviceName) && (!isWell(reader, task) || left.includes(Subject.ID)),
+  )
   return [
     ...whyTask(reader, task),
-    ...leftDataOf(reader, service, task.Slot).map(main),
+    ...problemStatements(own),
     ...(before.length === 0 ? [] : [main({ What: "Earlier:", Level: "info" }), ...before]),
   ]
 }
 
 /** A node's state, its latest events, and the tasks that it has lost. */
-function whyNode(reader: Reader, node: Node): Statements {
+function whyNode(reader: Reader, node: Node, problems: Problems): Statements {
   const name = nodeName(node)
   const { State, Message } = node.Status
   const { Availability, Role } = node.Spec
@@ -138,8 +155,7 @@ function whyNode(reader: Reader, node: Node): Statements {
   const events = [...latest(reader, own), ...latest(reader, tasks)].sort((a, b) => b.Number - a.Number)
   return [
     main({ What, Level: State === "ready" ? "info" : "warning" }),
-    ...diskProblemOf(node).map((What) => main({ What, Level: "warning" })),
-    ...problemsOn(reader, node).map(main),
+    ...problemStatements(problems.filter(({ Subject, Nodes }) => Subject.ID === node.ID || Nodes?.includes(node.ID))),
     ...events.map(main),
   ]
 }

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import { quorumOf } from "../../../client/managers/quorum.ts"
 import { seconds } from "../../../core/instant.ts"
+import { quorumOf } from "../../../nodes/protocol/quorum.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { statusOf } from "../../cluster/status.ts"
 import type { RunUntil } from "../property/target.ts"

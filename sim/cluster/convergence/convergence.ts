@@ -8,7 +8,7 @@ import type { World } from "../world.ts"
 import { Aftermath } from "./aftermath.ts"
 import { disagreements, quorumProblem } from "./hosts.ts"
 import type { Problem } from "./problem.ts"
-import { serviceProblem, verifiedAt, wasRolledBack, withCause } from "./services.ts"
+import { serviceProblem, verifiedAt, wasRolledBack } from "./services.ts"
 
 /** Virtual time between two checks. A check reads every task, which is too much to do after each event. */
 const poll_ms = 100
@@ -73,12 +73,10 @@ export class Convergence {
   }
 
   #finish(reachedAt: Instant, allowRollback: boolean): ConvergenceResult {
-    const store = this.#world.bestStore()
     const problems: Array<Problem> = []
     for (const service of this.#newRollbacks()) {
       this.#reported.add(updateKey(service))
-      if (store)
-        problems.push({ text: withCause(this.#world, store, service, "its update failed and was rolled back") })
+      problems.push({ text: `${service.Spec.Name}: its update failed and was rolled back`, service })
     }
     for (const record of this.#newlyUndone()) {
       const { Stack, Release } = record
@@ -119,10 +117,10 @@ export class Convergence {
     for (const { Stack, Release } of store.all("releases"))
       if (Release.Outcome?.Undo?.State === "pending") yield { text: `${Stack} is about to be rolled back` }
     for (const service of store.all("services")) {
-      const problem = serviceProblem(world, store, service)
+      const problem = serviceProblem(store, service)
       if (problem === undefined) continue
       const mayBeUndone = problem.isFinal && guardedServices(store, stackNameOf(service.Spec) ?? "").length > 0
-      yield mayBeUndone ? { text: problem.text } : problem
+      yield mayBeUndone ? { ...problem, isFinal: false } : problem
     }
     for (const record of store.find("volumes", "state", "moving"))
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }

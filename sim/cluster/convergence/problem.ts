@@ -1,7 +1,11 @@
+import type { Service } from "../../../core/model/service.ts"
+
 /** One reason why a cluster has not converged. */
 export interface Problem {
   /** A sentence for the user, without a full stop. */
   readonly text: string
+  /** The service that it is about. */
+  readonly service?: Service
   /** Waiting does not help: the update was paused, or the restart policy allows no further attempt. */
   readonly isFinal?: boolean
 }

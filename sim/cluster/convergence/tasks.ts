@@ -2,9 +2,7 @@ import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isUp, type SimulatedContainer } from "../../../machine/engine/container.ts"
-import { describeIncident } from "../../../nodes/manager/history/words.ts"
 import type { Host } from "../host.ts"
-import type { World } from "../world.ts"
 
 /** Characters of a health check's output that a message quotes. */
 const quoted_max = 200
@@ -30,22 +28,4 @@ export function lastFailedCheck(host: Host, task: Task): string | undefined {
   if (last === undefined || last.ExitCode === 0) return undefined
   const output = shownLine(last.Output.trim().slice(0, quoted_max))
   return `fails its health check (exit code ${last.ExitCode}${output && `: ${output}`})`
-}
-
-/** Whether the task's container was unhealthy when it ended. */
-export const wasUnhealthy = (host: Host, task: Task): boolean => containerOf(host, task)?.State.Health === "unhealthy"
-
-/** A task's state with its cause: "shop_web.1 on worker2 failed: task: non-zero exit (3)". */
-export function describeTask(world: World, store: Reader, task: Task): string {
-  const host = world.host(task.NodeID ?? "")
-  const subject = `${taskLabel(store, task)}${host ? ` on ${host.name}` : ""}`
-  const check = host && lastFailedCheck(host, task)
-  if (check) return `${subject} ${check}`
-  const { State, Err, Failure } = task.Status
-  if (State === "complete" && host && wasUnhealthy(host, task)) return `${subject} was stopped as unhealthy`
-  const state = State === "failed" ? "failed" : `is ${State}`
-  // Docker's error leaves out why a pull failed, and that a container ran out of memory.
-  const isUnsaid = Failure?.Type === "pull-failed" || Failure?.Type === "out-of-memory"
-  const cause = isUnsaid ? ` (${describeIncident(Failure)})` : ""
-  return shownLine(`${subject} ${state}${Err ? `: ${Err}` : ""}${cause}`)
 }

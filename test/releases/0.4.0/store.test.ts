@@ -16,7 +16,7 @@ it("a snapshot of format 2 opens whole, with its causes, revisions and history",
   const { Events, Revisions } = Result.getOrThrow(listHistory(store, { service: "s_web" }))
   expect(Revisions).toEqual([1])
   expect(Events.map(({ Kind }) => Kind)).toEqual(["deploy", "deploy", "service", "task", "task"])
-  expect(Result.getOrThrow(complete(why(store, "s_web.1", 0))).Statements[0]?.Cause).toEqual({
+  expect(Result.getOrThrow(complete(why({ reader: store, now: 0 }, "s_web.1"))).Statements[0]?.Cause).toEqual({
     Type: "node-drained",
     Node: "worker2",
   })

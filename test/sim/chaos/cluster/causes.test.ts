@@ -82,7 +82,7 @@ function causesAreTrue(counts: Map<string, number>): Check<ClusterRun> {
             (one) => one.before && inSlot(one.before) && !one.before.StopCause && one.after?.StopCause,
           )
           if (!stopped?.before) continue
-          const [said] = Result.getOrThrow(complete(why(store, task.ID, 0))).Statements
+          const [said] = Result.getOrThrow(complete(why({ reader: store, now: 0 }, task.ID))).Statements
           if (!said || !isInjected(said, stopped.before))
             return `${JSON.stringify(said)} is no injected fault: ${JSON.stringify(stopped.after?.Status)}`
           const type = said.Cause?.Type ?? "revision"

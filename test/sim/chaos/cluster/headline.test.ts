@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { quorumOf } from "../../../../client/managers/quorum.ts"
+import { quorumOf } from "../../../../nodes/protocol/quorum.ts"
 import { wrongHeadline } from "../../../../sim/chaos/cluster/headline.ts"
 import { membersOf } from "../../../../sim/cluster/members.ts"
 import { Cluster } from "../../../../sim/index.ts"

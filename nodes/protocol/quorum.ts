@@ -1,4 +1,4 @@
-import type { ManagerView } from "../../nodes/protocol/status.ts"
+import type { ManagerView } from "./status.ts"
 
 /** What the quorum depends on. */
 export type Member = Pick<
@@ -15,6 +15,8 @@ export interface Quorum<M extends Member = ManagerView> {
   readonly able: ReadonlyArray<M>
   /** A leader that can commit. One that is cut off from the majority does not count, whatever it believes. */
   readonly leader: M | undefined
+  /** The reachable managers whose disks take no writes, if too few others are left. */
+  readonly unwritable: ReadonlyArray<M>
   /** Why no write can succeed now. */
   readonly problem: string | undefined
 }
@@ -47,7 +49,7 @@ export function quorumOf<M extends Member>({ managers }: { readonly managers: Re
   const reached = best ? reachedBy(best, managers) : []
   const voters = best ? votersOf(best, managers).length : 0
   const isLost = best !== undefined && leader === undefined && able.length === 0
-  const quorum = { reachable: reached.length, managers: voters, isLost, able, leader }
+  const quorum = { reachable: reached.length, managers: voters, isLost, able, leader, unwritable: [] }
   if (isLost)
     return {
       ...quorum,
@@ -60,7 +62,7 @@ export function quorumOf<M extends Member>({ managers }: { readonly managers: Re
   const unable = full.length + failing.length
   if (unable > 0 && (reached.length - unable) * 2 <= voters) {
     const causes = [...disksThatAre("full", full), ...disksThatAre("failing", failing)]
-    return { ...quorum, problem: `no write can commit: ${causes.join("; ")}` }
+    return { ...quorum, unwritable: [...full, ...failing], problem: `no write can commit: ${causes.join("; ")}` }
   }
   return { ...quorum, problem: leader ? undefined : "no leader: waiting for an election" }
 }

@@ -1,0 +1,86 @@
+import { complete } from "../../core/files/work.ts"
+import type { Instant } from "../../core/instant.ts"
+import type { Version } from "../../core/model/common.ts"
+import type { ServiceSpec, Service as StoredService } from "../../core/model/service.ts"
+import { type SpecRecord, specId } from "../../core/model/task.ts"
+import { listReader } from "../../core/store/list-reader.ts"
+import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
+import type { HostFault } from "../../nodes/diagnosis/facts.ts"
+import type { Problem } from "../../nodes/protocol/problem.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { Node, Service, Task } from "../types.ts"
+
+/* Managers before 0.7.0 and Docker's swarm do not diagnose themselves, so the client does it with what they list. */
+
+export function problemsIn(status: ClusterStatus): ReadonlyArray<Problem> {
+  if (status.problems) return status.problems
+  const { now, managers, nodes, services, tasks, volumes = [], simulation } = status
+
+  const specs = services.flatMap((service) => {
+    const { Spec, SpecVersion, PreviousSpec, PreviousSpecVersion } = service
+    const previous = PreviousSpec && PreviousSpecVersion ? [specRecord(service, PreviousSpecVersion, PreviousSpec)] : []
+    return [specRecord(service, SpecVersion, Spec), ...previous]
+  })
+  const releases = (status.releases ?? []).map(({ Stack, At, ...Release }) => {
+    const meta = { ID: `${Stack}.${Release.Number}`, Version: { Index: 0 }, CreatedAt: At, UpdatedAt: At }
+    return { ...meta, Stack, Release, Services: [], Networks: [] }
+  })
+
+  const hosts = new Map<string, HostFault>()
+  const cutOff = [...(simulation?.isolated ?? []), ...(simulation?.cutFromLeader ?? [])]
+  for (const { ID, Description } of nodes) {
+    if (simulation?.down?.includes(Description.Hostname)) hosts.set(ID, "crashed")
+    else if (cutOff.includes(Description.Hostname)) hosts.set(ID, "cut off")
+  }
+
+  const reader = listReader({ nodes, services, tasks, specs, releases })
+  return complete(diagnose({ reader, now, managers, ...(simulation && { hosts }), listed: { volumes } }))
+}
+
+interface ApiLists {
+  readonly nodes: ReadonlyArray<Node>
+  readonly services: ReadonlyArray<Service>
+  readonly tasks: ReadonlyArray<Task>
+}
+
+/** The Engine API does not show the versions of specs. `isCurrent`: whether a task has its service's present one. */
+export function problemsInLists(
+  lists: ApiLists,
+  now: Instant,
+  isCurrent: (task: Task) => boolean,
+): ReadonlyArray<Problem> {
+  const present = { Index: 0 }
+  const services = lists.services.map(
+    ({ ServiceStatus: _, ...service }): StoredService => ({ Endpoint: { Spec: {} }, ...service, SpecVersion: present }),
+  )
+  const byId = new Map(services.map((service) => [service.ID, service]))
+  const specs = services.map((service) => specRecord(service, present, service.Spec))
+
+  const tasks = lists.tasks.map((task, i) => {
+    const { Spec, NetworksAttachments: _, ...rest } = task
+    const service = byId.get(task.ServiceID)
+    if (service === undefined || isCurrent(task)) return { ...rest, SpecVersion: present }
+    const SpecVersion = { Index: i + 1 }
+    specs.push(specRecord(service, SpecVersion, { ...service.Spec, TaskTemplate: Spec }))
+    return { ...rest, SpecVersion }
+  })
+
+  const reader = listReader({ nodes: lists.nodes, services, tasks, specs })
+  return complete(diagnose({ reader, now, listed: { volumes: [] } }))
+}
+
+const specRecord = (
+  { ID, Version, CreatedAt, UpdatedAt }: StoredService,
+  SpecVersion: Version,
+  { Name, TaskTemplate, EndpointSpec }: ServiceSpec,
+): SpecRecord => ({
+  ID: specId(ID, SpecVersion),
+  Version,
+  CreatedAt,
+  UpdatedAt,
+  ServiceID: ID,
+  SpecVersion,
+  ServiceName: Name,
+  Spec: TaskTemplate,
+  ...(EndpointSpec && { EndpointSpec }),
+})

@@ -1,0 +1,51 @@
+import { each, type Work } from "../../core/files/work.ts"
+import { dependenciesOf, describeHold } from "../../core/model/carried/dependencies.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { serviceNamed } from "../../scheduler/volumes/binding.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { about, type ClusterFacts, ofService } from "./facts.ts"
+
+/** Follows `depends_on`: a service that only waits joins the problem that it waits for, and one that crashes comes after it. */
+export function* withDependencies(
+  { reader }: ClusterFacts,
+  problems: ReadonlyArray<Problem>,
+): Work<ReadonlyArray<Problem>> {
+  const causes = new Map<string, string>()
+  for (const { ID, Services } of problems.toReversed()) for (const name of Services) causes.set(name, ID)
+  const byId = new Map(problems.map((problem) => [problem.ID, afterItsDependency(reader, problem, causes)]))
+
+  yield* each(reader.all("services"), (service) => {
+    const { Hold, Spec } = service
+    if (Hold === undefined || isStopped(Spec)) return
+    const waiting = `${Spec.Name} is ${describeHold(Hold)}`
+    const [cause] = [...awaitedBy(reader, service)].flatMap((name) => byId.get(causes.get(name) ?? "") ?? [])
+    const blocked = Hold.For.find(({ Problem }) => Problem !== undefined)
+
+    if (cause) {
+      byId.set(cause.ID, { ...cause, Services: [...cause.Services, Spec.Name], Evidence: [...cause.Evidence, waiting] })
+    } else if (blocked) {
+      const heading = about("dependency", ofService(service))
+      const Advice = `deploy a working ${blocked.Service}, or remove it from depends_on`
+      byId.set(heading.ID, { ...heading, Cause: waiting, Advice })
+    }
+  })
+  return [...byId.values()]
+}
+
+/** Also those that it waits for through others. */
+function awaitedBy(reader: Reader, { Hold }: Service): ReadonlySet<string> {
+  const names = new Set(Hold?.For.map(({ Service }) => Service))
+  for (const name of names) for (const wait of serviceNamed(reader, name)?.Hold?.For ?? []) names.add(wait.Service)
+  return names
+}
+
+/** While its database is down, a program's crash says nothing about its release. */
+function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMap<string, string>): Problem {
+  const service = problem.CrashedTask === undefined ? undefined : reader.get("services", problem.Subject.ID)
+  const broken = service && dependenciesOf(service.Spec).find(({ Service }) => causes.has(Service))
+  if (broken === undefined) return problem
+  const { Repair: _, ...rest } = problem
+  return { ...rest, Kind: "dependency", Advice: `repair ${broken.Service} first, which it depends on` }
+}

@@ -1,0 +1,69 @@
+import type { Work } from "../../core/files/work.ts"
+import { naturalCompare } from "../../core/go/natural-order.ts"
+import { type Problem, problemKinds, type RepairAction } from "../protocol/problem.ts"
+import { withDependencies } from "./dependencies.ts"
+import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
+import { managersProblem } from "./managers.ts"
+import { networkProblems } from "./network.ts"
+import { nodeProblems } from "./nodes.ts"
+import { releaseProblems } from "./releases.ts"
+import { Room } from "./room.ts"
+import { examineService } from "./services.ts"
+import { splitGroups, volumeProblems } from "./volumes.ts"
+
+/**
+ * What is wrong with a cluster, root causes first. Every view of problems shows this list. It is empty while tasks merely
+ * start, move or are updated.
+ */
+export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
+  const room = new Room(facts.reader)
+  const findings: Array<Finding> = []
+  for (const service of facts.reader.all("services")) {
+    findings.push(...(yield* examineService(facts, room, service)))
+    yield
+  }
+
+  const consequences = findings.filter((finding): finding is Consequence => !isProblem(finding))
+  const managers = managersProblem(facts)
+  const ofObjects = yield* withDependencies(facts, [
+    ...(yield* nodeProblems(facts, consequences, managers?.Nodes ?? [])),
+    ...(yield* networkProblems(facts)),
+    ...(yield* volumeProblems(facts)),
+    ...merged(findings.filter(isProblem)),
+  ])
+  const problems = [
+    ...(managers ? [managers] : []),
+    ...ofObjects,
+    ...(yield* releaseProblems(facts, ofObjects)),
+    ...(yield* splitGroups(facts)),
+  ].sort(worstFirst)
+
+  if (facts.listed) return problems.map(withoutRepair)
+  if (managers?.Level !== "failure") return problems
+  // Nothing can be written, and the store may be out of date.
+  return problems.map((problem) => (needsQuorum(problem.Repair?.Action) ? withoutRepair(problem) : problem))
+}
+
+/** Several services can wait for one volume, or for one drained node. */
+function merged(problems: ReadonlyArray<Problem>): ReadonlyArray<Problem> {
+  const byId = new Map<string, Problem>()
+  for (const problem of problems) {
+    const first = byId.get(problem.ID) ?? problem
+    byId.set(problem.ID, { ...first, Services: [...new Set([...first.Services, ...problem.Services])] })
+  }
+  return [...byId.values()]
+}
+
+/** A lost node whose tasks all run elsewhere causes nothing, so it is less urgent than a service that is down. */
+function rankOf({ Kind, Level, Services }: Problem): number {
+  const rank = Kind === "node" && Services.length === 0 ? problemKinds.length : problemKinds.indexOf(Kind)
+  return Level === "warning" ? rank + problemKinds.length + 1 : rank
+}
+
+const worstFirst = (a: Problem, b: Problem): number =>
+  rankOf(a) - rankOf(b) || b.Services.length - a.Services.length || naturalCompare(a.Subject.Name, b.Subject.Name)
+
+const needsQuorum = (action: RepairAction | undefined): boolean =>
+  action !== undefined && !["start-hosts", "start-engine", "reconnect-hosts"].includes(action.Type)
+
+const withoutRepair = ({ Repair: _, ...problem }: Problem): Problem => problem

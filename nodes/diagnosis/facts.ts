@@ -1,0 +1,66 @@
+import type { Instant } from "../../core/instant.ts"
+import { type Node, nodeName } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { isNodeDown } from "../../scheduler/condition/in-store.ts"
+import type { ShownVolume } from "../../scheduler/volumes/view.ts"
+import { isStopped } from "../manager/dispatcher/node-records.ts"
+import type { Problem, Subject } from "../protocol/problem.ts"
+import type { Member } from "../protocol/quorum.ts"
+
+/** What a simulation knows of a host, before its managers notice and more exactly. */
+export type HostFault = "crashed" | "frozen" | "locked" | "cut off" | "no engine" | "disk full"
+
+/** The state of a cluster, as far as the caller knows it. */
+export interface ClusterFacts {
+  readonly reader: Reader
+  readonly now: Instant
+  /** Absent if a quorum has just confirmed the reader. */
+  readonly managers?: ReadonlyArray<Member>
+  /** By node ID. Only in a simulation. */
+  readonly hosts?: ReadonlyMap<string, HostFault>
+  /** Set if the reader has only what a client can list. That is too little to tell whether a command is safe. */
+  readonly listed?: { readonly volumes: ReadonlyArray<ShownVolume> }
+}
+
+/** What a lost node does to a service. It becomes part of that node's problem. */
+export interface Consequence {
+  readonly nodeId: string
+  readonly service: string
+  readonly text: string
+  readonly lastResort?: Problem["LastResort"]
+}
+
+export type Finding = Problem | Consequence
+
+export const isProblem = (finding: Finding): finding is Problem => "ID" in finding
+
+/** Whether a node can run no new task, although nobody has drained or paused it. */
+export function isLost({ reader, hosts }: ClusterFacts, nodeId: string): boolean {
+  const node = reader.get("nodes", nodeId)
+  const fault = hosts?.get(nodeId)
+  return (
+    node === undefined || isNodeDown(node) || isStopped(node.Status) || (fault !== undefined && fault !== "disk full")
+  )
+}
+
+export const isOpen = (facts: ClusterFacts, node: Node | undefined): boolean =>
+  node?.Status.State === "ready" && node.Spec.Availability === "active" && !isLost(facts, node.ID)
+
+type Heading = Pick<Problem, "ID" | "Kind" | "Level" | "Subject" | "Services" | "Evidence">
+
+/** The beginning of a failure. `detail` tells several problems of one kind and subject apart. */
+export const about = (Kind: Problem["Kind"], Subject: Subject, detail = ""): Heading => ({
+  ID: `${Kind} ${Subject.ID} ${detail}`.trim(),
+  Kind,
+  Level: "failure",
+  Subject,
+  Services: Subject.Kind === "service" ? [Subject.Name] : [],
+  Evidence: [],
+})
+
+export const ofService = ({ ID, Spec }: Service): Subject => ({ Kind: "service", ID, Name: Spec.Name })
+
+export const ofNode = (node: Node): Subject => ({ Kind: "node", ID: node.ID, Name: nodeName(node) })
+
+export const named = (Kind: Subject["Kind"], Name: string): Subject => ({ Kind, ID: Name, Name })

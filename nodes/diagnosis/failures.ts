@@ -1,0 +1,109 @@
+import type { Work } from "../../core/files/work.ts"
+import type { Incident } from "../../core/model/history.ts"
+import type { Node } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
+import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
+import { acceptsNode } from "../../scheduler/volumes/binding.ts"
+import { isOwnFailure, recordsOfService } from "../manager/history/records.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { repairedBy } from "./commands.ts"
+import { nodesWithData } from "./data.ts"
+import { about, type ClusterFacts, isOpen, ofService } from "./facts.ts"
+import { rollbackFor } from "./rollback.ts"
+import { describeEnd, incidentOf } from "./task-end.ts"
+
+/** How a service suffers from tasks that have ended. `task` is absent if the cluster no longer keeps it. */
+interface Failure {
+  readonly state: "paused" | "given up" | "repeated" | "first"
+  readonly task: Task | undefined
+  readonly incident: Incident | undefined
+}
+
+/** A service whose tasks crash, cannot be created or are not restarted, or whose update has stopped for that. */
+export function* failingService(
+  facts: ClusterFacts,
+  service: Service,
+  condition: ServiceCondition<Task>,
+): Work<ReadonlyArray<Problem>> {
+  const failure = failureOf(facts, service, condition)
+  if (failure === undefined) return []
+  const { state, task, incident } = failure
+  const heading = about("task", ofService(service))
+  const symptom = symptomOf(service, state)
+  if (incident === undefined) {
+    const Cause = `${symptom}: ${service.UpdateStatus?.Message ?? "a task has failed"}`
+    return [{ ...heading, Cause, Advice: "deploy it again, or roll it back" }]
+  }
+
+  const end = describeEnd(facts.reader, service, incident, task)
+  const problem: Problem = {
+    ...heading,
+    ...end,
+    Cause: `${symptom}: ${end.Cause}`,
+    Evidence: [...(state === "given up" ? ["its restart policy allows no further attempt"] : []), ...end.Evidence],
+  }
+
+  if (state === "given up" && mayStartAgain(facts, service, incident)) {
+    const advice = "start it again. With restart_policy.condition: any and no max_attempts, that is automatic"
+    return [{ ...problem, ...repairedBy(advice, { Type: "restart-service", Service: service.Spec.Name }) }]
+  }
+  if (!isOwnFailure(incident)) return [problem]
+  const part = incident.Type === "pull-failed" ? "image" : "container"
+  return [{ ...problem, ...(yield* rollbackFor(facts, service, part, end.Advice)) }]
+}
+
+function failureOf(
+  { reader }: ClusterFacts,
+  service: Service,
+  { reasons, slots }: ServiceCondition<Task>,
+): Failure | undefined {
+  const tasksOf = (type: "failing" | "crash-loop" | "given-up"): ReadonlyArray<Task> =>
+    reasons.flatMap((reason) => (reason.type === type && "tasks" in reason ? reason.tasks : []))
+  const of = (state: Failure["state"], task: Task): Failure => ({ state, task, incident: incidentOf(reader, task) })
+  // A task that its node has taken down is replaced, and that is all.
+  const crashed = [...tasksOf("failing"), ...tasksOf("crash-loop")].find((task) =>
+    isOwnFailure(incidentOf(reader, task)),
+  )
+
+  if (isPaused(service) && !service.Hold) {
+    // Swarm's message ends with the ID of the task.
+    const task = crashed ?? reader.get("tasks", service.UpdateStatus?.Message?.split(" ").at(-1) ?? "")
+    if (task) return of("paused", task)
+    const event = recordsOfService(reader, service.Spec.Name, ["deploys"]).at(-1)?.Event
+    return { state: "paused", task, incident: event?.Kind === "service" ? event.Failed?.Cause : undefined }
+  }
+
+  // A slot is also empty for a moment while an update replaces its task.
+  const abandoned = tasksOf("given-up").find(({ StopCause }) => typeof StopCause !== "number")
+  if (abandoned) return of("given up", abandoned)
+  return crashed && of(slots.some(({ failures }) => failures.length > 1) ? "repeated" : "first", crashed)
+}
+
+function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["state"]): string {
+  switch (state) {
+    case "paused":
+      return `the ${UpdateStatus?.State === "paused" ? "update" : "rollback"} of ${Name} is paused`
+    case "given up":
+      return `${Name} is not restarted`
+    case "repeated":
+      return `${Name} keeps failing`
+    case "first":
+      return `${Name} has failed`
+  }
+}
+
+/** After SIGKILL and SIGTERM. */
+const signalCodes: ReadonlyArray<number | undefined> = [137, 143]
+
+/** A program that has failed by itself would do so again, and a job may not be safe to repeat. */
+function mayStartAgain(facts: ClusterFacts, service: Service, incident: Incident): boolean {
+  const wasKilled = incident.Type === "exit" && signalCodes.includes(incident.ExitCode)
+  if (service.JobStatus || (isOwnFailure(incident) && !wasKilled)) return false
+
+  const { reader } = facts
+  const suits = (node: Node | undefined): boolean => isOpen(facts, node) && acceptsNode(service, node)
+  const withData = [...nodesWithData(reader, service)].map((id) => reader.get("nodes", id))
+  return withData.every(suits) && [...reader.all("nodes")].some(suits)
+}

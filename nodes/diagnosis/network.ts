@@ -1,0 +1,59 @@
+import { each, type Work } from "../../core/files/work.ts"
+import { type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
+import { isDesiredRunning } from "../../scheduler/tasks.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { about, type ClusterFacts, isLost, ofNode } from "./facts.ts"
+
+/** Further reports of the same thing that are listed. */
+const reports_max = 5
+
+/** What nodes report about ports and about each other. Many nodes that miss one peer are one problem. */
+export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
+  const { reader } = facts
+  const find = (id: string): Node | undefined => (isLost(facts, id) ? undefined : reader.get("nodes", id))
+  const problems = new Map<string, Problem>()
+
+  yield* each(reader.all("nodes"), (node) => {
+    if (!node.Status.Problems || isLost(facts, node.ID)) return
+    for (const report of problemsOf(node, find)) {
+      const Cause = describeProblem(node, report, find)
+      const key = report.Type === "port-taken" ? `${node.ID} ${report.Subject}` : report.Subject
+      const first = problems.get(key)
+      if (first)
+        problems.set(key, {
+          ...first,
+          Nodes: [...(first.Nodes ?? []), node.ID],
+          Evidence: [...first.Evidence, Cause].slice(0, reports_max),
+        })
+      else {
+        const heading = about("network", ofNode(node), report.Subject)
+        problems.set(key, { ...heading, Cause, Services: servicesOf(reader, report), Advice: adviceFor(node, report) })
+      }
+    }
+  })
+  return [...problems.values()]
+}
+
+function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
+  if (Type === "port-taken")
+    return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it), or publish another port`
+  if (Type === "cloned") return `give the host at ${Subject} an empty data directory, and join it as a new node`
+  return "let the overlay's traffic pass between the two hosts: UDP port 4789 by default, and ESP if it is encrypted"
+}
+
+/** Those that publish the port, or are reached through the silent node. */
+function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArray<string> {
+  if (Type === "port-taken") {
+    return [...reader.all("services")]
+      .filter(({ Endpoint }) =>
+        Endpoint.Ports?.some(({ PublishedPort, Protocol = "tcp" }) => `${PublishedPort}/${Protocol}` === Subject),
+      )
+      .map(({ Spec }) => Spec.Name)
+  }
+  const tasks = reader
+    .find("tasks", "node", Subject)
+    .filter((task) => isDesiredRunning(task) && task.NetworksAttachments?.length)
+  return [...new Set(tasks.flatMap(({ ServiceID }) => reader.get("services", ServiceID)?.Spec.Name ?? []))]
+}

@@ -1,0 +1,129 @@
+import { each, type Work } from "../../core/files/work.ts"
+import { type DiskReport, describeDisk, type Node, nodeName } from "../../core/model/node.ts"
+import { isStopped } from "../manager/dispatcher/node-records.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { quorumOf } from "../protocol/quorum.ts"
+import { type Remedy, repairedBy } from "./commands.ts"
+import { about, type ClusterFacts, type Consequence, isLost, ofNode } from "./facts.ts"
+
+/** Consequences that are spelled out for one node. */
+const consequences_max = 8
+
+/** Lost nodes, each with all that follows from it, and bad disks. `explained`: IDs of nodes to leave out. */
+export function* nodeProblems(
+  facts: ClusterFacts,
+  consequences: ReadonlyArray<Consequence>,
+  explained: ReadonlyArray<string>,
+): Work<ReadonlyArray<Problem>> {
+  const byNode = new Map<string, Array<Consequence>>()
+  yield* each(consequences, (consequence) => {
+    const known = byNode.get(consequence.nodeId)
+    if (known) known.push(consequence)
+    else byNode.set(consequence.nodeId, [consequence])
+  })
+
+  const problems: Array<Problem> = []
+  yield* each(facts.reader.all("nodes"), (node) => {
+    if (explained.includes(node.ID)) return
+    const disk = diskOf(facts, node)
+    if (disk) problems.push(diskProblem(node, disk))
+    const isUnreachable = facts.managers?.some(({ nodeId, running }) => nodeId === node.ID && !running)
+    if (isUnreachable || isLost(facts, node.ID)) problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
+  })
+  return problems
+}
+
+function diskOf({ managers, hosts }: ClusterFacts, { ID, Status }: Node): DiskReport | undefined {
+  const manager = managers?.find(({ nodeId }) => nodeId === ID)
+  if (hosts?.get(ID) === "disk full" || manager?.fault === "disk full") return { State: "full" }
+  // The last report of a node that is not ready may be outdated.
+  return manager?.disk ?? (Status.State === "ready" ? Status.Disk : undefined)
+}
+
+export function diskAdvice(host: string, state: DiskReport["State"]): string {
+  if (state === "full") return `free space on ${host}: delete old images or logs, but no volumes`
+  if (state === "failing") return `check the kernel's log on ${host}, repair the disk, and restart the daemon`
+  return `find what keeps the disk of ${host} busy, or move its data directory to a faster one`
+}
+
+const diskProblem = (node: Node, disk: DiskReport): Problem => ({
+  ...about("disk", ofNode(node)),
+  ...(disk.State === "slow" && { Level: "warning" }),
+  Cause: describeDisk(nodeName(node), disk),
+  Evidence:
+    node.ManagerStatus && disk.State !== "slow" ? ["it confirms no writes, so the quorum cannot count on it"] : [],
+  Advice: diskAdvice(nodeName(node), disk.State),
+})
+
+function lostNode(facts: ClusterFacts, node: Node, consequences: ReadonlyArray<Consequence>): Problem {
+  // Data that exists nowhere else matters most.
+  const sorted = consequences.toSorted((a, b) => Number(Boolean(b.lastResort)) - Number(Boolean(a.lastResort)))
+  const texts = [...new Set(sorted.map(({ text }) => text))]
+  const more = texts.length > consequences_max ? [`and ${texts.length - consequences_max} more`] : []
+  const LastResort = sorted[0]?.lastResort
+
+  return {
+    ...about("node", ofNode(node)),
+    ...lossOf(facts, node),
+    Evidence: [...texts.slice(0, consequences_max), ...more, ...quorumMargin(facts, node)],
+    Services: [...new Set(sorted.map(({ service }) => service))],
+    ...(LastResort && { LastResort }),
+  }
+}
+
+function quorumMargin({ managers }: ClusterFacts, node: Node): ReadonlyArray<string> {
+  if (managers === undefined || !node.ManagerStatus) return []
+  const { reachable, managers: voters } = quorumOf({ managers })
+  const isLast = reachable < voters && (reachable - 1) * 2 <= voters
+  return isLast ? [`${reachable} of ${voters} managers are left: one more failure loses the quorum`] : []
+}
+
+function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"> {
+  const name = nodeName(node)
+  const { State, Message, Detail } = node.Status
+  switch (facts.hosts?.get(node.ID)) {
+    case "crashed":
+      return {
+        Cause: `${name} is down: its host has crashed or is switched off`,
+        ...repairedBy(`start ${name}`, { Type: "start-hosts", Hosts: [name] }),
+      }
+    case "cut off":
+      return {
+        Cause: `${name} is cut off from the leader`,
+        ...repairedBy("reconnect the hosts", { Type: "reconnect-hosts" }),
+      }
+    case "no engine":
+      return {
+        Cause: `the Docker engine of ${name} does not answer`,
+        ...repairedBy(`restart Docker on ${name}`, { Type: "start-engine", Host: name }),
+      }
+    case "frozen":
+      return { Cause: `${name} is frozen, and does not answer`, Advice: `thaw or restart ${name}` }
+    case "locked":
+      return { Cause: `${name} is locked since its restart`, Advice: "unlock it with the swarm's unlock key" }
+  }
+
+  if (isStopped(node.Status))
+    return { Cause: `the daemon of ${name} was shut down`, Advice: `start the daemon on ${name}` }
+  if (State === "disconnected")
+    return { Cause: `${name} gets no tasks: ${Message ?? "it is disconnected"}`, Advice: `restart Docker on ${name}` }
+  const Advice = `check that ${name} is on, that Docker and the daemon run there, and that it reaches the managers on port 2377`
+  if (State !== "down") return { Cause: `${name} is unreachable for the other managers`, Advice }
+
+  const Cause = `${name} is down: ${Detail ? `it ${Detail}` : (Message ?? "it does not answer")}`
+  if (!isSuperseded(facts, node)) return { Cause, Advice: `${Advice}. If it has left for good, remove the node` }
+  return {
+    Cause,
+    ...repairedBy("its host has joined again, so remove the old node", { Type: "remove-node", Node: node.ID }),
+  }
+}
+
+/** Whether its host is another node now, and nothing would go with the old entry: no vote, no label, no volume's home. */
+function isSuperseded({ reader }: ClusterFacts, node: Node): boolean {
+  const successor = reader
+    .find("nodes", "name", node.Description.Hostname)
+    .find(({ Status }) => Status.State === "ready" && Status.Addr === node.Status.Addr)
+  if (successor === undefined || node.Spec.Role === "manager") return false
+  const hasLabels = Object.entries(node.Spec.Labels).every(([key, value]) => successor.Spec.Labels[key] === value)
+  return hasLabels && reader.find("volumes", "node", node.ID).length === 0
+}

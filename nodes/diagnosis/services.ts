@@ -1,0 +1,125 @@
+import { counted } from "../../core/counted.ts"
+import { scan, type Work } from "../../core/files/work.ts"
+import { fromRfc3339, minutes } from "../../core/instant.ts"
+import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
+import { hasPresentSpec } from "../../scheduler/condition/in-store.ts"
+import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
+import { isDesiredRunning } from "../../scheduler/tasks.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
+import { failingService } from "./failures.ts"
+import { examinePlacement } from "./placement.ts"
+import type { Room } from "./room.ts"
+import { examineVolumeWait } from "./volumes.ts"
+
+/** Tasks that are tied to a node can each wait for another reason. So many of a service are examined. */
+const tiedTasks_max = 20
+
+/** Few images take longer to pull. */
+const preparing_ms_max = minutes(10)
+
+export function* examineService(facts: ClusterFacts, room: Room, service: Service): Work<ReadonlyArray<Finding>> {
+  const { reader, now } = facts
+  if (isStopped(service.Spec) || service.Spec.Labels?.[oneOffLabel] !== undefined) return []
+  const tasks = reader.find("tasks", "service", service.ID)
+  if (yield* isPlainlyWell(facts, service, tasks)) return []
+
+  const condition = yield* conditionOf(service, tasks, {
+    now,
+    nodeOf: (id) => reader.get("nodes", id),
+    isDown: (id) => isLost(facts, id),
+    isCurrent: (task) => hasPresentSpec(service, task),
+  })
+  const next = condition.slots.flatMap((slot) => slot.next ?? [])
+  const hasNoNode = condition.reasons.some(({ type }) => type === "no-eligible-node")
+  return [
+    ...lostTasks(service, condition),
+    ...(hasNoNode ? yield* examinePlacement(facts, room, service, []) : []),
+    ...(yield* examinePending(facts, room, service, next)),
+    ...unallocated(service, next),
+    ...slowStart(facts, service, next),
+    ...(yield* failingService(facts, service, condition)),
+  ]
+}
+
+/** Saves most services the sorting of their tasks into slots. */
+function* isPlainlyWell(facts: ClusterFacts, service: Service, tasks: ReadonlyArray<Task>): Work<boolean> {
+  const nodeIds = new Set<string>()
+  let running = 0
+  let others = 0
+  yield* scan(tasks, (task) => {
+    if (task.Status.State === "running" && isDesiredRunning(task)) {
+      running++
+      nodeIds.add(task.NodeID ?? "")
+    } else if (task.Status.State !== "shutdown") others++
+  })
+  const isWhole = others === 0 && running >= (service.Spec.Mode?.Replicated?.Replicas ?? 1)
+  return isWhole && !isPaused(service) && ![...nodeIds].some((id) => isLost(facts, id))
+}
+
+function lostTasks({ Spec }: Service, { slots }: ServiceCondition<Task>): ReadonlyArray<Consequence> {
+  const counts = new Map<string, number>()
+  for (const { state, task } of slots)
+    if (state === "lost" && task.NodeID) counts.set(task.NodeID, (counts.get(task.NodeID) ?? 0) + 1)
+  return Array.from(counts, ([nodeId, count]) => ({
+    nodeId,
+    service: Spec.Name,
+    text: `${Spec.Name} has ${counted(count, "task")} there`,
+  }))
+}
+
+function* examinePending(
+  facts: ClusterFacts,
+  room: Room,
+  service: Service,
+  tasks: ReadonlyArray<Task>,
+): Work<ReadonlyArray<Finding>> {
+  const pending = tasks.filter(({ Status }) => Status.State === "pending" && Status.Err)
+  const isTied = ({ NodeID, WaitsFor }: Task): boolean => Boolean(NodeID || WaitsFor)
+  const free = pending.filter((task) => !isTied(task))
+  const findings = free.length > 0 ? [...(yield* examinePlacement(facts, room, service, free))] : []
+
+  for (const task of pending.filter(isTied).slice(0, tiedTasks_max)) {
+    const ofVolumes = task.WaitsFor && examineVolumeWait(facts, service, task)
+    findings.push(...(ofVolumes ?? (yield* examinePlacement(facts, room, service, [task]))))
+  }
+  return findings
+}
+
+/** A task stays new while it waits for other services, or gets no address or port. */
+function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArray<Problem> {
+  const stuck = tasks.filter(({ Status }) => Status.State === "new" && Status.Err)
+  if (stuck[0] === undefined || service.Hold) return []
+  return [
+    {
+      ...about("network", ofService(service)),
+      Cause: `${service.Spec.Name} cannot start ${counted(stuck.length, "task")}: ${stuck[0].Status.Err}`,
+      Advice:
+        "run fewer tasks on that network, or create it again with a larger, free subnet. For a port, publish another",
+    },
+  ]
+}
+
+function slowStart(
+  { reader, now }: ClusterFacts,
+  service: Service,
+  tasks: ReadonlyArray<Task>,
+): ReadonlyArray<Problem> {
+  const slow = tasks.find(
+    ({ Status, UpdatedAt }) => Status.State === "preparing" && now - fromRfc3339(UpdatedAt) > preparing_ms_max,
+  )
+  if (slow === undefined) return []
+  const host = hostOf(reader, slow.NodeID)
+  return [
+    {
+      ...about("task", ofService(service), "slow"),
+      Level: "warning",
+      Cause: `${service.Spec.Name} is still pulling its image or creating its container on ${host}`,
+      Advice: `check that ${host} reaches the registry, and the servers of its volumes`,
+    },
+  ]
+}

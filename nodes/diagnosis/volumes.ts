@@ -1,0 +1,196 @@
+import { listed } from "../../core/counted.ts"
+import { each, type Work } from "../../core/files/work.ts"
+import { nodeName } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import { showGroups } from "../../scheduler/groups/split.ts"
+import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
+import { acceptsNode, boundVolumes, serviceNamed } from "../../scheduler/volumes/binding.ts"
+import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
+import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import { reconnectWaitOf } from "../../scheduler/volumes/recovery.ts"
+import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
+import { reasonOfSurplus, replicaAdvice } from "../../scheduler/volumes/waiting.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { commandLine, type Remedy, repairedBy } from "./commands.ts"
+import { about, type ClusterFacts, type Finding, isLost, isOpen, named, ofService } from "./facts.ts"
+
+/** Services that run without their data, and moves that get no further. */
+export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
+  const { reader } = facts
+  const volumes = [...(facts.listed?.volumes ?? [])]
+  const records = new Set([...reader.find("volumes", "state", "left"), ...reader.find("volumes", "state", "moving")])
+  yield* each(records, (record) => volumes.push(showVolume(reader, record)))
+
+  return volumes.flatMap((volume) => [
+    ...(volume.WithoutData ?? []).map((left) => leftData(facts, volume.Name, left)),
+    ...stuckMove(volume),
+  ])
+}
+
+function stuckMove({ Name, Move, Status, Services }: ShownVolume): ReadonlyArray<Problem> {
+  if (!Move || !(Move.IsStuck || (Move.State === "waiting" && Move.Failures > 0))) return []
+  return [
+    {
+      ...about("volume", named("volume", Name), "move"),
+      Cause: `volume ${Name} cannot leave ${Move.From}: ${Status}`,
+      Services,
+      Advice: `keep ${Move.From} running, because it has the data, and provide a node with enough space that suits the service`,
+    },
+  ]
+}
+
+function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }: WithoutData): Problem {
+  const { reader } = facts
+  const service = serviceNamed(reader, Service)
+  const user = reader.get("volumes", volume)?.Users.find((other) => other.Service === Service && other.DataOn)
+  const holder = reader.get("nodes", user?.DataOn ?? "")
+
+  const wayBack = (): Remedy => {
+    const advice = `return to the data on ${DataOn}. What was written on ${Node} stays there, and is not merged`
+    if (facts.listed || service === undefined) return { Advice: advice }
+    if (holder === undefined)
+      return { Advice: "join the host that has the data again, or import a backup of the volume" }
+    if (!acceptsNode(service, holder))
+      return { Advice: `let the constraints of ${Service} allow ${DataOn}, and then ${advice}` }
+    if (isLost(facts, holder.ID)) return { Advice: `bring ${DataOn} back, and then ${advice}` }
+    if (!isOpen(facts, holder)) return { Advice: `make ${DataOn} active, and then ${advice}` }
+    return repairedBy(advice, { Type: "use-volume", Volume: volume, Node: nodeArgument(reader, holder.ID) })
+  }
+
+  return {
+    ...about("volume", named("volume", volume), Service),
+    Services: [Service],
+    Cause: `${Service} runs without its data: volume ${volume} is on ${DataOn}, not ${Node}`,
+    ...wayBack(),
+    LastResort: {
+      Command: commandLine(["volume", "use"], volume, user?.Node ? nodeArgument(reader, user.Node) : Node),
+      Loses: `the data on ${DataOn}`,
+    },
+  }
+}
+
+/** Why a task waits for its volumes. Undefined if they are in order, and their node does not take the task. */
+export function examineVolumeWait(
+  facts: ClusterFacts,
+  service: Service,
+  task: Task,
+): ReadonlyArray<Finding> | undefined {
+  const { reader } = facts
+  const { Name } = service.Spec
+  const own = (Cause: string, Advice: string): ReadonlyArray<Problem> => [
+    { ...about("volume", ofService(service)), Cause, Advice },
+  ]
+  if (facts.listed) {
+    const isBusy = facts.listed.volumes.some(
+      ({ Move, Import, Services }) => (Move || Import) && Services.includes(Name),
+    )
+    return isBusy ? [] : own(`${Name} is ${task.Status.Err}`, "make the node with its data available")
+  }
+  if (reasonOfSurplus(reader, task))
+    return own(
+      `${Name} has several replicas, but only one may write to its volume`,
+      `run one replica, ${replicaAdvice}`,
+    )
+
+  const records = boundVolumes(reader, task)
+  for (const record of records) {
+    const { ID, Home = "", Fixed, Missing, NewBy, Move, Import, Unconfirmed, Doubt } = record
+    const nodeId = Import?.To ?? Home
+    const exists = reader.get("nodes", nodeId) !== undefined
+    if (Fixed && exists && isLost(facts, nodeId)) {
+      const text = `${Name} waits for its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
+      return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
+    }
+    // These end by themselves.
+    if (Move || Import || (Missing && NewBy) || (Unconfirmed && !Doubt) || (!Fixed && reconnectWaitOf(reader)))
+      return []
+    if (!Fixed || !exists || Missing || Unconfirmed) return [homeless(facts, service, record)]
+  }
+
+  if (new Set(records.map(({ Home }) => Home)).size < 2) return undefined
+  const places = listed(records.map(({ ID, Home }) => `${ID} on ${hostOf(reader, Home)}`))
+  return own(`the volumes of ${Name} are on different nodes: ${places}`, "move them to one node")
+}
+
+function homeless(facts: ClusterFacts, service: Service, record: VolumeRecord): Problem {
+  const { reader } = facts
+  const { ID, Doubt, Fixed } = record
+  const copies = candidatesOf(reader, record)
+  const [state, Advice] = homeStateOf(facts, record)
+  const problem: Problem = {
+    ...about("volume", named("volume", ID)),
+    Cause: `${service.Spec.Name} waits for its volume ${ID}, ${state}`,
+    Evidence: [
+      ...(Doubt ? [Doubt.Found] : []),
+      ...copies.flatMap(({ copy }) => (copy ? `${hostOf(reader, copy.Node)} has a copy as of ${copy.AsOf}` : [])),
+    ],
+    Services: [service.Spec.Name],
+    Advice,
+  }
+
+  // A host that has joined again still has the very copy that was last used. The source of a move never has.
+  const [newest] = copies
+  const node = reader.get("nodes", newest?.nodeId ?? "")
+  const isSame = Fixed && !Doubt && newest?.copy?.Kind !== "kept" && newest !== undefined && isLatest(record, newest)
+  if (isSame && node && isOpen(facts, node) && acceptsNode(service, node)) {
+    const action = { Type: "use-volume", Volume: ID, Node: nodeArgument(reader, node.ID) } as const
+    return { ...problem, ...repairedBy(`use the copy on ${nodeName(node)}, which is the latest`, action) }
+  }
+  const LastResort = lastResortOf(facts, service, record)
+  return LastResort ? { ...problem, LastResort } : problem
+}
+
+function homeStateOf({ reader }: ClusterFacts, record: VolumeRecord): readonly [state: string, advice: string] {
+  const { Home = "", Fixed, Unconfirmed, Older } = record
+  const home = reader.get("nodes", Home)
+  if (Unconfirmed || !Fixed)
+    return [
+      "and the managers cannot tell which copy is the data",
+      "start the nodes that are down, or compare the copies and choose one",
+    ]
+  if (home === undefined)
+    return ["which is on a removed node", "join that host again, or import a backup of the volume"]
+  return [
+    `which is ${Older ? "outdated" : "missing"} on ${nodeName(home)}`,
+    `check that the right disk is mounted on ${nodeName(home)}, or import a backup of the volume`,
+  ]
+}
+
+function lastResortOf(facts: ClusterFacts, service: Service, record: VolumeRecord): Problem["LastResort"] {
+  const { reader } = facts
+  const copy = candidatesOf(reader, record).find(({ nodeId }) => !isLost(facts, nodeId))
+  if (copy) {
+    const Command = commandLine(["volume", "use"], record.ID, nodeArgument(reader, copy.nodeId))
+    return { Command, Loses: `all that the copy on ${hostOf(reader, copy.nodeId)} lacks` }
+  }
+  const node = [...reader.all("nodes")].find((other) => isOpen(facts, other) && acceptsNode(service, other))
+  if (node === undefined) return undefined
+  const Command = commandLine(["volume", "use", "--empty"], record.ID, nodeArgument(reader, node.ID))
+  return { Command, Loses: `all data in ${record.ID}` }
+}
+
+/** Services that share data or a socket, and run on different nodes. */
+export function* splitGroups({ reader, listed: isPartial }: ClusterFacts): Work<ReadonlyArray<Problem>> {
+  if (isPartial) return []
+  const problems: Array<Problem> = []
+  const seen = new Set<string>()
+  yield* each(reader.all("services"), (service) => {
+    if (seen.has(service.Spec.Name)) return
+    for (const { Services, Split } of showGroups(reader, [service])) {
+      for (const name of Services) seen.add(name)
+      if (Split === undefined) continue
+      const heading = about("placement", ofService(service), "group")
+      problems.push({
+        ...heading,
+        Level: "warning",
+        Services,
+        Cause: `${listed(Services)} do not run together`,
+        Advice: Split,
+      })
+    }
+  })
+  return problems
+}

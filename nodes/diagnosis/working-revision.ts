@@ -1,0 +1,70 @@
+import type { Work } from "../../core/files/work.ts"
+import { fromRfc3339, type Instant } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
+import type { RevisionRecord } from "../../core/model/revision.ts"
+import type { Service } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import { specId } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { monitorOf } from "../../scheduler/condition/condition.ts"
+import { presentDeploy, revisionsOf } from "../../scheduler/orchestrator/revisions.ts"
+import { isEqualSpec } from "../../scheduler/spec-equality.ts"
+import { isOwnFailure, recordsOfService } from "../manager/history/records.ts"
+import { isGood, releasesOf } from "../manager/stacks/records.ts"
+
+/** When tasks of a service have failed by themselves, as far as the history goes back. */
+export const failureTimes = (reader: Reader, { ID, Spec }: Service): ReadonlyArray<Instant> =>
+  recordsOfService(reader, Spec.Name, ["incidents"])
+    .filter(({ Event }) => Event.Kind === "task" && Event.ServiceID === ID && isOwnFailure(Event.Cause))
+    .map(({ CreatedAt }) => fromRfc3339(CreatedAt))
+
+/** The latest revision with other tasks than the present one that the cluster has seen working. Jobs have none. */
+export function* lastWorkingRevision(reader: Reader, service: Service): Work<RevisionRecord | undefined> {
+  if (service.JobStatus) return undefined
+  let until = fromRfc3339(presentDeploy(service).At)
+  for (const revision of revisionsOf(reader, service.ID).toReversed()) {
+    const { TaskTemplate, EndpointSpec, Mode } = revision.Spec
+    const isSame =
+      isEqualSpec(TaskTemplate, service.Spec.TaskTemplate) && isEqualSpec(EndpointSpec, service.Spec.EndpointSpec)
+    if (!isSame && Mode?.Replicated?.Replicas !== 0 && hasWorked(reader, service, revision, until)) return revision
+    until = fromRfc3339(revision.Deploy.At)
+    yield
+  }
+  return undefined
+}
+
+/** `until`: when the next revision replaced it. */
+function hasWorked(reader: Reader, service: Service, { Spec, Deploy }: RevisionRecord, until: Instant): boolean {
+  const since = fromRfc3339(Deploy.At)
+  const isDuring = (at: Instant): boolean => at > since && at <= until
+  const hasFailed = failureTimes(reader, service).some(isDuring)
+
+  const stillRuns = reader
+    .find("specs", "service", service.ID)
+    .filter((record) => isEqualSpec(record.Spec, Spec.TaskTemplate))
+    .flatMap(({ SpecVersion }) => reader.find("tasks", "spec", specId(service.ID, SpecVersion)))
+    .some(({ Status, DesiredState }) => Status.State === "running" && DesiredState === "running")
+  const wasGood = releasesOf(reader, stackNameOf(Spec) ?? "")
+    .filter(isGood)
+    .some(({ Services }) =>
+      Services.some(({ Name, TaskTemplate }) => Name === Spec.Name && isEqualSpec(TaskTemplate, Spec.TaskTemplate)),
+    )
+  if (stillRuns || wasGood) return true
+
+  // A long crash loop pushes earlier failures out of the history.
+  const incidents = recordsOfService(reader, Spec.Name, ["incidents"])
+  if (hasFailed || incidents.length >= limits.historyEventsPerGroup) return false
+
+  const records = recordsOfService(reader, Spec.Name, ["deploys", "rollouts"])
+  if (Deploy.Action !== "create" && Deploy.TasksRevision !== 1) {
+    return records.some(
+      ({ Event, CreatedAt }) =>
+        Event.Kind === "service" && Event.Action.endsWith("completed") && isDuring(fromRfc3339(CreatedAt)),
+    )
+  }
+  // No update watches the first tasks. They must have had a node, and have lasted for as long as one would have watched.
+  const wasPlaced = records.some(
+    ({ Event }) => Event.Kind === "task" && Event.Cause === Deploy.Revision + 1 && Event.Stopped?.Node !== undefined,
+  )
+  return wasPlaced && until - fromRfc3339(service.CreatedAt) >= monitorOf(Spec)
+}

@@ -1,0 +1,85 @@
+/** The kinds of problems, in the order in which they are listed: each can be the cause of those after it. */
+export const problemKinds = [
+  "quorum",
+  "disk",
+  "node",
+  "volume",
+  "network",
+  "placement",
+  "task",
+  "dependency",
+  "release",
+] as const
+
+/** One thing that is wrong with a cluster. Its texts are for people, and can quote what a container has printed. */
+export interface Problem {
+  /** The same for as long as the problem lasts. */
+  readonly ID: string
+  readonly Kind: (typeof problemKinds)[number]
+  /** With a warning, everything still runs. */
+  readonly Level: "failure" | "warning"
+  readonly Subject: Subject
+  /** A sentence that names the subject. */
+  readonly Cause: string
+  /** The most telling comes first. */
+  readonly Evidence: ReadonlyArray<string>
+  /** The names of the services that suffer from it. */
+  readonly Services: ReadonlyArray<string>
+  /** The IDs of further nodes that have a part in it. */
+  readonly Nodes?: ReadonlyArray<string>
+  /** The ID of a task whose log may say more, and can be shown. */
+  readonly CrashedTask?: string
+  /** The last line of that log, without passwords. Managers keep no logs, so a client adds it. */
+  readonly LastLine?: string
+  readonly Advice: string
+  readonly Repair?: Repair
+  /** A command that gives up data. It is never shown without `Loses`, or before the advice. */
+  readonly LastResort?: { readonly Command: string; readonly Loses: string }
+}
+
+export interface Subject {
+  readonly Kind: "cluster" | "node" | "service" | "stack" | "volume"
+  readonly ID: string
+  readonly Name: string
+}
+
+export interface Repair {
+  /** For a POSIX shell. */
+  readonly Command: string
+  /** The same for programs. */
+  readonly Action: RepairAction
+}
+
+/** `Node` is a host name, or an ID if two nodes have that name. Only simulated hosts can be started and reconnected. */
+export type RepairAction =
+  | { readonly Type: "activate-node" | "remove-node"; readonly Node: string }
+  | { readonly Type: "label-node"; readonly Node: string; readonly Labels: Readonly<Record<string, string>> }
+  | { readonly Type: "restart-service"; readonly Service: string }
+  | { readonly Type: "roll-back-service"; readonly Service: string; readonly Revision: number }
+  | { readonly Type: "roll-back-stack"; readonly Stack: string; readonly Release: number }
+  | { readonly Type: "use-volume"; readonly Volume: string; readonly Node: string }
+  | { readonly Type: "start-hosts"; readonly Hosts: ReadonlyArray<string> }
+  | { readonly Type: "start-engine"; readonly Host: string }
+  | { readonly Type: "reconnect-hosts" }
+
+export const describeLastLine = (line: string): string => `last log line: ${line}`
+
+export const evidenceOf = ({ LastLine, Evidence }: Problem): ReadonlyArray<string> =>
+  LastLine === undefined ? Evidence : [describeLastLine(LastLine), ...Evidence]
+
+export const describeLastResort = ({ Loses, Command }: NonNullable<Problem["LastResort"]>): string =>
+  `last resort, which loses ${Loses}: ${Command}`
+
+export const remediesOf = ({ Advice, Repair, LastResort }: Problem): ReadonlyArray<string> => [
+  `fix: ${Advice}`,
+  ...(Repair ? [`run: ${Repair.Command}`] : []),
+  ...(LastResort ? [describeLastResort(LastResort)] : []),
+]
+
+/** Everything but the cause, as lines. */
+export const detailsOf = (problem: Problem): ReadonlyArray<string> => [...evidenceOf(problem), ...remediesOf(problem)]
+
+export const problemLines = (problem: Problem): ReadonlyArray<string> => [
+  problem.Cause,
+  ...detailsOf(problem).map((line) => `  ${line}`),
+]
