@@ -1,37 +1,66 @@
 // @ts-check
 // Draws docs/images/failover.svg: the screen of the demo while its leader crashes. Runs on the built product.
-import { execFileSync, spawn } from "node:child_process"
+import { execFile, spawn } from "node:child_process"
+import { once } from "node:events"
 import { writeFileSync } from "node:fs"
+import { createServer } from "node:http"
 import { createInterface } from "node:readline"
 import { setTimeout as sleep } from "node:timers/promises"
+import { promisify } from "node:util"
 
 const main = "dist/cli/main.js"
 const frame_s = 2
-/** When each frame is taken, in ms after the crash. */
-const moments = [-1, 100, 2_000, 18_000, 30_000]
+/** When each frame but the first is taken, in ms after the crash. */
+const moments = [100, 2_000, 18_000, 30_000]
 
-/** @param {string} host */
+/**
+ * @param {string} host
+ * @param {string[]} args
+ */
+const drydock = async (host, ...args) =>
+  (await promisify(execFile)(process.execPath, [main, "-H", host, ...args])).stdout
+
+/**
+ * The statuses that a live screen gets. The simulation's past would lack the use of CPU and memory.
+ * @param {string} host
+ */
 async function recordFailover(host) {
-  const env = { ...process.env, DOCKER_HOST: host }
-  /** @param {string[]} args */
-  const drydock = (...args) => execFileSync(process.execPath, [main, ...args], { env, encoding: "utf8" })
-  /** @returns {Promise<{ now: number, simulation: { started: number }, events: { at: number, facts?: { fault?: string } }[] }>} */
-  const status = async () => JSON.parse(await (await fetch(`${host.replace("tcp", "http")}/drydock/status`)).text())
+  const api = `${host.replace("tcp", "http")}/drydock`
+  const status = async () => (await fetch(`${api}/status?usage=1`)).text()
 
-  drydock("service", "scale", "shop_vote=6")
-  const leader = /^(\S+) \*$/m.exec(drydock("machine", "ls", "--format", "{{.Name}} {{.Leader}}"))?.[1]
+  await drydock(host, "service", "scale", "shop_vote=6")
+  const leader = /^(\S+) \*$/m.exec(await drydock(host, "machine", "ls", "--format", "{{.Name}} {{.Leader}}"))?.[1]
   if (leader === undefined) throw new Error("the demo has no leader")
 
-  drydock("machine", "crash", leader)
-  const { events, simulation } = await status()
-  const crash = events.find(({ facts }) => facts?.fault === "crash")
-  if (crash === undefined) throw new Error("the crash is not among the events")
+  const statuses = [await status()]
+  await fetch(`${api}/machines/${leader}/crash`, { method: "POST" })
+  const crashedAt = performance.now()
+  for (const after_ms of moments) {
+    await sleep(Math.max(0, crashedAt + after_ms - performance.now()))
+    statuses.push(await status())
+  }
+  return statuses
+}
 
-  while ((await status()).now < crash.at + Math.max(...moments)) await sleep(500)
-  const crash_ms = crash.at - simulation.started
-  return moments.map((after) =>
-    drydock("watch", "--once", "--view", "cluster", "--at", `${Math.round(crash_ms + after)}ms`, "--format", "svg"),
-  )
+/**
+ * The command takes longer to start than an election does, so it draws a status that was saved.
+ * @param {string} status
+ */
+async function draw(status) {
+  const server = createServer((_, response) => response.setHeader("Content-Type", "application/json").end(status))
+  await once(server.listen(0, "127.0.0.1"), "listening")
+  try {
+    return await drydock(
+      `tcp://127.0.0.1:${Object(server.address()).port}`,
+      "watch",
+      "--view",
+      "cluster",
+      "--format",
+      "svg",
+    )
+  } finally {
+    server.close()
+  }
 }
 
 /**
@@ -56,7 +85,8 @@ try {
   for await (const line of createInterface(demo.stdout)) {
     const host = /DOCKER_HOST=(\S+)/.exec(line)?.[1]
     if (host === undefined) continue
-    writeFileSync("docs/images/failover.svg", animate(await recordFailover(host)))
+    const frames = await Promise.all((await recordFailover(host)).map(draw))
+    writeFileSync("docs/images/failover.svg", animate(frames))
     break
   }
 } finally {

@@ -17,7 +17,7 @@ picture() { drydock watch --once --view "$1" --format svg > "docs/images/watch-$
 drydock service scale shop_vote=6 shop_result=3
 drydock service create -d --name reports --replicas 2 --reserve-cpu 3 nginx > /dev/null 2>&1
 drydock service create -d --name archive --reserve-memory 64g nginx > /dev/null 2>&1
-drydock service create -d --name mailer busybox sh -c 'sleep 1; exit 3' > /dev/null 2>&1
+drydock service create -d --name mailer busybox sh -c 'sleep 1; echo SMTP_HOST is not set; exit 3' > /dev/null 2>&1
 drydock node update --availability drain worker2 > /dev/null
 sleep 4
 drydock service update -d --image dockersamples/examplevotingapp_vote:after shop_vote > /dev/null 2>&1

@@ -79,7 +79,8 @@ export function waitingGroups({ waiting }: TaskCounts, style: CellStyle, glyphs:
   const groups = new Map<string, Waiting & { slots: number[]; count: number }>()
   for (const task of waiting) {
     const { State, Err, Message } = task.Status
-    const reason = Err || Message || State
+    // The error of a task that waits for its volume is a paragraph, which its problem replaces.
+    const reason = (task.WaitsFor ? Message : Err) || Message || State
     const { name, colour } = style(task.ServiceID)
     const key = `${task.ServiceID}/${reason}`
     const group = groups.get(key) ?? { service: name, slots: [], count: 0, colour, glyph: glyphs.task[State], reason }

@@ -13,7 +13,11 @@ export interface LatestEvent {
 }
 
 /** The events for an overview, newest first: the history with its causes, and the little that it leaves out. */
-export function latestEvents({ history = [], events }: ClusterStatus): ReadonlyArray<LatestEvent> {
+export function latestEvents({ history = [], events: all, problems = [] }: ClusterStatus): ReadonlyArray<LatestEvent> {
+  // The error of a task that waits for its volume can name a command that gives up data. Its problem has better advice.
+  const waiting = new Set(problems.flatMap(({ LastResort, Services }) => (LastResort ? Services : [])))
+  const events = all.filter(({ facts }) => facts?.state !== "pending" || !waiting.has(facts.service ?? ""))
+
   // A cluster with a manager of an earlier release keeps no history. A task's start follows its assignment at once.
   const plain =
     history.length === 0 ? events.filter((event) => factsOf(event).state !== "assigned") : notInHistory(events, history)

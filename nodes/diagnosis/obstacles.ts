@@ -55,7 +55,7 @@ export function describeObstacle(
       const port = request.hostPorts.find((wanted) => info.hasHostPort(wanted)) ?? ""
       const holders = holdersOf(({ hostPorts }) => hostPorts.includes(port)) || "another task"
       return {
-        cause: `host port ${port} is in use by ${holders} on ${host}`,
+        cause: `host port ${port.split("/").reverse().join("/")} is in use by ${holders} on ${host}`,
         evidence: [],
         advice: "publish another port, or use mode: ingress. With mode: host, a node runs only one task for each port",
       }

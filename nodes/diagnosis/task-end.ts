@@ -105,6 +105,7 @@ const knownErrors: ReadonlyArray<readonly [RegExp, (host: string) => string]> = 
     /access denied|unauthorized|no basic auth/,
     () => "check the image's name. If it is private, log in and deploy with --with-registry-auth",
   ],
+  [/addresses may be exhausted/, () => "run fewer tasks on its networks, or create them again with larger subnets"],
   [/x509: /, (host) => `make Docker on ${host} trust the registry's certificate`],
   [/dial tcp|Client\.Timeout|no such host/, (host) => `check that this server is up, and that ${host} can reach it`],
 ]

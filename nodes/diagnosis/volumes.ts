@@ -60,11 +60,18 @@ function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }
     return repairedBy(advice, { Type: "use-volume", Volume: volume, Node: nodeArgument(reader, holder.ID) })
   }
 
+  // The way back is named even while it is closed, so that the last resort is never the only command.
+  const remedy = wayBack()
+  const isKnown = holder !== undefined || reader.find("nodes", "name", DataOn).length > 0
+  const command = commandLine(["volume", "use"], volume, holder ? nodeArgument(reader, holder.ID) : DataOn)
+  const later = isKnown && !remedy.Repair ? [`once ${DataOn} can run it, this returns to the data: ${command}`] : []
+
   return {
     ...about("volume", named("volume", volume), Service),
     Services: [Service],
     Cause: `${Service} runs without its data: volume ${volume} is on ${DataOn}, not ${Node}`,
-    ...wayBack(),
+    Evidence: [`it reads and writes another volume of that name on ${Node}`, ...later],
+    ...remedy,
     LastResort: {
       Command: commandLine(["volume", "use"], volume, user?.Node ? nodeArgument(reader, user.Node) : Node),
       Loses: `the data on ${DataOn}`,

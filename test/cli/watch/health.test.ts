@@ -54,7 +54,7 @@ describe("a service that does not work is degraded or down at every moment, come
     ['command: sh -c "sleep 4; exit 3"', /exited with code 3|non-zero exit \(3\)/],
     ["command: 'true'", /exited with code 0/],
     ['command: sh -c "exit 3", deploy: { restart_policy: { condition: none } }', /not restarted: .*3/],
-    ["deploy: { placement: { constraints: [node.labels.gpu == yes] } }", /no suitable node/],
+    ["deploy: { placement: { constraints: [node.labels.gpu == yes] } }", /constraint node.labels.gpu==yes/],
     [
       "command: sleep 1d, init: true, healthcheck: { test: 'false', interval: 1s, retries: 1 }",
       /failed its health check/,
@@ -116,7 +116,9 @@ describe("the first view", () => {
     const check = 'healthcheck: { test: "echo no database; false", interval: 2s, retries: 2 }'
     cluster.deploy({ text: `services: { app: { image: nginx, ${check} } }` }, "b")
     cluster.run("30s")
-    expect(screen(160, 50).join("\n")).toMatch(/b_app +0\/1 +degraded .*failed its health check.*no database/)
+    expect(screen(160, 50).join("\n")).toMatch(
+      /b_app .*failed its health check.*no database[\s\S]*b_app +0\/1 +degraded/,
+    )
     expect(screen(160, 50, "cluster", ["right", "enter"]).join("\n")).toMatch(/! b_app.1 .*complete .*no database/)
   })
 

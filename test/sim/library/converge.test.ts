@@ -47,7 +47,7 @@ describe.each(Object.entries(faults))("when a worker %s", (_, strike) => {
   it("converge fails if its task has no other place, and says why", () => {
     const cluster = settled()
     strike(cluster, "worker1")
-    expect(() => cluster.converge()).toThrow(/s_a: 1 of 2 tasks running; s_a\.\d is pending: no suitable node/)
+    expect(() => cluster.converge()).toThrow(/s_a: 1 of 2 tasks running; .*worker1/)
   })
 })
 
@@ -172,7 +172,7 @@ describe("converge fails, and says why,", () => {
     [
       "fails its health check",
       "{ image: 'nginx:1.27', healthcheck: { test: 'wget -qO- localhost', interval: 2s, retries: 2 } }",
-      /fails its health check \(exit code 127: .*wget/,
+      /failed its health check on \w+: .*wget/,
     ],
     [
       "fits no node",
@@ -200,7 +200,7 @@ describe("converge fails, and says why,", () => {
     (policy) => {
       const check = "healthcheck: { test: 'false', interval: 2s }"
       const cluster = deployed(`{ image: nginx, ${check}, deploy: { restart_policy: ${policy} } }`)
-      expect(() => cluster.converge()).toThrow(/s_a: 0 of 1 tasks running.*fails its health check/)
+      expect(() => cluster.converge()).toThrow(/s_a: 0 of 1 tasks running.*failed its health check/)
     },
   )
 
@@ -213,7 +213,7 @@ describe("converge fails, and says why,", () => {
     const cluster = deployed("{ image: alpine, command: sh -c 'sleep 30; exit 1' }")
     cluster.run("90s")
     expect(() => cluster.runUntil(() => cluster.converged())).toThrow(TimeoutError)
-    expect(() => cluster.converge()).toThrow(/s_a: .*non-zero exit \(1\)/)
+    expect(() => cluster.converge()).toThrow(/s_a: .*exited with code 1/)
   })
 
   it.each([{ loss: 0.999 }, { latency: "1h" }])("when a worker's link is as good as cut: %o", (link) => {
@@ -229,7 +229,7 @@ describe("converge fails, and says why,", () => {
       `{ image: nginx:alpine, ${check}, ${on("worker1")} }, db: { image: redis, ${on("worker2")} }`,
     )
     cluster.cut("worker1", "worker2")
-    expect(() => cluster.converge()).toThrow(/s_a.*fails its health check/)
+    expect(() => cluster.converge()).toThrow(/s_a.*failed its health check/)
   })
 
   it("when the quorum is lost", () => {

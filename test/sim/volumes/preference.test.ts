@@ -185,7 +185,7 @@ describe("a task that had to start without its data", () => {
     ]
     for (const statements of reports)
       expect(statements.map((one) => sentence(one)).join("\n")).toMatch(
-        /without its data.* volume data is on worker1.*'drydock volume use data worker1'.*'drydock volume use data worker2'/,
+        /without its data.* volume data is on worker1.*drydock volume use data worker1.*drydock volume use data worker2/s,
       )
   })
 

@@ -81,6 +81,9 @@ describe("why a task was replaced", () => {
     cluster.run("18s")
     expect(why(cluster, "s_web")).toEqual([
       "s_web has 0 of 6 tasks running",
+      expect.stringMatching(/^s_web keeps failing: it exited with code 1 on/),
+      expect.stringMatching(/^ {2}task s_web.\d on \w+: failed, exit code 1/),
+      expect.stringMatching(/^ {2}fix: /),
       expect.stringMatching(/^s_web.1 .* because it exited with code 1 on \w+ \(\d times\)$/),
       expect.stringMatching(/^ {2}s_web.1 is waiting on \w+ for its restart delay/),
       "  s_web.2, s_web.3 and 3 more failed in the same way",
@@ -107,6 +110,9 @@ describe("why a task was replaced", () => {
     cluster.run("60s")
     expect(why(cluster, "s_web")).toEqual([
       "s_web has 1 of 1 task running",
+      expect.stringMatching(/^the update of s_web was rolled back: it exited with code 7 on/),
+      expect.stringMatching(/^ {2}task s_web.1 on \w+: failed, exit code 7/),
+      expect.stringMatching(/^ {2}fix: /),
       expect.stringMatching(/^s_web.1 was created on \w+ because s_web was rolled back \(revision 3\)$/),
       expect.stringMatching(
         /^ {2}s_web was rolled back to revision 1 \(now revision 3\) because s_web.1 exited with code 7 on/,

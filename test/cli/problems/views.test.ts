@@ -1,0 +1,115 @@
+import fc from "fast-check"
+import { expect, it } from "vitest"
+import { LastLines } from "../../../client/problems/last-lines.ts"
+import { problemsIn } from "../../../client/problems/listed.ts"
+import { lastLinesOf, tellingLine } from "../../../nodes/diagnosis/log-lines.ts"
+import { dashboardFacts } from "../../../web/dashboard/facts.ts"
+import { file, hostPort, script, server, Troubled, unwrapped, where } from "./troubled.ts"
+
+const never = "restart_policy: { condition: none }"
+
+/** What each view says of a deploy that fails. */
+async function viewsOf(world: Troubled, text: string): Promise<ReadonlyArray<string>> {
+  const deploy = await world.deploy(text, "--timeout", "20s")
+  const converge = await Promise.resolve()
+    .then(() => world.cluster.converge({ within: "5s" }))
+    .then(String, String)
+  return [
+    deploy.text,
+    converge,
+    (await world.run("why", "shop")).text,
+    (await world.run("why", "--json", "shop_app")).text,
+    unwrapped(await world.screen("enter")),
+    JSON.stringify(dashboardFacts(world.status()).problems),
+  ]
+}
+
+it("all views give the same cause, log line and advice, and none the password", async () => {
+  const world = new Troubled()
+  const views = await viewsOf(
+    world,
+    file(`${script("echo cannot use $$PASSWORD; exit 1", never)}, environment: [PASSWORD=hunter22]`),
+  )
+  const [problem] = world.problems
+  for (const view of views) {
+    for (const part of [problem?.Cause, "cannot use ***", problem?.Advice]) expect(view).toContain(part)
+    expect(view).not.toContain("hunter22")
+  }
+})
+
+it("no view shows the log of a task that has secrets", async () => {
+  const world = new Troubled()
+  world.write("key", "hunter22")
+  const text = `{ services: { app: { ${script("cat /run/secrets/key; exit 1", never)}, secrets: [key] } }, secrets: { key: { file: key } } }`
+  for (const view of await viewsOf(world, text)) {
+    expect(view).toContain("its log may contain secrets")
+    expect(view).not.toContain("hunter22")
+  }
+})
+
+it("a client finds the same causes in the status of an older manager, but offers no command", async () => {
+  const world = new Troubled()
+  await world.release(
+    file(
+      script("exit 1"),
+      `b: { ${server("replicas: 4", hostPort)} }, c: { ${server(where("node.hostname==worker1"))} }`,
+    ),
+  )
+  await world.type("node update --availability drain worker1")
+
+  const { problems = [], ...older } = world.status()
+  expect([problems.length, world.commands.length]).toEqual([3, 1])
+  expect(problemsIn(older).map(({ Cause, Repair }) => [Cause, Repair])).toEqual(
+    problems.map(({ Cause }) => [Cause, undefined]),
+  )
+})
+
+it("a failed deploy is diagnosed from the Engine API alone where the managers explain nothing", async () => {
+  const world = new Troubled()
+  await world.type("service create -d --name proxy --mode global -p mode=host,target=80,published=8080 nginx")
+  world.intercept = async (request, send) =>
+    request.url.includes("/drydock/why") ? Response.json({ message: "page not found" }, { status: 404 }) : send()
+  expect((await world.deploy(file(server("", hostPort)), "--timeout", "10s")).text).toContain(
+    "8080/tcp is in use by proxy",
+  )
+})
+
+it("why prints the problems when it gets no history for lack of a quorum", async () => {
+  const world = new Troubled(3)
+  for (const host of ["manager2", "manager3"]) world.cluster.act({ do: "crash", host })
+  world.intercept = async ({ url }) =>
+    url.endsWith("/status") ? Response.json(world.status()) : Response.json({ message: "no leader" }, { status: 503 })
+  expect(await world.run("why", "web")).toEqual({
+    code: 1,
+    text: expect.stringMatching(/^quorum lost.*manager2 is down/s),
+  })
+})
+
+it("a screen reads the log of a crash once, however often it polls", async () => {
+  const world = new Troubled()
+  await world.release(file(script("echo oops; exit 1", never)))
+  let reads = 0
+  world.intercept = ({ url }, send) => {
+    if (url.includes("/logs")) reads++
+    return send()
+  }
+  const lastLines = new LastLines(world.engine())
+  const bare = world.problems.map(({ LastLine: _, ...problem }) => problem)
+  for (const _ of [1, 2])
+    await expect.poll(() => lastLines.addTo(bare, true), { timeout: 100_000 }).toMatchObject([{ LastLine: "oops" }])
+  expect(reads).toBe(1)
+})
+
+it("the last line is the error above a stack trace", () => {
+  const log = "\x1b[31mError: no module\x1b[0m\n    at a (a.js)\n    at b (b.js) {\n  code: 1\n}\n\nNode.js v22.1.0\n"
+  expect(tellingLine(lastLinesOf(log, {}))).toBe("Error: no module")
+})
+
+it("a password is removed wherever it stands in a log", () => {
+  fc.assert(
+    fc.property(fc.string(), fc.stringMatching(/^[a-z0-9]{8,20}$/), fc.string(), (before, password, after) => {
+      const lines = lastLinesOf(before + password + after, { ContainerSpec: { Env: [`DB_PASSWORD=${password}`] } })
+      expect(lines.join("\n")).not.toContain(password)
+    }),
+  )
+})
