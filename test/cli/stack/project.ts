@@ -40,7 +40,8 @@ export class ProjectCluster {
   readonly #gateway: SimulatedGateway
   readonly #app: (request: Request) => Promise<Response>
 
-  constructor(options: Partial<SessionOptions> = {}) {
+  /** `servesMachines`: also the routes that only `drydock sim` has, for the screen and `drydock machine`. */
+  constructor(options: Partial<SessionOptions> = {}, { servesMachines = false } = {}) {
     onTestFinished(() => rmSync(this.folder, { recursive: true }))
     const session = new LiveSession({ seed: "project", managers: 1, workers: 1, start: defaultStart, ...options })
     this.cluster = session.cluster
@@ -52,7 +53,8 @@ export class ProjectCluster {
     const [host] = this.cluster.world.hosts
     if (host === undefined) throw new Error("there is no host")
     this.#gateway = apis.gateway(host)
-    const app = makeApp({ gateway: this.#gateway, simulation: undefined, hosts: [] })
+    const simulation = servesMachines ? apis.simulation() : undefined
+    const app = makeApp({ gateway: this.#gateway, simulation, hosts: [] })
     this.#app = HttpEffect.toWebHandler(Effect.runSync(app))
   }
 
