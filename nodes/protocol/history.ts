@@ -80,8 +80,16 @@ export function sentence(statement: Statement, formatTime?: (at: string) => stri
     .join(" ")
 }
 
-/** "alice from 10.0.0.7 via manager1", or "Docker-Client/28.5.1 on manager1". */
+/** "alice from 10.0.0.7 via manager1", or "a docker user on manager1". */
 export function describeActor({ Via, Name, Address, Program }: Actor): string {
   const isLocal = Address === undefined || Address === "::1" || Address.startsWith("127.")
-  return `${Name ?? Program ?? "a client"} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
+  return `${Name ?? describeClient(Program)} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
+}
+
+/** A User-Agent names a tool, and must not read like the name of a person. */
+function describeClient(program: string | undefined): string {
+  if (program === undefined) return "a client"
+  const [tool = ""] = program.split("/", 1)
+  const command = /^(docker|drydock)(-client|-watch)?$/.exec(tool.toLowerCase())?.[1]
+  return command ? `a ${command} user` : `a client (${tool})`
 }

@@ -72,8 +72,8 @@ it("an update reports why it was paused; history lists it with its changes, and 
       .split("\n")
       .slice(0, 5),
   ).toEqual([
-    "api was created with nginx:1.26 and 1 replica (revision 1) by drydock/0.4.0 on manager1",
-    "api was updated to nginx:1.27 (revision 2) by drydock/0.4.0 on manager1",
+    "api was created with nginx:1.26 and 1 replica (revision 1) by a drydock user on manager1",
+    "api was updated to nginx:1.27 (revision 2) by a drydock user on manager1",
     "  TaskTemplate.ContainerSpec.Env.TOKEN: changed (hidden)",
     expect.stringMatching(/^ {2}TaskTemplate.ContainerSpec.Image: nginx:1.26\S* -> nginx:1.27/),
     "  TaskTemplate.ContainerSpec.StopGracePeriod: 10s -> 2s",
