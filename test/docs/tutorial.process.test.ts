@@ -44,8 +44,8 @@ const outcomes: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
     /no quorum/,
     /Ready +Active +Leader/,
     /vote_vote +replicated/,
-    /2 nodes (down|crashed)/,
-    /^(?!.*(quorum lost|no leader:))/s,
+    /drydock .*\bhealthy/,
+    /^(?!.*(quorum lost|no leader:|degraded))/s,
   ],
 }
 
