@@ -1,4 +1,4 @@
-import { inks } from "./colours.ts"
+import { inkOf } from "./colours.ts"
 import type { Line, Picture, Span, Style } from "./text.ts"
 
 /** Number of colours of a terminal. 0 disables escape sequences. */
@@ -33,8 +33,8 @@ export function showsUnicode(env: Env): boolean {
 function sgr(style: Style, depth: ColourDepth): string {
   const codes: string[] = []
   if (style.bold) codes.push("1")
-  if (style.fg) codes.push(depth === 256 ? `38;5;${inks[style.fg].xterm}` : String(inks[style.fg].basic))
-  if (style.bg) codes.push(depth === 256 ? `48;5;${inks[style.bg].xterm}` : String(inks[style.bg].basic + 10))
+  if (style.fg) codes.push(depth === 256 ? `38;5;${inkOf(style.fg).xterm}` : String(inkOf(style.fg).basic))
+  if (style.bg) codes.push(depth === 256 ? `48;5;${inkOf(style.bg).xterm}` : String(inkOf(style.bg).basic + 10))
   return codes.join(";")
 }
 

@@ -1,16 +1,16 @@
 /** A colour as each kind of terminal and the SVG picture know it: xterm's 256, the first 16 (SGR foreground), and RGB. */
-interface Ink {
+export interface Ink {
   readonly xterm: number
   readonly basic: number
   readonly rgb: string
 }
 
-/** Bright enough to be told apart on a dark ground and to carry black text. Red is left out: it means failure. */
+/** Bright enough to be told apart on a dark ground and to carry black text. Red means failure, so nothing here is near it. */
 const servicePalette = {
   sky: { xterm: 75, basic: 94, rgb: "#5fafff" },
   orange: { xterm: 215, basic: 33, rgb: "#ffaf5f" },
   mint: { xterm: 115, basic: 92, rgb: "#87d7af" },
-  pink: { xterm: 212, basic: 95, rgb: "#ff87d7" },
+  orchid: { xterm: 177, basic: 95, rgb: "#d787ff" },
   gold: { xterm: 221, basic: 93, rgb: "#ffd75f" },
   violet: { xterm: 141, basic: 35, rgb: "#af87ff" },
   aqua: { xterm: 80, basic: 96, rgb: "#5fd7d7" },
@@ -18,7 +18,7 @@ const servicePalette = {
   sand: { xterm: 180, basic: 37, rgb: "#d7af87" },
   lilac: { xterm: 183, basic: 34, rgb: "#d7afff" },
   teal: { xterm: 37, basic: 36, rgb: "#00afaf" },
-  rose: { xterm: 174, basic: 97, rgb: "#d78787" },
+  silver: { xterm: 252, basic: 97, rgb: "#d0d0d0" },
 } as const satisfies Readonly<Record<string, Ink>>
 
 export const inks = {
@@ -33,6 +33,8 @@ export const inks = {
 } as const satisfies Readonly<Record<string, Ink>>
 
 export type Colour = keyof typeof inks
+
+export const inkOf = (colour: Colour | Ink): Ink => (typeof colour === "string" ? inks[colour] : colour)
 
 // Object.keys types its answer as string[]; these are exactly the palette's keys.
 export const serviceColours = Object.keys(servicePalette) as ReadonlyArray<keyof typeof servicePalette>

@@ -114,7 +114,7 @@ function hiddenNodes(all: ReadonlyArray<NodeRow>, shown: ReadonlySet<NodeRow>, g
   const away = nodes.filter(({ state }) => state !== "ready").length
   return [
     span(` ${glyphs.ellipsis} ${nodes.length} more nodes with ${tasks} tasks`, { fg: "warn" }),
-    span(away > 0 ? `, ${away} not ready ` : " ", { fg: "bad" }),
+    span(away > 0 ? `, ${away} not ready ` : " ", { fg: nodes.some(({ level }) => level === "bad") ? "bad" : "warn" }),
   ]
 }
 

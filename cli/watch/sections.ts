@@ -106,8 +106,11 @@ function healthCell(health: ServiceRow["health"]): Line {
   return shown.map(([count, word, style], i) => span(`${i > 0 ? " " : ""}${count} ${word}`, style))
 }
 
-export const progressStyle = ({ done, desired }: ServiceRow): Style =>
-  done === desired ? { fg: "good" } : done === 0 ? { fg: "bad", bold: true } : { fg: "warn" }
+export function progressStyle({ done, desired, condition }: ServiceRow): Style {
+  if (done === desired) return { fg: "good" }
+  // A service that is starting, or a job at work, has no task to count either.
+  return done === 0 && condition.level === "bad" ? { fg: "bad", bold: true } : { fg: "warn" }
+}
 
 export const servicesSection = (cluster: ClusterView, width: number, height: number, glyphs: Glyphs): Picture =>
   table(width, height, glyphs, serviceColumns(glyphs), problemsFirst(cluster.services), isConverging)

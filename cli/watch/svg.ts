@@ -1,4 +1,4 @@
-import { inks } from "./colours.ts"
+import { inkOf, inks } from "./colours.ts"
 import { type Line, lineWidth, type Picture, type Span } from "./text.ts"
 import { widthOf } from "./width.ts"
 
@@ -42,7 +42,7 @@ function svgSpan(part: Span, left: number, top: number): ReadonlyArray<string> {
   const width = number(widthOf(part.text) * cell.width)
   const shapes: string[] = []
   if (part.bg) {
-    const fill = inks[part.bg].rgb
+    const fill = inkOf(part.bg).rgb
     shapes.push(
       `<rect x="${number(left)}" y="${number(top + 1)}" width="${width}" height="${cell.height - 2}" rx="3" fill="${fill}"/>`,
     )
@@ -50,7 +50,7 @@ function svgSpan(part: Span, left: number, top: number): ReadonlyArray<string> {
   const lead = part.text.length - part.text.trimStart().length
   const text = part.text.trim()
   if (text === "") return shapes
-  const style = `${part.fg ? ` fill="${inks[part.fg].rgb}"` : ""}${part.bold ? ' font-weight="bold"' : ""}`
+  const style = `${part.fg ? ` fill="${inkOf(part.fg).rgb}"` : ""}${part.bold ? ' font-weight="bold"' : ""}`
   const x = number(left + lead * cell.width)
   const length = number(widthOf(text) * cell.width)
   shapes.push(

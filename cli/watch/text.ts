@@ -1,9 +1,10 @@
-import type { Colour } from "./colours.ts"
+import type { Colour, Ink } from "./colours.ts"
 import { takeWidth, widthOf } from "./width.ts"
 
+/** The screen's own colours have names. An ink is the choice of a program whose log is shown. */
 export interface Style {
-  readonly fg?: Colour
-  readonly bg?: Colour
+  readonly fg?: Colour | Ink
+  readonly bg?: Colour | Ink
   readonly bold?: boolean
 }
 

@@ -58,6 +58,8 @@ export function browse(state: State, key: string): Transition {
       return openWhy(state, selectedSubject(state))
     case "l":
       return openLogs(state)
+    case "L":
+      return openLogs(state, "stack")
     case "/":
       return still({ ...state, prompt: { type: "filter", text: positionOf(state).filter } })
     case ":":

@@ -2,6 +2,7 @@ import { clickable, type Line, lineWidth, type Style, span } from "../text.ts"
 import { printable } from "../width.ts"
 import { changeQuestion, questionLine } from "./dialog.ts"
 import { chosenItem, pageOf } from "./items.ts"
+import { logHints } from "./logs/keys.ts"
 import { completions } from "./palette.ts"
 import { canGoBack, isRecorded } from "./past.ts"
 import type { Prompt, State } from "./state.ts"
@@ -38,6 +39,7 @@ function keysLine(state: State): Line {
 
 /** The keys for what is selected, the most useful first. */
 function keysFor(state: State): ReadonlyArray<string> {
+  if (pageOf(state)?.type === "logs") return logHints
   const back = pageOf(state) ? ["esc back"] : []
   if (state.past) {
     const now = isRecorded(state) ? [] : ["T now"]
@@ -72,7 +74,7 @@ function keysFor(state: State): ReadonlyArray<string> {
     case "task":
       return [...back, "w why", "l logs", "s shell", "enter inspect", "y yaml"]
     case "release":
-      return [item.release.isLatest ? "U undo this release" : "U return to this release", "enter inspect"]
+      return [item.release.isLatest ? "U undo this release" : "U return to this release", "l logs", "enter inspect"]
     case "resource":
       return [state.view === "configs" ? "enter content" : "enter inspect", "y yaml", "X remove"]
     case "event":
@@ -113,7 +115,7 @@ function promptLine(state: State, prompt: Prompt): Line {
       return [
         span(" /", mark),
         span(clean(prompt.text) + cursor),
-        span("  enter keeps the filter, esc clears it", faint),
+        span("  !text excludes, enter keeps the filter, esc clears it", faint),
       ]
     case "palette": {
       const offered = completions(state, prompt.text).slice(0, 12)

@@ -1,6 +1,8 @@
 import { titleStyle } from "../table.ts"
 import { beside, blank, type Line, type Picture, span, wrap } from "../text.ts"
 import { printable } from "../width.ts"
+import { pageOf } from "./items.ts"
+import { logHelp } from "./logs/keys.ts"
 import { commandsFor } from "./palette.ts"
 import { canGoBack } from "./past.ts"
 import type { State } from "./state.ts"
@@ -20,7 +22,7 @@ const moving: Keys = [
 const looking: Keys = [
   ["w", "why: events and their causes"],
   ["d y", "inspect: as a list, as YAML"],
-  ["l s", "logs; a shell in a task"],
+  ["l L s", "logs; its stack's; a shell"],
 ]
 
 const changing: Keys = [
@@ -53,6 +55,7 @@ const section = (heading: string, keys: Keys, width: number): Picture => [
 
 /** The keys and the palette's commands. It fits 80 by 24. */
 export function helpPage(state: State): Picture {
+  if (pageOf(state)?.type === "logs") return section("LOGS", logHelp, 15)
   const { columns } = state.size
   const left = [
     ...section("NAVIGATION", moving, 11),

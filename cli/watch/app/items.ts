@@ -8,6 +8,7 @@ import { problemsFirst, type ServiceRow } from "../services.ts"
 import type { Selection } from "../table.ts"
 import { wrap } from "../text.ts"
 import { printable } from "../width.ts"
+import { matching } from "./filter.ts"
 import { type Model, modelOf, taskName, tasksInOrder } from "./model.ts"
 import { allEvents } from "./past.ts"
 import { type ResourceRow, resourceRows } from "./resource-rows.ts"
@@ -40,9 +41,7 @@ export function withPosition(state: State, change: Partial<ListPosition>): State
 
 /** The filtered rows of the focused list. */
 export function itemsOf(state: State): ReadonlyArray<Item> {
-  const filter = positionOf(state).filter.toLowerCase()
-  const items = allItems(state)
-  return filter === "" ? items : items.filter(({ words }) => words.toLowerCase().includes(filter))
+  return matching(allItems(state), positionOf(state).filter)
 }
 
 /** The selected row; its index is -1 if the list is empty. */
@@ -82,10 +81,8 @@ function allItems(state: State): ReadonlyArray<Item> {
 function pageItems({ size, unicode }: State, page: Page, model: Model): ReadonlyArray<Item> {
   if (page.type === "node") return taskItems(model, model.tasksOfNode.get(page.id))
   if (page.type === "service") return taskItems(model, model.tasksOfService.get(page.id))
-  const lines =
-    page.type === "text"
-      ? page.lines.flatMap((line) => wrap(printable(line, unicode), size.columns - 2, 4))
-      : page.lines
+  if (page.type === "logs") return []
+  const lines = page.lines.flatMap((line) => wrap(printable(line, unicode), size.columns - 2, 4))
   return lines.map((words, i): Item => ({ type: "line", id: String(i), words }))
 }
 

@@ -108,7 +108,7 @@ export function eventsView(state: State, items: ReadonlyArray<Item>, height: num
   return windowed(state, items, rows, height, " TIME     INDEX   KIND    EVENT", draw)
 }
 
-/** Lines of a text or log. */
+/** Lines of a text. */
 export function linesView(state: State, items: ReadonlyArray<Item>, height: number): Picture {
   const { unicode } = state
   return windowed(state, items, items, height, "", ({ words }): Line => [span(" "), span(printable(words, unicode))])

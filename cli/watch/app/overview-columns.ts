@@ -15,7 +15,7 @@ const gauge_cells = 8
 export function nodeColumns(glyphs: Glyphs, width: number): ReadonlyArray<Column<NodeRow>> {
   const useCell = (use: Use | undefined, textWidth: number): Line => {
     if (use === undefined) return [span("unknown", faint)]
-    const style: Style = use.share >= 0.9 ? { fg: "bad" } : use.share >= 0.75 ? { fg: "warn" } : {}
+    const style: Style = use.share >= 0.75 ? { fg: "warn", bold: use.share >= 0.9 } : {}
     // A fixed width, so that the columns do not move with every new number.
     const text = span(use.text.padStart(textWidth), style)
     if (width < gaugesFrom) return [text]

@@ -1,6 +1,7 @@
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
 import { chosenItem, pageOf } from "./items.ts"
+import { emptyLog, type LogSubject } from "./logs/log.ts"
 import { modelOf } from "./model.ts"
 import { describeLines } from "./object-lines.ts"
 import { canGoBack, refusal } from "./past.ts"
@@ -72,18 +73,36 @@ export function openText(state: State, what: string, lines: (object: unknown) =>
   }
 }
 
-export function openLogs(state: State): Transition {
+export function openLogs(state: State, scope: "selection" | "stack" = "selection"): Transition {
   const refused = refusal(state)
   if (refused !== undefined) return showMessage(state, refused)
   const item = chosenItem(state)
-  if (item?.type === "task") return followLogs(state, item.name, `/tasks/${item.id}/logs`)
+  if (item?.type === "release") return followStack(state, item.release.Stack)
+  if (item?.type === "task" && scope === "selection") return followLogs(state, item.name, { type: "task", id: item.id })
+
   const service = act.selectedService(state)
   if (service === undefined) return showMessage(state, "select a service or task first (view 1 or 3)")
-  return followLogs(state, service.name, `/services/${service.id}/logs`)
+  if (scope === "selection") return followLogs(state, service.name, { type: "service", id: service.id })
+  const stack = modelOf(state.status, state.unicode).cluster.services.find(({ id }) => id === service.id)?.stack
+  return stack ? followStack(state, stack) : showMessage(state, `${service.name} is not in a stack`)
 }
 
-export function followLogs(state: State, name: string, path: string): Transition {
+/** The log of a service or, if none has this name, of a stack. */
+export function openLogsOf(state: State, name: string): Transition {
+  if (name === "") return openLogs(state)
+  const { services } = modelOf(state.status, state.unicode).cluster
+  const service = services.find((row) => row.name === name || row.id === name)
+  if (service) return followLogs(state, service.name, { type: "service", id: service.id })
+  if (services.some(({ stack }) => stack === name)) return followStack(state, name)
+  return showMessage(state, `no such service or stack: ${name}`, "bad")
+}
+
+const followStack = (state: State, stack: string): Transition => followLogs(state, stack, { type: "stack", id: stack })
+
+function followLogs(state: State, name: string, subject: LogSubject): Transition {
   const stream = state.requests + 1
-  const page: Page = { type: "logs", name: `${name} logs`, stream, lines: [], ended: undefined, position: bottom }
-  return doing(open({ ...state, requests: stream }, page), { type: "logs", path, stream })
+  const page: Page = { type: "logs", name: `${name} logs`, stream, position: bottom, ...emptyLog(subject) }
+  // Only one log is followed at a time, so an earlier one would stand still.
+  const pages = state.pages.filter(({ type }) => type !== "logs")
+  return doing(open({ ...state, pages, requests: stream }, page), { type: "logs", subject, stream })
 }

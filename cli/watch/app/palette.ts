@@ -4,7 +4,17 @@ import type { State } from "./state.ts"
 import { type View, views } from "./views.ts"
 
 /** The kind of argument that a command after `:` takes. */
-type Operand = "none" | "name" | "time" | "node" | "machine" | "service" | "service and value" | "number" | "number?"
+type Operand =
+  | "none"
+  | "name"
+  | "time"
+  | "node"
+  | "machine"
+  | "service"
+  | "service or stack"
+  | "service and value"
+  | "number"
+  | "number?"
 
 export interface PaletteCommand {
   readonly name: string
@@ -34,7 +44,7 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "node", takes: "node", meaning: "open a node" },
   { name: "service", takes: "service", meaning: "open a service" },
   { name: "why", takes: "name", meaning: "explain what happened to a service, task or node" },
-  { name: "logs", takes: "service", meaning: "follow the logs of a service" },
+  { name: "logs", takes: "service or stack", meaning: "follow the logs of a service or stack" },
   { name: "shell", takes: "service", meaning: "open a shell in a task of a service" },
   { name: "drain", takes: "node", meaning: "drain a node" },
   { name: "pause", takes: "node", meaning: "pause a node" },
@@ -83,5 +93,8 @@ function namesFor(state: State, takes: Operand): ReadonlyArray<string> {
   if (takes === "name") return [...cluster.services, ...cluster.nodes].map(({ name }) => name)
   if (takes === "node" || takes === "machine") return cluster.nodes.map(({ name }) => name)
   if (takes === "service" || takes === "service and value") return cluster.services.map(({ name }) => name)
+  if (takes === "service or stack") {
+    return [...new Set(cluster.services.flatMap(({ stack, name }) => (stack === "" ? [name] : [stack, name])))]
+  }
   return []
 }

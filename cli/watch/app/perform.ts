@@ -1,11 +1,12 @@
 import * as api from "../../../client/api/index.ts"
 import { type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
-import { frames } from "../../../client/stream.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { statementLine } from "../../history/format.ts"
 import { needingHistory } from "../../history/supported.ts"
 import { type Change, wordsFor } from "./changes.ts"
+import { followLog } from "./logs/follow.ts"
+import type { LogSubject } from "./logs/log.ts"
 import { type PreparedChange, prepareChange } from "./prepare-change.ts"
 import type { ScreenEvent } from "./reduce.ts"
 import type { Effect } from "./state.ts"
@@ -26,7 +27,7 @@ export class Performer {
   /** Never rejects: errors are shown on the screen. */
   async perform(effect: Extract<Effect, { type: "unfollow" | "logs" | "dry run" | "why" }> | Action): Promise<void> {
     if (effect.type === "unfollow") this.stop()
-    else if (effect.type === "logs") await this.#follow(effect.path, effect.stream)
+    else if (effect.type === "logs") await this.#follow(effect.subject, effect.stream)
     else if (effect.type === "dry run") await this.#prepare(effect.change, effect.request)
     else if (effect.type === "why") await this.#explain(effect.id, effect.request)
     else await this.#act(effect)
@@ -92,18 +93,15 @@ export class Performer {
     }
   }
 
-  async #follow(path: string, stream: number): Promise<void> {
+  async #follow(subject: LogSubject, stream: number): Promise<void> {
     this.stop()
     const following = new AbortController()
     this.#following = following
-    const query = { stdout: 1, stderr: 1, follow: 1, tail: 200, timestamps: 0 }
     let reason = "the logs have ended"
     try {
-      const body = this.#engine().stream(path, { query, signal: following.signal })
-      for await (const { output, data } of frames(body)) {
-        const lines = data.toString("utf8").replace(/\n$/, "").split("\n")
-        this.#emit({ type: "log lines", stream, lines: output === "error" ? lines.map((line) => `! ${line}`) : lines })
-      }
+      await followLog(this.#engine(), subject, following.signal, (lines) =>
+        this.#emit({ type: "log lines", stream, lines }),
+      )
     } catch (error) {
       reason = firstLine(error)
     }

@@ -5,7 +5,7 @@ import { dryRunLines, dryRunRows } from "./dialog.ts"
 import type { Past } from "./history.ts"
 import { beginningOf, pageOf, withPosition } from "./items.ts"
 import { modelOf } from "./model.ts"
-import { followLogs, open } from "./pages.ts"
+import { open, openLogsOf } from "./pages.ts"
 import { commandsFor, completions, type PaletteCommand } from "./palette.ts"
 import { refusal } from "./past.ts"
 import { type ChangePrompt, type Prompt, type State, top } from "./state.ts"
@@ -112,6 +112,7 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
   const there = state.past && inPast(state, state.past, name, first)
   if (there !== undefined) return there
   if (name === "why") return openWhy(state, first === "" ? selectedSubject(state) : { id: first, name: first })
+  if (name === "logs") return openLogsOf(state, first)
   if (takes === "node" || takes === "machine") return onNode(state, name, takes, first)
   if (takes === "service" || takes === "service and value") return onService(state, name, first, second)
   switch (name) {
@@ -180,8 +181,6 @@ function onService(state: State, command: string, name: string, operand: string)
       return operand === "" ? act.askImage(state, service) : act.setImage(state, service, operand)
     case "remove":
       return act.propose(state, { type: "remove", kind: "services", id: service.id, name: service.name })
-    case "logs":
-      return followLogs(state, service.name, `/services/${service.id}/logs`)
     default: {
       const page = { type: "service", id: service.id, name: service.name, position: top } as const
       return still(open({ ...state, view: "services" }, page))

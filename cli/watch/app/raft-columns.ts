@@ -90,7 +90,7 @@ function leaderColumns(state: State, model: Model): ReadonlyArray<Column<Manager
       cell: (row) => {
         const known = followerOf(row)
         if (known === undefined) return [span("-", faint)]
-        return [span(`${elapsedShort(known.silent_ms)} ago`, known.silent_ms > 1_000 ? { fg: "bad" } : faint)]
+        return [span(`${elapsedShort(known.silent_ms)} ago`, known.silent_ms > 1_000 ? { fg: "warn" } : faint)]
       },
     },
   ]

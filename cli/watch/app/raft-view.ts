@@ -109,7 +109,7 @@ const kindWords = {
   empty: "a new leader starts its term",
 } as const
 
-const termColours = ["sky", "orange", "mint", "pink", "gold", "violet", "aqua", "lime"] as const
+const termColours = ["sky", "orange", "mint", "orchid", "gold", "violet", "aqua", "lime"] as const
 
 /** Entries of one term have one colour. */
 function entryCell(entry: LogEntryView | undefined, { commit }: ManagerRow, committed: string): Line {

@@ -3,12 +3,14 @@ import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { newEvents } from "../changes.ts"
 import type { Size } from "../picture.ts"
 import { targetAt } from "../text.ts"
-import { printable } from "../width.ts"
 import { still, type Transition } from "./actions.ts"
 import { browse, select } from "./browse.ts"
 import type { DryRun } from "./changes.ts"
 import type { HistorySnapshot } from "./history.ts"
 import { itemsOf, selectionOf } from "./items.ts"
+import { afterLogKey } from "./logs/keys.ts"
+import type { ReceivedLine } from "./logs/log.ts"
+import { withLogs } from "./logs/receive.ts"
 import { answerPrompt } from "./prompts.ts"
 import { measured } from "./rates.ts"
 import { render } from "./render.ts"
@@ -30,15 +32,13 @@ export type ScreenEvent =
   | { readonly type: "silent"; readonly notice: string }
   | { readonly type: "resized"; readonly size: Size }
   | { readonly type: "told"; readonly message: Message }
-  | { readonly type: "log lines"; readonly stream: number; readonly lines: ReadonlyArray<string> }
+  | { readonly type: "log lines"; readonly stream: number; readonly lines: ReadonlyArray<ReceivedLine> }
   /** An earlier moment that was asked for; `isLast`: nothing else was asked for since. */
   | { readonly type: "past"; readonly snapshot: HistorySnapshot; readonly isLast: boolean }
   | { readonly type: "no past"; readonly text: string }
   /** Wall-clock time has passed. */
   | { readonly type: "passed"; readonly passed_ms: Millis }
   | { readonly type: "log end"; readonly stream: number; readonly reason: string }
-
-const logLines_max = 5_000
 
 /** The screen's state machine. Pure. */
 export function reduce(state: State, happening: ScreenEvent): Transition {
@@ -79,7 +79,7 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
     case "told":
       return still({ ...state, message: happening.message })
     case "log lines":
-      return still(withLogs(state, happening.stream, happening.lines, undefined))
+      return still(withLogs(state, happening.stream, happening.lines))
     case "log end":
       return still(withLogs(state, happening.stream, [], happening.reason))
   }
@@ -93,7 +93,8 @@ function onKey(state: State, key: string): Transition {
   const fresh: State = { ...rest, message: undefined }
   if (state.prompt) return answerPrompt(fresh, state.prompt, key)
   if (state.help) return still({ ...fresh, help: false })
-  return browse(fresh, key)
+  const inLog = afterLogKey(fresh, key)
+  return inLog ? still(inLog) : browse(fresh, key)
 }
 
 /** The picture itself says what is where. A click selects a row, and a second one opens it. */
@@ -107,14 +108,4 @@ function onClick(state: State, column: number, row: number): Transition {
   if ("key" in target) return onKey(state, target.key)
   if (target.row === selectionOf(state, itemsOf(state)).index) return onKey(state, "enter")
   return select({ ...state, message: undefined }, target.row, target.first)
-}
-
-function withLogs(state: State, stream: number, more: ReadonlyArray<string>, ended: string | undefined): State {
-  const clean = more.map((line) => printable(line, state.unicode))
-  const pages = state.pages.map((page) =>
-    page.type === "logs" && page.stream === stream
-      ? { ...page, lines: [...page.lines, ...clean].slice(-logLines_max), ended: ended ?? page.ended }
-      : page,
-  )
-  return { ...state, pages }
 }

@@ -1,12 +1,12 @@
-import { clip, dimmed, type Picture, span, withHeight } from "../text.ts"
+import { clip, dimmed, type Picture, withHeight } from "../text.ts"
 import { titleLine } from "../title.ts"
-import { printable } from "../width.ts"
 import { withDryRun } from "./dialog.ts"
 import { footer } from "./footer.ts"
 import { helpPage } from "./help-page.ts"
 import { type Item, itemsOf, pageOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { eventsView, linesView, tasksView } from "./lists.ts"
+import { logView } from "./logs/view.ts"
 import { modelOf } from "./model.ts"
 import { overview } from "./overview.ts"
 import { raftView } from "./raft-view.ts"
@@ -59,7 +59,5 @@ function pageView(state: State, page: Page, items: ReadonlyArray<Item>): Picture
   const height = bodyRows(state)
   if (page.type === "node" || page.type === "service") return tasksView(state, items, height)
   if (page.type === "text") return linesView(state, items, height)
-  const waiting = page.ended ?? (page.lines.length === 0 ? "no lines yet" : undefined)
-  const end: Picture = waiting === undefined ? [] : [[span(` ${printable(waiting, state.unicode)}`, { fg: "faint" })]]
-  return [...linesView(state, items, height - end.length), ...end]
+  return logView(state, page)
 }

@@ -2,6 +2,7 @@ import type { ClusterStatus, StatusEvent } from "../../../nodes/protocol/status.
 import type { Size } from "../picture.ts"
 import type { Change, DryRun } from "./changes.ts"
 import type { HistoryPosition, HistorySnapshot, Past } from "./history.ts"
+import type { Log, LogSubject } from "./logs/log.ts"
 import { measured, type Rates } from "./rates.ts"
 import type { Listing } from "./resources.ts"
 import type { ResourceView, View } from "./views.ts"
@@ -20,7 +21,7 @@ export type Effect =
   /** A request to a simulated cluster; `done` is what to say when it was taken. */
   | { readonly type: "drydock"; readonly path: string; readonly body?: unknown; readonly done: string }
   /** Follow logs: their lines come as events that carry `stream`. */
-  | { readonly type: "logs"; readonly path: string; readonly stream: number }
+  | { readonly type: "logs"; readonly subject: LogSubject; readonly stream: number }
   | { readonly type: "unfollow" }
   /** Ask the leader about a service, task or node. */
   | { readonly type: "why"; readonly id: string; readonly request: number }
@@ -57,16 +58,16 @@ export type Page =
       readonly lines: ReadonlyArray<string>
       readonly position: ListPosition
     }
-  | {
-      readonly type: "logs"
-      readonly name: string
-      /** Which logs these are: lines of others that come late are not theirs. */
-      readonly stream: number
-      readonly lines: ReadonlyArray<string>
-      /** Why no more come; undefined while they may. */
-      readonly ended: string | undefined
-      readonly position: ListPosition
-    }
+  | LogPage
+
+export interface LogPage extends Log {
+  readonly type: "logs"
+  readonly name: string
+  /** Which logs these are: lines of others that come late are not theirs. */
+  readonly stream: number
+  /** A log has no selection: `id` is the line at the top, and `index` the first visible row of that line. */
+  readonly position: ListPosition
+}
 
 /** A prompt on the last line. */
 export type Prompt =

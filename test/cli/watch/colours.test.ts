@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { coloursOf, serviceColours } from "../../../cli/watch/colours.ts"
+import { coloursOf, inks, serviceColours } from "../../../cli/watch/colours.ts"
 
 const named = (names: ReadonlyArray<string>) =>
   names.map((Name, i) => ({
@@ -11,6 +11,15 @@ const named = (names: ReadonlyArray<string>) =>
 const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength: 40 })
 
 describe("the colours of services", () => {
+  it("are no shade of red, salmon or pink", () => {
+    const reddish = [...serviceColours, "bad" as const].filter((name) => {
+      const [red = 0, green = 0, blue = 0] = Buffer.from(inks[name].rgb.slice(1), "hex")
+      // From orange on, green is at least halfway between the other two.
+      return red > blue && green < (red + blue) / 2
+    })
+    expect(reddish).toEqual(["bad"])
+  })
+
   it("stay what they are when services are added", () => {
     fc.assert(
       fc.property(names, fc.nat(), (names, cut) => {

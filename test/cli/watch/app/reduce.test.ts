@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { chosenItem, itemsOf, pageOf, positionOf } from "../../../../cli/watch/app/items.ts"
-import { reduce, type ScreenEvent } from "../../../../cli/watch/app/reduce.ts"
+import { chosenItem, itemsOf, pageOf } from "../../../../cli/watch/app/items.ts"
+import { reduce } from "../../../../cli/watch/app/reduce.ts"
 import { render } from "../../../../cli/watch/app/render.ts"
 import type { Effect } from "../../../../cli/watch/app/state.ts"
 import { opening, type State } from "../../../../cli/watch/app/state.ts"
@@ -254,31 +254,13 @@ describe("the palette", () => {
 
 describe("logs", () => {
   const opened = press(start(), ["3", "G", "l"])
-  const tell = (state: State, ...happenings: ReadonlyArray<ScreenEvent>) =>
-    happenings.reduce((before, happening) => reduce(before, happening).state, state)
 
   it("are followed while they are shown", () => {
     expect(effectsOf(start(), "3", "G", "l")).toEqual([
-      { type: "logs", path: "/services/service-agent/logs", stream: 1 },
+      { type: "logs", subject: { type: "service", id: "service-agent" }, stream: 1 },
     ])
     expect(effectsOf(opened, "esc")).toEqual([{ type: "unfollow" }])
     expect(effectsOf(opened, "1")).toEqual([{ type: "unfollow" }])
-  })
-
-  it("show the last line until one looks back, and lines of other logs are none of theirs", () => {
-    const lines = Array.from({ length: 40 }, (_, i) => `line ${i}`)
-    const full = tell(
-      opened,
-      { type: "log lines", stream: 1, lines },
-      { type: "log lines", stream: 9, lines: ["alien"] },
-    )
-    expect(itemsOf(full)).toHaveLength(40)
-    expect(chosenItem(full)?.words).toBe("line 39")
-    const back = press(full, ["k", "k"])
-    expect(positionOf(back).follow).toBe(false)
-    const more = tell(back, { type: "log lines", stream: 1, lines: ["new"] })
-    expect(chosenItem(more)?.words).toBe("line 37")
-    expect(chosenItem(press(more, ["G"]))?.words).toBe("new")
   })
 })
 

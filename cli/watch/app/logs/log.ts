@@ -1,0 +1,53 @@
+import type { Line, Span } from "../../text.ts"
+
+/** Whose log is followed. */
+export interface LogSubject {
+  readonly type: "task" | "service" | "stack"
+  /** Of a stack, its name. */
+  readonly id: string
+}
+
+/** A line as it arrives. A message about the log itself has only its text. */
+export interface ReceivedLine {
+  readonly text: string
+  /** RFC 3339 in UTC with nine decimals, so that times sort as text. */
+  readonly time?: string
+  readonly serviceId?: string
+  readonly taskId?: string
+}
+
+export interface LogLine {
+  /** Stays the same while other lines come and go. */
+  readonly id: string
+  readonly time: string
+  /** Its task's name. Empty in the log of one task. */
+  readonly source: Span
+  readonly content: Line
+  /** What the filter searches. */
+  readonly words: string
+}
+
+/** The lines of a log page, and how they are shown. */
+export interface Log {
+  readonly subject: LogSubject
+  /** Oldest first. */
+  readonly lines: ReadonlyArray<LogLine>
+  /** How many lines have arrived, including those that were dropped. */
+  readonly received: number
+  /** Why no more come; undefined while they may. */
+  readonly ended: string | undefined
+  readonly wraps: boolean
+  readonly showsTime: boolean
+  /** The cells that are scrolled out to the left. */
+  readonly column: number
+}
+
+export const emptyLog = (subject: LogSubject): Log => ({
+  subject,
+  lines: [],
+  received: 0,
+  ended: undefined,
+  wraps: true,
+  showsTime: false,
+  column: 0,
+})

@@ -1,0 +1,78 @@
+import { styleAfter } from "./program-colours.ts"
+import { type Line, type Span, type Style, span } from "./text.ts"
+import { printable, takeWidth, widthOf } from "./width.ts"
+
+/** The forms of ECMA-48. A string that is never terminated stays as text, so that it cannot hide the rest of a line. */
+const token = new RegExp(
+  [
+    String.raw`\x1b\[(?<colours>[\d;:]*)m`,
+    String.raw`\x1b\[[0-?]*[ -/]*[@-~]`,
+    String.raw`\x1b[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)`,
+    String.raw`\x1b[ -/]*[0-~]`,
+    String.raw`(?<text>\t|[^\x1b\t]+)`,
+  ].join("|"),
+  "g",
+)
+
+const tabStop = 8
+
+/** A line of a program's output with its colours and indentation. Every other escape sequence is dropped. */
+export function programLine(output: string, unicode: boolean): Line {
+  const line: Array<Span> = []
+  let style: Style = {}
+  let column = 0
+
+  for (const { groups: { colours, text } = {} } of output.trimEnd().matchAll(token)) {
+    if (colours !== undefined) style = styleAfter(style, colours)
+    if (text === undefined) continue
+    // Word by word, because `printable` may merge spaces.
+    const shown =
+      text === "\t"
+        ? " ".repeat(tabStop - (column % tabStop))
+        : text.normalize().replace(/[^ ]+/g, (word) => printable(word, unicode))
+    column += widthOf(shown)
+    if (shown !== "") line.push(span(shown, style))
+  }
+  return line
+}
+
+const textOf = (line: Line): string => line.map(({ text }) => text).join("")
+
+/** As `slice` of the line's text. */
+function sliceLine(line: Line, start: number, end = Number.POSITIVE_INFINITY): Line {
+  const parts: Array<Span> = []
+  let offset = 0
+  for (const part of line) {
+    if (offset >= end) break
+    const text = part.text.slice(Math.max(0, start - offset), end - offset)
+    if (text !== "") parts.push({ ...part, text })
+    offset += part.text.length
+  }
+  return parts
+}
+
+/** Breaks a line into rows of at least two cells, after a space where possible. No character is lost. */
+export function wrapLine(line: Line, width: number): ReadonlyArray<Line> {
+  const text = textOf(line)
+  const cells = Math.max(2, width)
+  const rows: Array<Line> = []
+  let start = 0
+  do {
+    // A cell holds at most two code units.
+    const head = takeWidth(text.slice(start, start + 2 * cells), cells)
+    const afterSpace = head.lastIndexOf(" ") + 1
+    const isLast = start + head.length === text.length
+    const end = start + (!isLast && afterSpace > head.length / 2 ? afterSpace : head.length)
+    rows.push(sliceLine(line, start, end))
+    start = end
+  } while (start < text.length)
+  return rows
+}
+
+/** A line without its first cells. A space stands for half of a wide character. */
+export function dropCells(line: Line, cells: number): Line {
+  const text = textOf(line)
+  const dropped = takeWidth(text, cells)
+  if (widthOf(dropped) === cells || dropped === text) return sliceLine(line, dropped.length)
+  return [span(" "), ...sliceLine(line, takeWidth(text, cells + 1).length)]
+}
