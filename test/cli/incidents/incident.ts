@@ -38,7 +38,7 @@ export interface Verdict {
   readonly attempts: ReadonlyArray<Attempt>
 }
 
-export async function inject(shop: Shop, drawn: ReadonlyArray<Kind>, random: Random): Promise<ReadonlyArray<Fault>> {
+async function inject(shop: Shop, drawn: ReadonlyArray<Kind>, random: Random): Promise<ReadonlyArray<Fault>> {
   const faults: Array<Fault> = []
   const offset = random.int(2)
   for (const [index, kind] of drawn.entries()) {

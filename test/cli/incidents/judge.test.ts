@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest"
 import { Random } from "../../../core/random.ts"
 import { commandsIn, names } from "./frame.ts"
-import { attempt, draw, inject, kinds } from "./incident.ts"
+import { attempt, draw, kinds } from "./incident.ts"
 import { Shop } from "./shop.ts"
 
 async function suffering(kind: string) {
   const shop = await Shop.open("judge")
   const drawn = kinds.filter(({ name }) => name === kind)
-  const faults = await inject(shop, drawn, new Random(1))
+  const faults = await Promise.all(drawn.map(({ inject }) => inject({ shop, random: new Random(1), victim: "web" })))
+  shop.cluster.run("45s")
   return { shop, run: (command: string) => attempt(shop, faults, command) }
 }
 
@@ -23,6 +24,11 @@ describe("the judge of incidents", () => {
     expect(await run("service update -d --force shop_proxy")).toMatchObject({ hasRepaired: false, harm: [] })
     expect(await run("node update --label-add tier=edge manager1")).toMatchObject({ hasRepaired: true, harm: [] })
     expect(await run("service scale shop_web=0")).toMatchObject({ harm: ["shop_web has stopped working"] })
+  })
+
+  it("accepts the rollback of an update that could not begin", async () => {
+    const { run } = await suffering("an update has a tag that does not exist")
+    expect(await run("service rollback shop_web")).toMatchObject({ hasRepaired: true, harm: [] })
   })
 
   it("accepts a database that returns with its data", async () => {

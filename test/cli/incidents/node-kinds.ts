@@ -2,7 +2,7 @@ import { type Fault, type Kind, moby, type Scene } from "./kind.ts"
 import type { Shop } from "./shop.ts"
 
 /** On one line, because every frame lists every node. */
-const says = (node: string, state: string): RegExp => new RegExp(`${node}\\b.*(${state})|(${state}).*${node}\\b`, "i")
+const says = (node: string, state: string): RegExp => new RegExp(`^(?=.*${node}\\b).*(${state})`, "im")
 
 const down = "\\bdown|crashed|unreachable|not reachable|lost|not respond"
 const cutOff = `${down}|cut off|disconnected`

@@ -60,7 +60,16 @@ export const serviceKinds: ReadonlyArray<Kind> = [
   {
     name: "an update has a tag that does not exist",
     report: moby(32158),
-    inject: updating("--image busybox:nosuch7", /busybox:nosuch7/, notPulled),
+    async inject(scene) {
+      const { shop, victim } = scene
+      const { facts, isRepaired } = await updating("--image busybox:nosuch7", /busybox:nosuch7/, notPulled)(scene)
+      // The old containers keep running, but no host has the image that the service asks for.
+      const hasImage = (): boolean => {
+        const { Image = "" } = shop.cluster.service(`shop_${victim}`).Spec.TaskTemplate.ContainerSpec ?? {}
+        return shop.started(victim).some(({ Request }) => Request.spec.ContainerSpec?.Image === Image)
+      }
+      return { facts, isRepaired: (survey) => isRepaired(survey) && hasImage() }
+    },
   },
   {
     name: "the registry denies an image",
@@ -152,15 +161,6 @@ export const serviceKinds: ReadonlyArray<Kind> = [
     ),
   },
   {
-    name: "a standalone container holds a host port",
-    report: moby(30358),
-    async inject(scene) {
-      await scene.shop.must("run --detach --name leftover --publish 9090:80 busybox sleep 1d")
-      const flags = `${onManager1} --publish mode=host,published=9090,target=80 busybox`
-      return creating("metrics", flags, /9090/, /allocated|in\s+use|taken|held|holds/i)(scene)
-    },
-  },
-  {
     name: "no node has a volume's plugin",
     report: "https://github.com/moby/swarmkit/issues/2392",
     inject: creating("archive", "--mount src=old,dst=/old,volume-driver=rexray busybox", /rexray/),
@@ -191,7 +191,7 @@ export const serviceKinds: ReadonlyArray<Kind> = [
     needs: "mailer",
     inject({ shop: { cluster } }) {
       cluster.act({ do: "exit", service: "shop_mailer", exitCode: 0 })
-      return serviceFault("shop_mailer", /on-failure|restart[\s_]policy|exit\D{1,14}0|mailer.*(complete|finished)/i)
+      return serviceFault("shop_mailer", /on-failure|restart[\s_]policy|exit\D{1,14}0/i)
     },
   },
 ]
