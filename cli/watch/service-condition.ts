@@ -61,6 +61,10 @@ export function hasHealthCheck({ Spec }: Service): boolean {
 /** What a service without a problem is waiting for. */
 function progressOf(service: Service, { state, reasons: [reason], slots }: ServiceCondition<Task>): string {
   if (reason) return describeReason(reason)
+  // Nothing tells a script that is done from a server that has quit, so this is said but is no problem.
+  if (state === "completed" && !service.JobStatus && slots.every(({ next }) => next === undefined))
+    return "exited with code 0, and is not restarted"
+
   const starting = slots.filter(({ next }) => next?.Status.State === "starting").length
   if (starting > 0 && hasHealthCheck(service)) return `health check not passed yet by ${counted(starting, "task")}`
   return state === "running" && service.UpdateStatus?.State === "rollback_completed"

@@ -44,6 +44,12 @@ export const explainTasks = (
 
 export const explainState = (engine: Engine, name: string): Promise<Why> => getObject(engine, at("drydock/why", name))
 
+export const getLastLines = (
+  engine: Engine,
+  taskId: string,
+  options?: RequestOptions,
+): Promise<{ readonly Lines: List<string> }> => getObject(engine, at("drydock/tasks", taskId, "/last-lines"), options)
+
 /** Query: `service`, `since` (seconds since 1970) and `limit`. */
 export const listHistory = (engine: Engine, options?: RequestOptions): Promise<History> =>
   getObject(engine, "/drydock/history", options)

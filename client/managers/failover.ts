@@ -111,7 +111,7 @@ class Requests {
         if (await movesOn()) continue
         const others = managers.named.filter((other) => other !== host).join(", ")
         if (others === "" || !(error instanceof ConnectionError) || options.signal?.aborted) throw error
-        const fact = error instanceof ConnectionError ? error.fact : error.message
+        const { fact } = error
         throw new ConnectionError(fact, `${error.message.slice(fact.length)}\nNo other manager took over: ${others}`)
       }
     }

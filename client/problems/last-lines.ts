@@ -1,8 +1,8 @@
-import { lastLinesOf, logLinesRead_max, mayShowLog, tellingLine } from "../../nodes/diagnosis/log-lines.ts"
+import { lastLinesOf, logLinesRead_max, tellingLine } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
-import { CliError } from "../errors.ts"
+import { CliError, isNotFound } from "../errors.ts"
 
 /** The task's node may be down. */
 const timeout_ms = 10_000
@@ -15,15 +15,27 @@ const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s
 export async function lastLogLines(engine: Engine, taskId: string): Promise<ReadonlyArray<string> | undefined> {
   const signal = AbortSignal.timeout(timeout_ms)
   try {
-    const [task] = await api.listTasks(engine, { filters: [["id", taskId]], signal })
-    if (task === undefined || !mayShowLog(task.Spec)) return undefined
-    const query = { stdout: 1, stderr: 1, tail: logLinesRead_max }
-    const body = await api.getUnknown(engine, at("tasks", taskId, "/logs"), { query, signal })
-    return lastLinesOf(withoutFrames(body === undefined ? "" : String(body)), task.Spec)
+    return await api.getLastLines(engine, taskId, { signal }).then(
+      ({ Lines }) => Lines,
+      (error: unknown) => (isNotFound(error) ? readHere(engine, taskId, signal) : Promise.reject(error)),
+    )
   } catch (error) {
     if (error instanceof CliError || signal.aborted) return undefined
     throw error
   }
+}
+
+/** For Docker's swarm, and for managers before 0.7.0. A client cannot read secrets, so it could not remove them. */
+async function readHere(
+  engine: Engine,
+  taskId: string,
+  signal: AbortSignal,
+): Promise<ReadonlyArray<string> | undefined> {
+  const [task] = await api.listTasks(engine, { filters: [["id", taskId]], signal })
+  if (task === undefined || task.Spec.ContainerSpec?.Secrets?.length) return undefined
+  const query = { stdout: 1, stderr: 1, tail: logLinesRead_max }
+  const body = await api.getUnknown(engine, at("tasks", taskId, "/logs"), { query, signal })
+  return lastLinesOf(withoutFrames(body === undefined ? "" : String(body)), { spec: task.Spec })
 }
 
 export const lastLogLine = async (engine: Engine, taskId: string): Promise<string | undefined> =>

@@ -5,7 +5,7 @@ import { shortened } from "../../core/shown-text.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
 /** Where a task has its secrets. */
-type Secrets = Pick<Assignment, "spec" | "secrets">
+export type Secrets = Pick<Assignment, "spec" | "secrets">
 
 /** Shorter values would match ordinary words and numbers. */
 const secretLength_min = 4

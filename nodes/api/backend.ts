@@ -8,6 +8,7 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { ExportFacts } from "../../core/tar/volume-archive.ts"
+import type { Secrets } from "../agent/failure.ts"
 import type { ExportRequest } from "../engine/archives.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
@@ -171,6 +172,8 @@ export class ClusterBackend extends Context.Service<
     readonly events: EventLog
     /** The logs of tasks on any node. An error ends the stream, and a slow reader applies back pressure. */
     readonly logs: (selector: LogSelector, options: LogOptions) => Stream.Stream<LogLines, ApiError>
+    /** What to remove from the log of a task. Undefined if this host does not know all of it. */
+    readonly secretsOfTask?: (taskId: string) => Secrets | undefined
     readonly swarm: SwarmBackend
     /**
      * This manager's view of the cluster; a simulation serves its own instead. Absent: there is no status route.

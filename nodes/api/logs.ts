@@ -3,6 +3,7 @@ import * as Stream from "effect/Stream"
 import { atLeast } from "../../core/api-version.ts"
 import { apiError } from "../../core/errors.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { lastLinesOf, logLinesRead_max, textOf } from "../diagnosis/log-lines.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { Gateway } from "./backend.ts"
@@ -10,11 +11,11 @@ import { ask } from "./control-request.ts"
 import { objectAt } from "./json.ts"
 import { frame, renderDetails, renderEntry } from "./log-frames.ts"
 import { ApiLevel } from "./protocol-version.ts"
-import { streamed } from "./reply.ts"
+import { json, streamed } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
 import { parseTimestamp } from "./timestamps.ts"
 
-/** GET /services/{id}/logs and /tasks/{id}/logs. */
+/** GET /services/{id}/logs and /tasks/{id}/logs, and the end of a log for the report of a crash. */
 export const logRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/services/:name/logs", (call) =>
     Effect.gen(function* () {
@@ -30,7 +31,19 @@ export const logRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
       return yield* logs(gateway, call, { services: [], tasks }, objectAt(task, "Spec"))
     }),
   ),
+  route("GET", "/drydock/tasks/:id/last-lines", (call) => lastLines(gateway, call.param("id"))),
 ]
+
+/** Only a manager can remove a task's secrets from its log, because no client gets their values. */
+const lastLines = Effect.fnUntraced(function* (gateway: Gateway, taskId: string) {
+  const secrets = gateway.secretsOfTask?.(taskId)
+  if (secrets === undefined)
+    return yield* Effect.fail(apiError(404, `task ${taskId} or the value of one of its secrets is not known`))
+
+  const options = { follow: false, stdout: true, stderr: true, tail: logLinesRead_max }
+  const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
+  return json({ Lines: lastLinesOf(textOf(parts.flatMap(({ entries }) => entries)), secrets) })
+})
 
 const logs = Effect.fnUntraced(function* (gateway: Gateway, call: Call, selector: LogSelector, spec: TaskSpec) {
   const raw = spec.ContainerSpec?.TTY === true

@@ -1,13 +1,33 @@
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { failureWithDetail, withoutSecrets } from "../agent/failure.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { failureWithDetail, type Secrets, withoutSecrets } from "../agent/failure.ts"
+import type { SecretFile } from "../protocol/dispatcher.ts"
+import type { LogEntry } from "../protocol/log-entry.ts"
 
 /** Lines that are read from the end of a log. Most of them may be a stack trace. */
 export const logLinesRead_max = 200
 
 const lines_max = 10
 
-/** A client cannot read a task's secrets, so it could not remove them. */
-export const mayShowLog = (spec: TaskSpec): boolean => !spec.ContainerSpec?.Secrets?.length
+/** All that has to be removed from a task's log. Undefined if the reader lacks a value, so that the log must not be quoted. */
+export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
+  const secrets: Array<SecretFile> = []
+  for (const { SecretID: id } of spec.ContainerSpec?.Secrets ?? []) {
+    const secret = reader.get("secrets", id)?.Spec
+    if (!secret?.Data || secret.Driver || secret.Templating) return undefined
+    secrets.push({ id, spec: secret })
+  }
+  return { spec, secrets }
+}
+
+export function secretsOfTask(reader: Reader | undefined, taskId: string): Secrets | undefined {
+  const task = reader?.get("tasks", taskId)
+  const spec = reader && task && specOf(reader, task)
+  return reader && spec && secretsIn(reader, spec)
+}
+
+export const textOf = (entries: ReadonlyArray<LogEntry>): string =>
+  Buffer.from(entries.map(({ data }) => data).join(""), "latin1").toString()
 
 /** Node, Java and .NET print the error above its stack trace, which would fill all the lines. */
 const withShortTraces = (log: string): string =>
@@ -16,9 +36,9 @@ const withShortTraces = (log: string): string =>
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what colours begin with
 const withoutColours = (log: string): string => log.replace(/\x1b\[[\d;]*m/g, "")
 
-/** The end of a task's log, without passwords. */
-export const lastLinesOf = (log: string, spec: TaskSpec): ReadonlyArray<string> =>
-  withShortTraces(withoutSecrets(withoutColours(log), { spec }))
+/** The end of a task's log, without passwords and secrets. */
+export const lastLinesOf = (log: string, secrets: Secrets): ReadonlyArray<string> =>
+  withShortTraces(withoutSecrets(withoutColours(log), secrets))
     .split(/\r?\n/)
     .filter((line) => line.trim() !== "")
     .slice(-lines_max)

@@ -10,9 +10,8 @@ import { memoryText } from "../../scheduler/explain/details.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { describeIncident } from "../manager/history/words.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { commandLine } from "./commands.ts"
 import { hadContainer } from "./data.ts"
-import { mayShowLog } from "./log-lines.ts"
+import { secretsIn } from "./log-lines.ts"
 
 /** Why a task has ended. Docker's swarm says some things only in its error. */
 export function incidentOf(reader: Reader, task: Task): Incident {
@@ -34,14 +33,14 @@ export function describeEnd(
   const spec = (task && specOf(reader, task)) ?? service.Spec.TaskTemplate
   const hasLog =
     task !== undefined && task.Status.State !== "rejected" && (hadContainer(task) || incident.Type === "exit")
-  const isWithheld = hasLog && !mayShowLog(spec)
+  const isWithheld = hasLog && secretsIn(reader, spec) === undefined
   const { Cause, Evidence } = causeOf(incident, spec)
 
   return {
     Cause,
     Evidence: [
       ...Evidence,
-      ...(isWithheld ? [`its log may contain secrets; to read it: ${commandLine(["service", "logs"], task.ID)}`] : []),
+      ...(isWithheld ? [`its log may contain secrets, and is not quoted: read that of task ${task.ID}`] : []),
       ...(task ? [describeTask(reader, service, task, incident)] : []),
     ],
     ...(hasLog && !isWithheld && { CrashedTask: task.ID }),

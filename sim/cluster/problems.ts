@@ -1,9 +1,9 @@
 import { complete } from "../../core/files/work.ts"
 import { listReader } from "../../core/store/list-reader.ts"
-import { type Reader, specOf } from "../../core/store/reader.ts"
+import type { Reader } from "../../core/store/reader.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"
-import { lastLinesOf, logLinesRead_max, tellingLine } from "../../nodes/diagnosis/log-lines.ts"
+import { lastLinesOf, logLinesRead_max, secretsOfTask, tellingLine, textOf } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
 import type { Host } from "./host.ts"
@@ -34,13 +34,12 @@ function faultOf({ running, conditions, node, hasEngine }: Host, isCutOff: boole
 export function problemsOf(world: World, reader: Reader = listReader({})): ReadonlyArray<Problem> {
   return complete(diagnose(factsOf(world, reader))).map((problem) => {
     const task = reader.get("tasks", problem.CrashedTask ?? "")
-    const spec = task && specOf(reader, task)
-    if (task === undefined || spec === undefined) return problem
+    const secrets = task && secretsOfTask(reader, task.ID)
+    if (task === undefined || secrets === undefined) return problem
 
     const container = task.Status.ContainerStatus?.ContainerID ?? ""
     const entries = world.host(task.NodeID ?? "")?.engine.logs(container, { tail: logLinesRead_max }) ?? []
-    const log = Buffer.from(entries.map(({ data }) => data).join(""), "latin1").toString()
-    const LastLine = tellingLine(lastLinesOf(log, spec))
+    const LastLine = tellingLine(lastLinesOf(textOf(entries), secrets))
     return LastLine === undefined ? problem : { ...problem, LastLine }
   })
 }

@@ -4,6 +4,7 @@ import { apiError } from "../../core/errors.ts"
 import { complete } from "../../core/files/work.ts"
 import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
 import type { HostFolders } from "../../nodes/api/backend.ts"
+import { secretsOfTask } from "../../nodes/diagnosis/log-lines.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"
 import { why } from "../../nodes/manager/history/why.ts"
 import type { Why } from "../../nodes/protocol/history.ts"
@@ -62,6 +63,7 @@ export class HostGateways {
       engine: localEngineOf(this.#requests, host, this.#hostFolders),
       hostFolders: this.#hostFolders,
       events: this.#eventsOf(host),
+      secretsOfTask: (id) => secretsOfTask(host.manager?.store, id),
       logs: (selector, options) => this.#requests.logs(host, selector, options),
       swarm: this.#requests.swarm(host),
       uploads: this.#requests.uploads(host),

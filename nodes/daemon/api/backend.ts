@@ -7,6 +7,7 @@ import type { Gateway, LocalView, NodeAccess } from "../../api/backend.ts"
 import { logStream } from "../../api/log-stream.ts"
 import { fromAnswer } from "../../api/route.ts"
 import { swarmBackend } from "../../api/swarm-backend.ts"
+import { secretsOfTask } from "../../diagnosis/log-lines.ts"
 import type { EventLog } from "../../engine/event-log.ts"
 import type { Listing } from "../../manager/controlapi/listing.ts"
 import type { Addressing } from "../../network/free-addressing.ts"
@@ -73,6 +74,7 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
         ),
     },
     status: (withSaid) => options.status.status(withSaid),
+    secretsOfTask: (id) => secretsOfTask(node.manager?.store, id),
     logs: (selector, logOptions) =>
       logStream((tell) => Effect.sync(() => node.control.readLogs(selector, logOptions, tell))),
     swarm: {

@@ -37,14 +37,26 @@ it("all views give the same cause, log line and advice, and none the password", 
   }
 })
 
-it("no view shows the log of a task that has secrets", async () => {
+const printsSecret = `{ secrets: { key: { file: key } },
+  services: { app: { ${script("echo bad key $$(cat /run/secrets/key); exit 1", never)}, secrets: [key] } } }`
+
+it("the value of a secret is removed from the log line in every view", async () => {
   const world = new Troubled()
-  world.write("key", "hunter22")
-  const text = `{ services: { app: { ${script("cat /run/secrets/key; exit 1", never)}, secrets: [key] } }, secrets: { key: { file: key } } }`
-  for (const view of await viewsOf(world, text)) {
-    expect(view).toContain("its log may contain secrets")
+  world.write("key", "hunter22\n")
+  for (const view of await viewsOf(world, printsSecret)) {
+    expect(view).toContain("bad key ***")
     expect(view).not.toContain("hunter22")
   }
+})
+
+it("the log of a task with secrets is not quoted where no manager removes them", async () => {
+  const world = new Troubled()
+  world.write("key", "hunter22")
+  world.intercept = async ({ url }, send) =>
+    /\/drydock\/(why|tasks)/.test(url) ? Response.json({ message: "page not found" }, { status: 404 }) : send()
+  const { text } = await world.deploy(printsSecret)
+  expect(text).toContain("its log may contain secrets")
+  expect(text).not.toContain("bad key")
 })
 
 it("a client finds the same causes in the status of an older manager, but offers no command", async () => {
@@ -90,7 +102,7 @@ it("a screen reads the log of a crash once, however often it polls", async () =>
   await world.release(file(script("echo oops; exit 1", never)))
   let reads = 0
   world.intercept = ({ url }, send) => {
-    if (url.includes("/logs")) reads++
+    if (url.includes("/last-lines")) reads++
     return send()
   }
   const lastLines = new LastLines(world.engine())
@@ -102,13 +114,15 @@ it("a screen reads the log of a crash once, however often it polls", async () =>
 
 it("the last line is the error above a stack trace", () => {
   const log = "\x1b[31mError: no module\x1b[0m\n    at a (a.js)\n    at b (b.js) {\n  code: 1\n}\n\nNode.js v22.1.0\n"
-  expect(tellingLine(lastLinesOf(log, {}))).toBe("Error: no module")
+  expect(tellingLine(lastLinesOf(log, { spec: {} }))).toBe("Error: no module")
 })
 
 it("a password is removed wherever it stands in a log", () => {
   fc.assert(
     fc.property(fc.string(), fc.stringMatching(/^[a-z0-9]{8,20}$/), fc.string(), (before, password, after) => {
-      const lines = lastLinesOf(before + password + after, { ContainerSpec: { Env: [`DB_PASSWORD=${password}`] } })
+      const lines = lastLinesOf(before + password + after, {
+        spec: { ContainerSpec: { Env: [`DB_PASSWORD=${password}`] } },
+      })
       expect(lines.join("\n")).not.toContain(password)
     }),
   )
