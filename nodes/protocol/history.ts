@@ -1,5 +1,6 @@
 import type { Actor, HistoryEvent, Incident } from "../../core/model/history.ts"
 import type { ServiceState } from "../../scheduler/condition/condition.ts"
+import type { Problem } from "./problem.ts"
 
 /** A fact in words, in parts, so that each client can put the time where it wants it and in its own zone. */
 export interface Statement {
@@ -56,6 +57,8 @@ export interface WhyStatement extends Statement {
   readonly State?: ServiceState
   /** The ID of a task that has crashed, whose log may say why. */
   readonly CrashedTask?: string
+  /** The ID of the problem whose cause it states. */
+  readonly Problem?: string
   /** It names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
 }
@@ -63,6 +66,8 @@ export interface WhyStatement extends Statement {
 /** The response to GET /drydock/why/NAME. */
 export interface Why {
   readonly Statements: ReadonlyArray<WhyStatement>
+  /** The problems among those statements. Absent before release 0.7.0. */
+  readonly Problems?: ReadonlyArray<Problem>
 }
 
 /** A statement as one sentence. `formatTime` gets an RFC 3339 time; without it, times are left out. */
@@ -80,8 +85,16 @@ export function sentence(statement: Statement, formatTime?: (at: string) => stri
     .join(" ")
 }
 
-/** "alice from 10.0.0.7 via manager1", or "Docker-Client/28.5.1 on manager1". */
+/** "alice from 10.0.0.7 via manager1", or "a docker user on manager1". */
 export function describeActor({ Via, Name, Address, Program }: Actor): string {
   const isLocal = Address === undefined || Address === "::1" || Address.startsWith("127.")
-  return `${Name ?? Program ?? "a client"} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
+  return `${Name ?? describeClient(Program)} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
+}
+
+/** A User-Agent names a tool, and must not read like the name of a person. */
+function describeClient(program: string | undefined): string {
+  if (program === undefined) return "a client"
+  const [tool = ""] = program.split("/", 1)
+  const command = /^(docker|drydock)(-client|-watch)?$/.exec(tool.toLowerCase())?.[1]
+  return command ? `a ${command} user` : `a client (${tool})`
 }

@@ -48,14 +48,14 @@ describe("a deploy", () => {
     const cause = /shop_web.1 .* because it failed its health check on \w+: no \\u001b\[2J page/
     expect(exitCode).toBe(5)
     expect(stdout.split("\n").filter((line) => cause.test(line))).toHaveLength(1)
-    expect(stderr).toMatch(new RegExp(`^shop_web: timed out: ${cause.source}`, "m"))
+    expect(stderr).toMatch(/^shop_web: timed out: shop_web keeps failing: .*health check on \w+: no \\u001b\[2J page/m)
     await run("stack rm shop")
   })
 
   it("starts a timeout without a failure with the task that is stuck", async () => {
     const file = "services: { web: { image: nginx, deploy: { placement: { constraints: [node.labels.a == b] } } } }"
     const { stderr } = await run("stack deploy -c - --timeout 5s stuck", file)
-    expect(stderr).toMatch(/^stuck_web: timed out: stuck_web.1 is pending: no suitable node/m)
+    expect(stderr).toMatch(/^stuck_web: timed out: stuck_web has no node: none meets the constraint node.labels.a==b/m)
   })
 })
 
@@ -72,8 +72,8 @@ it("an update reports why it was paused; history lists it with its changes, and 
       .split("\n")
       .slice(0, 5),
   ).toEqual([
-    "api was created with nginx:1.26 and 1 replica (revision 1) by drydock/0.4.0 on manager1",
-    "api was updated to nginx:1.27 (revision 2) by drydock/0.4.0 on manager1",
+    "api was created with nginx:1.26 and 1 replica (revision 1) by a drydock user on manager1",
+    "api was updated to nginx:1.27 (revision 2) by a drydock user on manager1",
     "  TaskTemplate.ContainerSpec.Env.TOKEN: changed (hidden)",
     expect.stringMatching(/^ {2}TaskTemplate.ContainerSpec.Image: nginx:1.26\S* -> nginx:1.27/),
     "  TaskTemplate.ContainerSpec.StopGracePeriod: 10s -> 2s",

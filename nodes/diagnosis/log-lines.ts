@@ -1,0 +1,50 @@
+import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { failureWithDetail, type Secrets, withoutSecrets } from "../agent/failure.ts"
+import type { SecretFile } from "../protocol/dispatcher.ts"
+import type { LogEntry } from "../protocol/log-entry.ts"
+
+/** Lines that are read from the end of a log. Most of them may be a stack trace. */
+export const logLinesRead_max = 200
+
+const lines_max = 10
+
+/** All that has to be removed from a task's log. Undefined if the reader lacks a value, so that the log must not be quoted. */
+export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
+  const secrets: Array<SecretFile> = []
+  for (const { SecretID: id } of spec.ContainerSpec?.Secrets ?? []) {
+    const secret = reader.get("secrets", id)?.Spec
+    if (!secret?.Data || secret.Driver || secret.Templating) return undefined
+    secrets.push({ id, spec: secret })
+  }
+  return { spec, secrets }
+}
+
+export function secretsOfTask(reader: Reader | undefined, taskId: string): Secrets | undefined {
+  const task = reader?.get("tasks", taskId)
+  const spec = reader && task && specOf(reader, task)
+  return reader && spec && secretsIn(reader, spec)
+}
+
+export const textOf = (entries: ReadonlyArray<LogEntry>): string =>
+  Buffer.from(entries.map(({ data }) => data).join(""), "latin1").toString()
+
+/** Node, Java and .NET print the error above its stack trace, which would fill all the lines. */
+const withShortTraces = (log: string): string =>
+  log.replace(/^(([ \t]+)at .*\r?\n)(?:[ \t]+at .*\r?\n){2,}(?=\s*\S)/gm, "$1$2...\n")
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: that is what colours begin with
+const withoutColours = (log: string): string => log.replace(/\x1b\[[\d;]*m/g, "")
+
+/** The end of a task's log, without passwords and secrets. */
+export const lastLinesOf = (log: string, secrets: Secrets): ReadonlyArray<string> =>
+  withShortTraces(withoutSecrets(withoutColours(log), secrets))
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== "")
+    .slice(-lines_max)
+
+/** The last of those lines that says something: no part of a stack trace, and not the version that Node prints below one. */
+export function tellingLine(lines: ReadonlyArray<string>): string | undefined {
+  const line = lines.findLast((text) => !/^(\s|[}\]]+$|Node\.js v\d)/.test(text)) ?? lines.at(-1)
+  return line && failureWithDetail("exit", line, undefined).Detail
+}
