@@ -21,11 +21,11 @@ export function lossOf(node: Node | undefined): Incident {
 
 /** Why a task has to be given up: it has ended by itself, or its node is lost. */
 export function endOf({ Status }: Task, node: Node | undefined): Incident {
-  const { State, Failure, Err, ContainerStatus } = Status
-  if (Failure) return { ...onNode(Failure.Type, node), ...Failure }
+  const { State, Failure, Gap, Err, ContainerStatus } = Status
+  if (Failure) return { ...onNode(Failure.Type, node), ...Failure, ...(Gap && { Gap }) }
   const exitCode = ContainerStatus?.ExitCode ?? 0
   if (State === "complete" || (State === "failed" && exitCode !== 0))
-    return { ...onNode("exit", node), ExitCode: exitCode }
+    return { ...onNode("exit", node), ExitCode: exitCode, ...(Gap && { Gap }) }
   if (State === "failed" || State === "rejected")
     return { ...onNode("error", node), ...(Err && { Detail: shortened(maskSecrets(Err), detail_max) }) }
   // An agent shuts down a task that is still wanted only when its node leaves the swarm.

@@ -29,6 +29,8 @@ export interface TaskStatus {
   readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> }
   /** Why the task ended, where `Err`, which is Docker's text, does not say (not shown by the Engine API). */
   readonly Failure?: Incident
+  /** What a simulated engine lacks, if that made the task fail. It changes no decision (not shown by the Engine API). */
+  readonly Gap?: string
   /** Its volumes that the spec does not name (not shown by the Engine API). */
   readonly Volumes?: ReadonlyArray<TaskVolume>
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */

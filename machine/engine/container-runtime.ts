@@ -10,6 +10,7 @@ import { type KernelEnvironment, missingUser } from "./container-kernel.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 import { ContainerRun, type RunEvent, type RuntimeEvent } from "./container-run.ts"
 import type { Containers } from "./containers.ts"
+import { gapLines_max, gapOf } from "./gaps.ts"
 import type { HealthProbe } from "./health.ts"
 import type { LatencyModel } from "./latency-model.ts"
 import { logLimit } from "./log-limit.ts"
@@ -208,7 +209,8 @@ export class ContainerRuntime {
     if (how.outOfMemory) outbox.emitContainerMessage(now, container, "oom")
     outbox.emitNetworkMessages(now, container, "disconnect")
     outbox.emitContainerMessage(now, container, "die", { exitCode: String(how.exitCode) })
-    const failed = run.failedCheck !== undefined && { failedCheck: run.failedCheck }
+    const gap = gapOf(run, () => logs.read(id, undefined, gapLines_max))
+    const failed = run.failedCheck !== undefined && { failedCheck: run.failedCheck, ...(gap && { gap }) }
     for (const command of run.stops) {
       outbox.emit({ type: "done", command, reply: { op: "stop", exitCode: how.exitCode, ...failed } })
     }
@@ -229,6 +231,7 @@ export class ContainerRuntime {
       containerId: id,
       exitCode: how.exitCode,
       ...error,
+      ...(gap && { gap }),
       ...(how.outOfMemory && { outOfMemory: true }),
       ...(run.manuallyStopped && how.exitCode === 0 && { wasSignalled: true }),
     })

@@ -79,7 +79,7 @@ export class StatusReporter {
     let room: number = limits.statusTextPerBatch
     for (const [taskId, status] of this.#news) {
       if (reports.length === limits.statusesPerBatch || room <= 0) break
-      room -= (status.Err?.length ?? 0) + (status.Message?.length ?? 0) + (status.Failure?.Detail?.length ?? 0)
+      for (const text of [status.Err, status.Message, status.Failure?.Detail, status.Gap]) room -= text?.length ?? 0
       if (status.Volumes) room -= JSON.stringify(status.Volumes).length
       reports.push({ taskId, status })
     }

@@ -224,6 +224,7 @@ export class TaskController {
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode })
         if (this.isUnhealthy && reply.failedCheck) this.#explain("unhealthy", reply.failedCheck)
+        if (this.isUnhealthy) this.#noteGap(reply.gap)
         break
       case "remove":
         this.#container = undefined
@@ -283,6 +284,7 @@ export class TaskController {
     }
     this.#setContainer({ state: "exited", pid: 0, exitCode, error })
     this.#wasSignalled = event.wasSignalled === true
+    this.#noteGap(event.gap)
     if (outOfMemory) this.#progress.failure ??= { Type: "out-of-memory" }
     else if (wasEngineDown) this.#progress.failure ??= { Type: "engine-down" }
   }
@@ -495,6 +497,10 @@ export class TaskController {
 
   #explain(type: Incident["Type"], detail: string): void {
     this.#progress.failure = failureWithDetail(type, detail, this.#assignment)
+  }
+
+  #noteGap(gap: string | undefined): void {
+    if (gap) this.#progress.gap = failureWithDetail("exit", gap, this.#assignment).Detail
   }
 
   #fail(now: Instant, error: string): undefined {

@@ -22,6 +22,7 @@ export class TaskProgress {
   #status: TaskStatus
   /** Why the task failed, if more is known than Docker's error message says. */
   failure: Incident | undefined
+  gap: string | undefined
 
   constructor(taskId: string, status: TaskStatus) {
     this.#taskId = taskId
@@ -40,6 +41,7 @@ export class TaskProgress {
     this.#status = { Timestamp: toRfc3339(now), State: state, Message: message, ...containerStatus(state, facts) }
     if (Volumes) this.#status = { ...this.#status, Volumes }
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
+    if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
     if (error !== undefined) this.#status = { ...this.#status, Err: error }
   }
 

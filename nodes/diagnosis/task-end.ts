@@ -44,7 +44,7 @@ export function describeEnd(
       ...(task ? [describeTask(reader, service, task, incident)] : []),
     ],
     ...(hasLog && !isWithheld && { CrashedTask: task.ID }),
-    Advice: adviceFor(incident, spec),
+    Advice: incident.Gap ? "try it on a real engine, where it may well work" : adviceFor(incident, spec),
   }
 }
 

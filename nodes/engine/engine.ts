@@ -149,7 +149,7 @@ export type EngineReply =
       readonly ports?: ReadonlyArray<PortConfig>
     }
   /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
-  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string }
+  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "remove" }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
@@ -168,6 +168,8 @@ export type EngineEvent =
       readonly exitCode: number
       readonly error?: string
       readonly outOfMemory?: true
+      /** See `TaskStatus.Gap`. */
+      readonly gap?: string
       /** With exit code 0: the engine had sent it a signal, as it does when it shuts down. */
       readonly wasSignalled?: true
     }

@@ -1,5 +1,6 @@
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import { baseOf, isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
+import { isNotice } from "../../machine/engine/gaps.ts"
 import { isHostFolder } from "../../machine/engine/policy.ts"
 import { serverCommand } from "../../machine/engine/program.ts"
 import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
@@ -89,5 +90,6 @@ function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Gen
 
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
   const output = [...engine.logs(Id, {}).map(({ data }) => data), engine.healthLog(Id).at(-1)?.Output ?? ""]
-  for (const line of output.flatMap((text) => text.split("\n"))) if (/not simulated|\.sql: ERROR/.test(line)) yield line
+  for (const line of output.flatMap((text) => text.split("\n")))
+    if (isNotice(line) || line.includes(".sql: ERROR")) yield line
 }

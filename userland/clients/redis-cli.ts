@@ -4,6 +4,7 @@ import { parseUrl } from "../../machine/http/url.ts"
 import { connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { formatResp, parseResp, type Reply } from "../protocols/resp.ts"
+import { warn } from "../tools/refusal.ts"
 import { fail, hasOption, optionOf } from "../tools/tool.ts"
 import { isTerminal, readCommand, unknownServer } from "./prompt.ts"
 
@@ -69,6 +70,7 @@ export function* redisCli(process: Process, line: CommandLine): Run<number> {
       const text = format(reply, isRaw)
       if ("error" in Object(reply) && text.includes("not simulated")) return yield* fail(process, text.trimEnd())
       yield* process.write(`${text}\n`)
+      if (/^info$/i.test(words[0] ?? "") && typeof reply === "string") warn(process, "most fields of INFO")
       if (!/^p?subscribe$/i.test(words[0] ?? "")) return Number(hasOption(line, "e") && "error" in Object(reply))
     }
   }

@@ -15,7 +15,9 @@ import type { Statement } from "../../protocol/history.ts"
 export type FindDeploy = (serviceId: string, revision: number) => Deploy | undefined
 
 /** An incident as the end of "because ...". `task`: what to call the task to which it happened. */
-export function describeIncident({ Type, Node, ExitCode, Detail }: Incident, task = "it"): string {
+export function describeIncident({ Type, Node, ExitCode, Detail, Gap }: Incident, task = "it"): string {
+  if (Gap) return `the simulation cannot judge ${task}: ${Gap}`
+
   const node = Node ?? "its node"
   const on = Node === undefined ? "" : ` on ${Node}`
   const detail = Detail === undefined ? "" : `: ${Detail}`

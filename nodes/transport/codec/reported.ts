@@ -123,6 +123,7 @@ export const ReportedStatus = Schema.Struct({
   ),
   PortStatus: Schema.optionalKey(Schema.Struct({ Ports: Schema.optionalKey(list(ReportedPort, 1_000)) })),
   Failure: Schema.optionalKey(ReportedFailure),
+  Gap: Schema.optionalKey(Text(detail_max)),
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),
 }) satisfies Shape<TaskStatus>
