@@ -29,6 +29,8 @@ export interface TaskStatus {
   readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> }
   /** Why the task ended, where `Err`, which is Docker's text, does not say (not shown by the Engine API). */
   readonly Failure?: Incident
+  /** What a simulated engine lacks, if that made the task fail. It changes no decision (not shown by the Engine API). */
+  readonly Gap?: string
   /** Its volumes that the spec does not name (not shown by the Engine API). */
   readonly Volumes?: ReadonlyArray<TaskVolume>
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
@@ -76,6 +78,8 @@ export interface Task extends Meta {
   }
   /** Counts how often its project's files have got other times (not shown by the Engine API). */
   readonly Retimed?: number
+  /** The anonymous volumes of a predecessor that a recovery has stopped (not shown by the Engine API). */
+  readonly Inherited?: { readonly NodeID: string; readonly Volumes: ReadonlyArray<TaskVolume> }
   /** Why it was created, and why it was told to stop (not shown by the Engine API). */
   readonly Cause?: Cause
   readonly StopCause?: Cause

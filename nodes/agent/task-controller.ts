@@ -61,6 +61,7 @@ export class TaskController {
   /** Creating the container hit a name conflict, probably with this task's own container from before a restart. */
   #nameTaken = false
   #removing = false
+  #keepsVolumes = false
   /** How often the container was lost before its start, as to `docker system prune`. */
   #losses = 0
   /** The container has to be created again, after the present one, if any, is removed. */
@@ -183,7 +184,8 @@ export class TaskController {
     if (this.#busy === "pull" && this.#shouldStop) this.#busy = undefined
   }
 
-  remove(): void {
+  remove(keepsVolumes = false): void {
+    this.#keepsVolumes ||= keepsVolumes
     this.#removing = true
     if (this.#busy === "pull") this.#busy = undefined
   }
@@ -222,6 +224,7 @@ export class TaskController {
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode })
         if (this.isUnhealthy && reply.failedCheck) this.#explain("unhealthy", reply.failedCheck)
+        if (this.isUnhealthy) this.#noteGap(reply.gap)
         break
       case "remove":
         this.#container = undefined
@@ -281,6 +284,7 @@ export class TaskController {
     }
     this.#setContainer({ state: "exited", pid: 0, exitCode, error })
     this.#wasSignalled = event.wasSignalled === true
+    this.#noteGap(event.gap)
     if (outOfMemory) this.#progress.failure ??= { Type: "out-of-memory" }
     else if (wasEngineDown) this.#progress.failure ??= { Type: "engine-down" }
   }
@@ -318,7 +322,7 @@ export class TaskController {
     if (abort !== undefined || container === undefined) return abort
     return container.state === "running"
       ? this.#stopCommand(now, container)
-      : { op: "remove", containerId: container.id }
+      : { op: "remove", containerId: container.id, ...(this.#keepsVolumes && { keepsVolumes: true }) }
   }
 
   #advance(now: Instant): EngineCommand | undefined {
@@ -493,6 +497,10 @@ export class TaskController {
 
   #explain(type: Incident["Type"], detail: string): void {
     this.#progress.failure = failureWithDetail(type, detail, this.#assignment)
+  }
+
+  #noteGap(gap: string | undefined): void {
+    if (gap) this.#progress.gap = failureWithDetail("exit", gap, this.#assignment).Detail
   }
 
   #fail(now: Instant, error: string): undefined {

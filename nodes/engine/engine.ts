@@ -33,7 +33,8 @@ export type EngineCommand =
   | { readonly op: "start"; readonly containerId: string }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
-  | { readonly op: "remove"; readonly containerId: string }
+  /** `keepsVolumes`: its anonymous volumes stay. */
+  | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
   /** Runs a command in a running container. It is done when that has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**
@@ -148,7 +149,7 @@ export type EngineReply =
       readonly ports?: ReadonlyArray<PortConfig>
     }
   /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
-  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string }
+  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "remove" }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
@@ -167,6 +168,8 @@ export type EngineEvent =
       readonly exitCode: number
       readonly error?: string
       readonly outOfMemory?: true
+      /** See `TaskStatus.Gap`. */
+      readonly gap?: string
       /** With exit code 0: the engine had sent it a signal, as it does when it shuts down. */
       readonly wasSignalled?: true
     }

@@ -1,4 +1,5 @@
 import type { Task } from "../../../core/model/task.ts"
+import type { Problem } from "../../../nodes/protocol/problem.ts"
 import type { StatusEvent } from "../../../nodes/protocol/status.ts"
 import { outcomeOf, userOf } from "../../stack/release-words.ts"
 import type { ManagerRow } from "../cluster-view.ts"
@@ -8,6 +9,7 @@ import { problemsFirst, type ServiceRow } from "../services.ts"
 import type { Selection } from "../table.ts"
 import { wrap } from "../text.ts"
 import { printable } from "../width.ts"
+import { matching } from "./filter.ts"
 import { type Model, modelOf, taskName, tasksInOrder } from "./model.ts"
 import { allEvents } from "./past.ts"
 import { type ResourceRow, resourceRows } from "./resource-rows.ts"
@@ -16,6 +18,7 @@ import { isResourceView } from "./views.ts"
 
 /** A row of the focused list, with the text that filters search. */
 export type Item =
+  | { readonly type: "problem"; readonly id: string; readonly words: string; readonly problem: Problem }
   | { readonly type: "node"; readonly id: string; readonly words: string; readonly node: NodeRow }
   | { readonly type: "manager"; readonly id: string; readonly words: string; readonly manager: ManagerRow }
   | { readonly type: "service"; readonly id: string; readonly words: string; readonly service: ServiceRow }
@@ -40,9 +43,7 @@ export function withPosition(state: State, change: Partial<ListPosition>): State
 
 /** The filtered rows of the focused list. */
 export function itemsOf(state: State): ReadonlyArray<Item> {
-  const filter = positionOf(state).filter.toLowerCase()
-  const items = allItems(state)
-  return filter === "" ? items : items.filter(({ words }) => words.toLowerCase().includes(filter))
+  return matching(allItems(state), positionOf(state).filter)
 }
 
 /** The selected row; its index is -1 if the list is empty. */
@@ -54,6 +55,13 @@ export function selectionOf(state: State, items: ReadonlyArray<Item>): Selection
     id === "" ? state.isDemo && item.type === "node" && item.node.leader : item.id === id
   const found = items.findIndex(isSelected)
   return { index: found >= 0 ? found : Math.min(index, items.length - 1), first }
+}
+
+/** The problem that is selected, or whose evidence is open, as it is now. */
+export function chosenProblem(state: State): Problem | undefined {
+  const page = pageOf(state)
+  const id = page?.type === "text" ? page.problem : chosenItem(state)?.id
+  return modelOf(state.status, state.unicode).cluster.problems.find(({ ID }) => ID === id)
 }
 
 export function chosenItem(state: State): Item | undefined {
@@ -82,10 +90,8 @@ function allItems(state: State): ReadonlyArray<Item> {
 function pageItems({ size, unicode }: State, page: Page, model: Model): ReadonlyArray<Item> {
   if (page.type === "node") return taskItems(model, model.tasksOfNode.get(page.id))
   if (page.type === "service") return taskItems(model, model.tasksOfService.get(page.id))
-  const lines =
-    page.type === "text"
-      ? page.lines.flatMap((line) => wrap(printable(line, unicode), size.columns - 2, 4))
-      : page.lines
+  if (page.type === "logs") return []
+  const lines = page.lines.flatMap((line) => wrap(printable(line, unicode), size.columns - 2, 4))
   return lines.map((words, i): Item => ({ type: "line", id: String(i), words }))
 }
 
@@ -102,7 +108,11 @@ function viewItems(state: State, model: Model): ReadonlyArray<Item> {
   }
   switch (view) {
     case "cluster":
-      return [...troubledNodesFirst(cluster.nodes).map(nodeItem), ...problemsFirst(cluster.services).map(serviceItem)]
+      return [
+        ...cluster.problems.map(problemItem),
+        ...troubledNodesFirst(cluster.nodes).map(nodeItem),
+        ...problemsFirst(cluster.services).map(serviceItem),
+      ]
     case "raft":
       return cluster.managers.map(managerItem)
     case "services":
@@ -115,6 +125,13 @@ function viewItems(state: State, model: Model): ReadonlyArray<Item> {
       return allEvents(state).map(eventItem)
   }
 }
+
+const problemItem = (problem: Problem): Item => ({
+  type: "problem",
+  id: problem.ID,
+  words: `${problem.Cause} ${problem.Services.join(" ")}`,
+  problem,
+})
 
 const nodeItem = (node: NodeRow): Item => ({
   type: "node",
