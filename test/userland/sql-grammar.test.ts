@@ -15,6 +15,8 @@ test.each([
   ["create database d;\n\\c d\nUSE d;", 'syntax error at or near "USE"'],
   ["create table t (seen datetime);", 'type "datetime" does not exist'],
   ["create table t (a text); insert into t values ('it's');", 'syntax error at or near "s"'],
+  ["create user postgres;", 'role "postgres" already exists'],
+  ["SET transaction_timeout = 0;", 'unrecognized configuration parameter "transaction_timeout"'],
   ["create table t (a int", "syntax error at end of input"],
 ])("the init script %j stops Postgres", (script, error) => {
   const host = started(script)
@@ -32,10 +34,34 @@ test.each([
   "create domain datetime as timestamp; create table t (seen datetime);",
   "create table t (a int); create index on t (nosuch);",
   "create table t (a int); alter table t owner to nosuch;",
+  "create database d owner nosuch;",
+  "\\connect - postgres\nselect 1;",
+  `\\connect -reuse-previous=on "dbname='postgres'"\nselect 1;`,
+  "-- cr\xe9\xe9 en Latin-1\nselect 1;\n\\echo done",
   "grant all on nosuch to public;",
 ])("Postgres 15 runs after %j, and says that it was not fully checked", (script) => {
   const host = started(script)
   expect([host.state("it")?.Status, host.log("it")]).toEqual(["running", expect.stringContaining("not simulated")])
+})
+
+test.each([
+  ["shop", "shop postgres"],
+  ["shop", "'shop';\r"],
+  ["my-shop", "my-shop"],
+  ["Shop", "Shop"],
+  ["my shop", '"my shop"'],
+])("an init script connects to %s with the arguments %j", (name, args) => {
+  const host = started(`create database "${name}";\n\\c ${args}\ncreate table t (a int);`)
+  expect(host.sh("it", `psql -tAd '${name}' -c 'select count(*) from t'`)).toBe("0\n")
+})
+
+test.each([
+  ["a.sql", "create view totals as select 1;"],
+  ["a.sh", "psql -c 'create view totals as select 1'"],
+])("a client is told if it misses what %s has skipped, but not for a name of its own", (name, script) => {
+  const host = new ByHand().up("it", "postgres:15", env, { [`/docker-entrypoint-initdb.d/${name}`]: script })
+  expect(host.sh("it", "psql -c 'select * from totals'")).toContain("not simulated: what an init script does to totals")
+  expect(host.sh("it", "psql -c 'select * from total'")).toBe('ERROR:  relation "total" does not exist\n')
 })
 
 test("a plain script gets no such notice from Postgres, but does from MySQL, whose grammar is not known", () => {

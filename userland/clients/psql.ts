@@ -4,6 +4,7 @@ import { parseUrl, percentDecoded } from "../../machine/http/url.ts"
 import { connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
+import { initialising } from "../applications/sql/server.ts"
 import { noteGap, warn } from "../tools/refusal.ts"
 import { fail, hasOption, optionOf, valuesOf } from "../tools/tool.ts"
 import { isTerminal, readPassword, unknownServer } from "./prompt.ts"
@@ -16,7 +17,8 @@ function clientOf(process: Process, line: CommandLine, given: string | undefined
   if (given?.includes("?")) noteGap(process)
 
   const [urlUser, urlPassword] = url?.user?.split(":").map(percentDecoded) ?? []
-  const host = (url?.host || optionOf(line, "h", "host") || env.get("PGHOST") || "/").replace(/^\/.*/, "localhost")
+  const place = url?.host || optionOf(line, "h", "host") || env.get("PGHOST") || "/"
+  const host = place.replace(/^\/.*/, "localhost")
   const port = url?.port ?? Number(optionOf(line, "p", "port") ?? env.get("PGPORT") ?? 5432)
   const user =
     urlUser ??
@@ -27,12 +29,14 @@ function clientOf(process: Process, line: CommandLine, given: string | undefined
   const database = (url ? url.path.replace(/^\/|\?.*/g, "") : given) || env.get("PGDATABASE") || user
   // The image trusts connections from its own container.
   const password = /^(localhost$|127\.)/.test(host) ? undefined : (urlPassword ?? env.get("PGPASSWORD") ?? "")
-  return new SqlClient(process, "postgres", host, port, { user, password, database })
+  const client = new SqlClient(process, "postgres", host, port, { user, password, database })
+  client.isRefused = initialising.has(process.kernel) && /^(localhost$|127\.)/.test(place)
+  return client
 }
 
 export function* pgIsReady(process: Process, line: CommandLine): Run<number> {
-  const { host, port } = clientOf(process, line, optionOf(line, "d", "dbname"))
-  const { error } = yield* connectTo(process, host, port, 3_000)
+  const { host, port, isRefused } = clientOf(process, line, optionOf(line, "d", "dbname"))
+  const error = isRefused || (yield* connectTo(process, host, port, 3_000)).error
   const target = optionOf(line, "h", "host") ?? host.replace(/^localhost$/, "/var/run/postgresql")
   if (!hasOption(line, "q", "quiet"))
     yield* process.write(`${target}:${port} - ${error ? "no response" : "accepting connections"}\n`)

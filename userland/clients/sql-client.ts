@@ -20,6 +20,8 @@ export class SqlClient {
   readonly host: string
   readonly port: number
   login: SqlLogin
+  /** It uses TCP, but its server listens only on a Unix socket. */
+  isRefused = false
   readonly #session: ToolSession
 
   constructor(process: Process, dialect: Dialect, host: string, port: number, login: SqlLogin) {
@@ -33,6 +35,8 @@ export class SqlClient {
 
   /** An error without a code is the connection's. Undefined: the server is no simulated database. */
   *query(sql: string): Run<SqlOutcome | undefined> {
+    if (this.isRefused) return { results: [], database: "", error: { code: "", message: "Connection refused" } }
+
     let outcome = yield* this.#send(sql)
     while (outcome?.rest) {
       const { results, rest } = outcome

@@ -34,7 +34,7 @@ function builtinsOf(script: Process, onFailure: Builtin): ReadonlyMap<string, Bu
   return builtins.set("entrypoint_failed", onFailure)
 }
 
-function* interpret(script: Process, path: string): Run<number> {
+function* interpret(script: Process, path: string, onForgiven: () => void): Run<number> {
   const text = script.files.read(path)
   if (needsRealImage(text, script.env)) noteGap(script)
 
@@ -42,6 +42,7 @@ function* interpret(script: Process, path: string): Run<number> {
   const builtins = builtinsOf(script, function* ({ process, status }) {
     if (process !== script) return 0
     if (!hasGap(script)) throw new Exit(status)
+    onForgiven()
     const what = "whether a failed command also fails in the real image, which would stop it"
     return yield* fail(script, `${path}: not simulated: ${what}`, 0)
   })
@@ -69,8 +70,9 @@ export function* runInitScript(
   path: string,
   env: ReadonlyMap<string, string>,
   isIncomplete: boolean,
+  onForgiven: () => void = () => {},
 ): Run<number> {
-  const script = server.fork((child) => guarded(child, () => interpret(child, path)))
+  const script = server.fork((child) => guarded(child, () => interpret(child, path, onForgiven)))
   script.argv = ["bash", path]
   script.env.clear()
   for (const [name, value] of env) script.env.set(name, value)
@@ -78,6 +80,7 @@ export function* runInitScript(
 
   const exitCode = (yield* server.wait(script)) ?? 0
   if (exitCode === 0 || !hasGap(script)) return exitCode
+  onForgiven()
   warn(server, `whether ${path} also exits with ${exitCode} in the real image, which would stop it`)
   return 0
 }

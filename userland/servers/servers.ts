@@ -5,6 +5,7 @@ import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { hasStore, writeStore } from "../applications/mongo/store.ts"
 import type { Dialect } from "../applications/sql/catalog.ts"
 import { createCatalog, InitScripts, scripts } from "../applications/sql/database.ts"
+import { initialising } from "../applications/sql/server.ts"
 import { tool } from "../tools/tool.ts"
 import { httpd } from "./httpd.ts"
 import { runInitScript } from "./init-script.ts"
@@ -61,7 +62,10 @@ const sqlFirstStart = (dialect: Dialect): FirstStart =>
       if (name.endsWith(".sh")) {
         const path = `${scripts}/${name}`
         yield* announceScript(process, path)
-        const exitCode = yield* runInitScript(process, path, scriptEnv(process, dialect), all.isIncomplete)
+        const env = scriptEnv(process, dialect)
+        initialising.add(process.kernel)
+        const exitCode = yield* runInitScript(process, path, env, all.isIncomplete, () => all.skip(name))
+        initialising.delete(process.kernel)
         if (exitCode) return exitCode
         all.isIncomplete = true
         continue

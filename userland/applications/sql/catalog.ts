@@ -66,6 +66,8 @@ export interface Catalog {
   readonly format: 1
   users: ReadonlyArray<{ readonly name: string; readonly password: string }>
   databases: ReadonlyArray<Database>
+  /** The tables, databases and users in statements that init scripts have skipped. */
+  skipped?: ReadonlyArray<string>
 }
 
 /** What a transaction has done to a table: changed its rows, or created, altered or dropped it. */
@@ -167,6 +169,7 @@ const postgresErrors = {
   hasTable: '42P07 relation "%" already exists',
   hasColumn: '42701 column "%" specified more than once',
   noColumn: '42703 column "%" does not exist',
+  hasUser: '42710 role "%" already exists',
   noType: '42704 type "%" does not exist',
   noSetting: '42704 unrecognized configuration parameter "%"',
   ambiguous: '42702 column reference "%" is ambiguous',
@@ -200,7 +203,7 @@ const postgresErrors = {
 
 type ErrorKind = keyof typeof postgresErrors
 
-type OnlyInPostgres = "aborted" | "ungrouped" | "zero" | "noType" | "noSetting"
+type OnlyInPostgres = "aborted" | "ungrouped" | "zero" | "hasUser" | "noType" | "noSetting"
 
 const mysqlErrors: Readonly<Record<Exclude<ErrorKind, OnlyInPostgres>, string>> = {
   syntax: "1064 (42000) You have an error in your SQL syntax near '%'",

@@ -6,6 +6,7 @@ import { SqlError, warn } from "./catalog.ts"
 import { withInserts } from "./copy.ts"
 import { checkSyntax, type Syntax } from "./grammar.ts"
 import { LockWait } from "./locks.ts"
+import { noteSkipped, skippedReads, withSkipped } from "./skipped.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
 import { abort, endTransaction, executeInTransaction } from "./transactions.ts"
 
@@ -83,7 +84,7 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 }
 
 /** Errors that a real server has too, unless something before them was not simulated. */
-const certain = /^(42P0[147]|3D000|4270[14]|1060|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
+const certain = /^(42P0[147]|3D000|4270[14]|42710|1060|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
 
 /** Our own parser knows just a part of SQL. Of its errors, only a last comma, a missing semicolon and a misspelt verb are certain. */
 function isCertain({ code, message, isFromGrammar }: SqlFailure, sql: string): boolean {
@@ -115,11 +116,12 @@ export function isExactOutcome(sql: string, { error, warnings = [], database }: 
 }
 
 /** The commands of psql that a script may have. */
-const connect = /^\\c(?:onnect)? +([^\s;]+)/gm
+const connect = /^\\c(?:onnect)? +(["']?)(\w[\w.-]*|(?<=["'])[\w .-]+)\1(?: +[\w"-]+)?[ \t;]*$/gm
 const restrict = /^\\(un)?restrict .*/gm
 
 /** Clauses that name roles, tables or columns which the simulation does not look up. */
-const withUncheckedNames = /^[ \t]*(grant|comment on|create index|analyze|vacuum)\b|\b(owner to|references)\b/im
+const withUncheckedNames =
+  /^[ \t]*(grant|comment on|create index|analyze|vacuum)\b|\b(owner to|references|owner(?<=create database\s[^(]{1,200}))\b/im
 
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
@@ -152,7 +154,10 @@ export class InitScripts {
 
     // The statements before a syntax error take effect, and a restart on the same volume finds them.
     const wrong = syntax?.state === "invalid" ? syntax : undefined
-    const plain = text.slice(0, wrong?.offset).replace(connect, "use $1;").replace(restrict, "")
+    const plain = text
+      .slice(0, wrong?.offset)
+      .replace(connect, dialect === "postgres" ? 'use "$2";' : "use $2;")
+      .replace(restrict, "")
     let isRight = true
     for (const sql of wrong ? splitStatements(plain, dialect).whole : statementsOf(plain, dialect)) {
       session.work = 0
@@ -170,10 +175,20 @@ export class InitScripts {
       if (!isRight) break
       this.isIncomplete = true
       endTransaction(session, "COMMIT")
+      noteSkipped(session.catalog, sql)
     }
     keep(host.files, catalogPath(host, dialect), session.catalog)
     if (wrong && isRight) this.log.push(`${name}: ERROR:  ${wrong.message}`)
     return isRight && !wrong
+  }
+
+  /** Notes that a shell script has failed for what may be a gap, so that any of its statements may be missing. */
+  skip(name: string): void {
+    const { files } = this.#host
+    const entry = files.find(`${scripts}/${name}`)
+    const catalog = catalogOf(this.#host, this.#dialect)
+    if (entry?.type === "file") noteSkipped(catalog, entry.data)
+    keep(files, catalogPath(this.#host, this.#dialect), catalog)
   }
 
   /** Also logs what stays unchecked. */
@@ -302,7 +317,7 @@ export function runSql(
   for (let at = 0; at < statements.length && !error && !rest; at++) {
     try {
       const result = attempt(statements[at] ?? "", session)
-      if (result && "code" in result) error = result
+      if (result && "code" in result) error = withSkipped(session.catalog, result)
       else if (result) results.push(result)
       host.locks?.endStatement()
 
@@ -322,6 +337,8 @@ export function runSql(
   if (hasChanged || /\b(setval|insert)\b/i.test(sql)) keep(host.files, catalogPath(host, dialect), session.catalog)
   const warnings = [...session.warnings]
   for (const text of warnings) host.log?.(`WARNING:  ${text}`)
+  // Only for the client: the log has already named the skipped statements.
+  if (!error) warnings.push(...skippedReads(session.catalog, sql))
   return { results, connection, warnings, database: session.database, ...(error && { error }), ...(rest && { rest }) }
 }
 
@@ -344,11 +361,12 @@ export function loginError(
   dialect: Dialect,
   { user, password, database }: SqlLogin,
 ): SqlFailure | undefined {
-  const { users, databases } = catalogOf(host, dialect)
+  const catalog = catalogOf(host, dialect)
+  const { users, databases } = catalog
   const found = users.find(({ name }) => name === user)
   const isTrusted = password === undefined || host.env.get("POSTGRES_HOST_AUTH_METHOD") === "trust"
-  if (!isTrusted && found?.password !== password) return new SqlError("password", user).in(dialect)
-  if (found === undefined) return new SqlError("noUser", user).in(dialect)
+  if (!found) return withSkipped(catalog, new SqlError(isTrusted ? "noUser" : "password", user).in(dialect))
+  if (!isTrusted && found.password !== password) return new SqlError("password", user).in(dialect)
   const isThere = database === "" || databases.some(({ name }) => name === database)
-  return isThere ? undefined : new SqlError("noDatabase", database).in(dialect)
+  return isThere ? undefined : withSkipped(catalog, new SqlError("noDatabase", database).in(dialect))
 }

@@ -1,4 +1,5 @@
 // Decides whether a real PostgreSQL would refuse a text for its syntax.
+import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import { wasm } from "../../runtimes/wasm/coroutine.ts"
 import { createPostgresParser, type ParseError } from "./postgres-parser.ts"
 
@@ -25,6 +26,8 @@ let parser: ReturnType<typeof createPostgresParser> | undefined
 export function checkSyntax(sql: string, source: SqlSource, version: string): Syntax {
   if (sql.trim() === "") return { state: "valid" }
   if (sql.length > length_max) return { state: "unchecked" }
+  // Whether a server takes other bytes than UTF-8 depends on its encoding, and on the client's.
+  if (/[\x80-\xff]/.test(sql) && bytesOf(textOf(sql)) !== sql) return { state: "unchecked" }
 
   let error: ParseError | undefined
   try {

@@ -1,9 +1,13 @@
 import { type AppHost, type Application, text } from "../../../machine/engine/application.ts"
 import type { Server } from "../../../machine/engine/sandbox.ts"
 import { OpenFile } from "../../../machine/kernel/open-file.ts"
+import type { Process } from "../../../machine/kernel/process.ts"
 import type { Dialect, SqlConnection } from "./catalog.ts"
 import { loginError, runSql, type SqlLogin, type SqlOutcome } from "./database.ts"
 import { ClientLocks, lockTableOf } from "./locks.ts"
+
+/** The containers in which an init script runs. Until it ends, Postgres listens only on its Unix socket. */
+export const initialising = new WeakSet<Process["kernel"]>()
 
 /** It has a blank, so that no HTTP request has it. */
 const methodOf = (dialect: Dialect): string => `SQL ${dialect}`

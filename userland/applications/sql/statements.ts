@@ -40,6 +40,13 @@ function setUser(tokens: Tokens, session: SqlSession): undefined {
   tokens.skipTo()
 }
 
+function createUser(tokens: Tokens, session: SqlSession): undefined {
+  const name = tokens.next?.value
+  if (session.dialect === "postgres" && session.catalog.users.some((user) => user.name === name))
+    throw new SqlError("hasUser", name)
+  setUser(tokens, session)
+}
+
 /** For pg_dump and mysqldump: the statements that make the tables again. */
 function dump(_: Tokens, session: SqlSession): Relation {
   const isMysql = session.dialect === "mysql"
@@ -112,8 +119,8 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
     if (session.dialect === "postgres") throw new SqlError("unsupported", "DROP SCHEMA")
     dropDatabase(tokens, session)
   },
-  "create user": setUser,
-  "create role": setUser,
+  "create user": createUser,
+  "create role": createUser,
   "alter user": setUser,
   "alter role": setUser,
   describe: showColumns,
@@ -149,6 +156,9 @@ export function execute(tokens: Tokens, session: SqlSession): Relation {
   }
   if (session.dialect === "postgres" && (words === "show tables" || words === "show databases"))
     throw new SqlError("noSetting", words.replace("show ", ""))
+  // Every dump of PostgreSQL 17 starts with this setting, which older servers lack.
+  if (words === "set" && tokens.sees("transaction_timeout") && /^PostgreSQL (9|1[0-6])\b/.test(session.version))
+    throw new SqlError("noSetting", "transaction_timeout")
   if (!Object.hasOwn(statements, words)) {
     tokens.skipTo()
     if (!harmless.test(tokens.since(0))) warn(session, `${tokens.since(0).slice(0, 80)} has no effect`)
