@@ -108,7 +108,7 @@ async function report(
   }
 
   const { namePlaceholders } = await import("./placeholders.ts")
-  if (verdict === "converged") await ifAnswered(namePlaceholders(cli, stack))
+  if (verdict === "converged" || verdict === "timed out") await ifAnswered(namePlaceholders(cli, stack))
   const count = `${followed.length - unwell.length} of ${followed.length}`
   cli.out(linesOf([`stack ${stack}: ${verdict} (${count} services converged)`]))
   if (verdict === "interrupted" || verdict === "timed out" || verdict === "unknown")

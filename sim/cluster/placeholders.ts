@@ -1,6 +1,6 @@
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import { baseOf, isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
-import { isNotice } from "../../machine/engine/gaps.ts"
+import { gapOfCheck, isNotice } from "../../machine/engine/gaps.ts"
 import { isHostFolder } from "../../machine/engine/policy.ts"
 import { serverCommand } from "../../machine/engine/program.ts"
 import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
@@ -88,8 +88,13 @@ function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Gen
   const unchecked = uncheckedOptions(container).join(", ")
   if (unchecked) yield `whether ${originOf(image)} starts with ${unchecked} is not simulated`
 
+  // During its start period, a task can fail its checks for longer than a deploy waits.
+  const check = engine.healthLog(Id).at(-1)
+  const gap = check?.ExitCode ? gapOfCheck(check.Output) : undefined
+  if (gap) yield `the simulation cannot judge its health check: ${gap}`
+
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
-  const output = [...engine.logs(Id, {}).map(({ data }) => data), engine.healthLog(Id).at(-1)?.Output ?? ""]
+  const output = [...engine.logs(Id, {}).map(({ data }) => data), check?.Output ?? ""]
   for (const line of output.flatMap((text) => text.split("\n")))
-    if (isNotice(line) || line.includes(".sql: ERROR")) yield line
+    if (line !== gap && (isNotice(line) || line.includes(".sql: ERROR"))) yield line
 }

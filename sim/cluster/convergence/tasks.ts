@@ -2,6 +2,7 @@ import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isUp, type SimulatedContainer } from "../../../machine/engine/container.ts"
+import { gapOfCheck } from "../../../machine/engine/gaps.ts"
 import type { Host } from "../host.ts"
 
 /** Characters of a health check's output that a message quotes. */
@@ -26,6 +27,9 @@ export function containerRuns(host: Host, task: Task): boolean {
 export function lastFailedCheck(host: Host, task: Task): string | undefined {
   const last = host.engine.healthLog(task.Status.ContainerStatus?.ContainerID ?? "").at(-1)
   if (last === undefined || last.ExitCode === 0) return undefined
+  const gap = gapOfCheck(last.Output)
+  if (gap) return `has a health check that the simulation cannot judge: ${shownLine(gap.slice(0, quoted_max))}`
+
   const output = shownLine(last.Output.trim().slice(0, quoted_max))
   return `fails its health check (exit code ${last.ExitCode}${output && `: ${output}`})`
 }

@@ -76,6 +76,8 @@ def report(error):
     lists = [path for site in setup["sites"] if os.path.isfile(path := site + "/.not-installed")]
     if isinstance(error, ImportError) and lists:
         print("note: the simulation could not install", ", ".join(open(lists[0]).read().split()), file=sys.stderr)
+    elif str(error).startswith("'NoneType' object has no attribute"):
+        pass  # None lacks it in CPython too.
     elif isinstance(error, (ImportError, AttributeError, SyntaxError, NotImplementedError)) or "argument" in str(error):
         print(LIMITS, file=sys.stderr)
     return 130 if isinstance(error, KeyboardInterrupt) else 1
