@@ -1,10 +1,11 @@
 // Small stacks whose outcome is recorded on a real engine, and compared with the simulation.
-import { mkdirSync, writeFileSync } from "node:fs"
+import { cpSync, mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 
 /** Compose keys, and two of our own. */
 interface Service {
   readonly [key: string]: unknown
+  readonly deploy?: { readonly replicas?: number }
   /** Texts by their path in the container. They become configs. */
   readonly files?: Readonly<Record<string, string>>
   /** The container's port that is published. */
@@ -12,6 +13,16 @@ interface Service {
 }
 
 export type Stack = Readonly<Record<string, Service>>
+
+export interface Sample {
+  readonly name: string
+  readonly services: Stack
+  /** The published port. */
+  readonly port: number | undefined
+  readonly isCorrect: boolean
+  /** If it brings its own files: their folder, and the compose file's sections besides `services`. */
+  readonly project?: { readonly folder: string; readonly sections: object }
+}
 
 export interface Outcome {
   readonly verdict: "runs" | "fails"
@@ -131,16 +142,21 @@ export const correct: Readonly<Record<string, Stack>> = {
   "late-listener": { app: node(`setTimeout(() => ${serve("3000")}, 3000)`, { target: 3000 }) },
 }
 
-export const stacks = Object.entries({ ...mistakes, ...correct }).map(([name, services], index) => ({
+export const stacks = Object.entries({ ...mistakes, ...correct }).map<Sample>(([name, services], index) => ({
   name,
   services,
   port: Object.values(services).some(({ target }) => target) ? 8000 + index : undefined,
+  isCorrect: name in correct,
 }))
 
+export const taskCount = (services: Stack): number =>
+  Object.values(services).reduce((sum, { deploy }) => sum + (deploy?.replicas ?? 1), 0)
+
 /** Writes a stack's files into a folder of its name. Returns the path of the compose file. */
-export function writeStack(parent: string, { name, services, port }: (typeof stacks)[number]): string {
+export function writeStack(parent: string, { name, services, port, project }: Sample): string {
   const folder = join(parent, name)
   mkdirSync(folder, { recursive: true })
+  if (project) cpSync(project.folder, folder, { recursive: true })
 
   const configs: Record<string, { readonly file: string }> = {}
   const addConfig = ([target, text]: readonly [string, string]): object => {
@@ -160,7 +176,8 @@ export function writeStack(parent: string, { name, services, port }: (typeof sta
   ])
 
   const path = join(folder, "stack.json")
-  writeFileSync(path, JSON.stringify({ version: "3.9", services: Object.fromEntries(entries), configs }))
+  const file = { version: "3.9", services: Object.fromEntries(entries), configs, ...project?.sections }
+  writeFileSync(path, JSON.stringify(file))
   return path
 }
 

@@ -5,7 +5,8 @@ import { afterAll, expect, it } from "vitest"
 import { formatRequest, parseResponse } from "../../../machine/http/message.ts"
 import { publishedTasks } from "../../../sim/cluster/published-tasks.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { correct, describeAnswer, type Outcome, stacks, writeStack } from "../../../testbed/fidelity/stacks.ts"
+import { blindStacks } from "../../../testbed/fidelity/blind-stacks.ts"
+import { describeAnswer, type Outcome, stacks, taskCount, writeStack } from "../../../testbed/fidelity/stacks.ts"
 
 const recorded: Readonly<Record<string, Outcome>> = JSON.parse(readFileSync("testbed/fidelity/recorded.json", "utf8"))
 
@@ -14,6 +15,18 @@ const unknowable: Readonly<Record<string, string>> = {
   "missing-host-folder": "/srv/missing-site is assumed to exist",
   "misspelt-redis-option": "not simulated: the settings --apendonly",
   "host-folder": "answers every request with a test page",
+  "nginx-misspelt-variable": "not simulated: the variable $remote_address",
+  "nginx-without-capabilities": "whether nginx starts with cap_drop",
+  "nginx-zone-not-declared": 'not simulated: "limit_req zone=visitors',
+  "postgres-unit-in-lower-case": "not simulated: the settings max_connections, shared_buffers",
+  "redis-unknown-policy": "not simulated: the settings --maxmemory, --maxmemory-policy",
+}
+
+/** The correct stacks that fail for a gap in the simulation. */
+const unjudged: Readonly<Record<string, RegExp>> = {
+  "postgres-audit-trigger": /cannot judge.*what an init script does to audit/,
+  "postgres-partitions-and-copy": /cannot judge.*what an init script does to metrics/,
+  "redis-with-a-replica": /cannot judge.*INFO/,
 }
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-fidelity-"))
@@ -35,15 +48,21 @@ function answerAt(cluster: Cluster, port: number): string {
   return describeAnswer(status, body)
 }
 
-it.each(stacks)("$name ends as on a real engine, or the simulation says that it cannot know", (stack) => {
-  const { name, services, port } = stack
+const samples = [...stacks, ...blindStacks]
+
+it.each(samples)("$name ends as on a real engine, or the simulation says that it cannot know", (stack) => {
+  const { name, services, port, isCorrect } = stack
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 0, strict: true })
   cluster.deploy({ path: writeStack(folder, stack) }, name)
   cluster.run("60s")
-  const runs = cluster.running().length === Object.keys(services).length
+  const runs = cluster.running().length === taskCount(services)
   const outcome = { verdict: runs ? "runs" : "fails", ...(runs && port && { answer: answerAt(cluster, port) }) }
 
-  if (name in correct) expect([recorded[name]?.verdict, outcome.verdict]).toEqual(["runs", "runs"])
+  if (name in unjudged) expect(() => cluster.converge()).toThrow(unjudged[name])
+  else if (!runs) expect(() => cluster.converge()).not.toThrow("cannot judge")
+  if (isCorrect) expect([recorded[name]?.verdict, runs]).toEqual(["runs", !(name in unjudged)])
+  if (name in unjudged) return
+
   if (name in unknowable)
     expect(
       cluster
@@ -55,6 +74,6 @@ it.each(stacks)("$name ends as on a real engine, or the simulation says that it 
 })
 
 it("the manual states the result", () => {
-  const agreeing = stacks.length - Object.keys(unknowable).length
-  expect(readFileSync("docs/containers.md", "utf8")).toContain(`agrees on ${agreeing} of ${stacks.length}`)
+  const agreeing = samples.length - Object.keys({ ...unknowable, ...unjudged }).length
+  expect(readFileSync("docs/containers.md", "utf8")).toContain(`agrees on ${agreeing} of ${samples.length}`)
 })
