@@ -1,5 +1,4 @@
 import * as api from "../../client/api/index.ts"
-import { engineNow } from "../../client/engine-client.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { lastLogLines } from "../../client/problems/last-lines.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
@@ -27,9 +26,9 @@ export async function explain(cli: Cli, followed: Followed): Promise<string> {
     return head(cause ?? followed.reason) + (await logOf(cli, task?.NodeID ? task.ID : undefined))
   }
 
-  let text = head(first.Cause) + (await bodyOf(cli, first))
+  let text = head(followed.reason)
   // A rollback of the service and of its release tell of the same crash.
-  for (const problem of others.filter(({ Kind }) => Kind !== "release"))
+  for (const problem of [first, ...others.filter(({ Kind }) => Kind !== "release")])
     text += `${shownLine(problem.Cause)}\n${await bodyOf(cli, problem)}`
   return text
 }
@@ -55,7 +54,8 @@ async function diagnoseHere(cli: Cli, { id, name }: Followed): Promise<ReadonlyA
   ])
   const ids = new Set(current.map(({ ID }) => ID))
   const services = [service, ...all.filter(({ ID }) => ID !== id)]
-  const problems = problemsInLists({ nodes, services, tasks }, engineNow(cli), ({ ID }) => ids.has(ID))
+  // The client's clock may differ from the cluster's, and what counts is the time of this change.
+  const problems = problemsInLists({ nodes, services, tasks }, Date.parse(service.UpdatedAt), ({ ID }) => ids.has(ID))
   return problems.filter(({ Services }) => Services.includes(name))
 }
 

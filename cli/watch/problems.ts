@@ -81,7 +81,7 @@ export function problemsList(
   for (const form of [brief, full]) {
     for (const row of inOrder) {
       const lines = linesOf(row.problem, form, width, glyphs)
-      if (lines.length - row.lines.length > spare) continue
+      if (lines.length - row.lines.length > spare) break
       spare -= lines.length - row.lines.length
       row.lines = lines
     }

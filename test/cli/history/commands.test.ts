@@ -48,14 +48,18 @@ describe("a deploy", () => {
     const cause = /shop_web.1 .* because it failed its health check on \w+: no \\u001b\[2J page/
     expect(exitCode).toBe(5)
     expect(stdout.split("\n").filter((line) => cause.test(line))).toHaveLength(1)
-    expect(stderr).toMatch(/^shop_web: timed out: shop_web keeps failing: .*health check on \w+: no \\u001b\[2J page/m)
+    expect(stderr).toMatch(
+      /^shop_web: timed out.*\nshop_web keeps failing: .*health check on \w+: no \\u001b\[2J page/m,
+    )
     await run("stack rm shop")
   })
 
   it("starts a timeout without a failure with the task that is stuck", async () => {
     const file = "services: { web: { image: nginx, deploy: { placement: { constraints: [node.labels.a == b] } } } }"
     const { stderr } = await run("stack deploy -c - --timeout 5s stuck", file)
-    expect(stderr).toMatch(/^stuck_web: timed out: stuck_web has no node: none meets the constraint node.labels.a==b/m)
+    expect(stderr).toMatch(
+      /^stuck_web: timed out.*\nstuck_web has no node: none meets the constraint node.labels.a==b/m,
+    )
   })
 })
 

@@ -61,7 +61,7 @@ describe("depends_on with --compat spec", () => {
     await world.deploy(shop())
     const failed = await world.deploy(shop({ release: 2, exit: 7 }))
     expect(failed.code).toBe(2)
-    expect(failed.text).toMatch(/shop_migrate.*exit code 7.*\n {2}\| table users is locked\n/)
+    expect(failed.text).toMatch(/shop_migrate.*exit code 7.*\n.*shop_app is waiting.*\n {2}\| table users is locked\n/)
     expect(failed.text).toContain("shop_app: paused: waiting for shop_migrate to complete, but it failed\n")
     expect((await world.run("stack", "ps", "shop")).text).toContain("shop_app is waiting for shop_migrate")
     cluster.act({

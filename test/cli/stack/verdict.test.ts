@@ -26,13 +26,19 @@ const web = {
 const task = (State: string, more: object = {}) => ({
   ID: "task-id",
   ServiceID: "web-id",
+  Spec: web.Spec.TaskTemplate,
   Slot: 1,
   NodeID: "node-id",
   DesiredState: "running",
   Status: { State, Timestamp: "2026-01-01T00:00:00Z", ...more },
 })
 
-const node = { ID: "node-id", Status: { State: "ready" }, Description: { Hostname: "worker1" } }
+const node = {
+  ID: "node-id",
+  Spec: { Availability: "active" },
+  Status: { State: "ready" },
+  Description: { Hostname: "worker1" },
+}
 
 const cluster = (service: object, tasks: ReadonlyArray<object>, more: Routes = {}): Routes => ({
   "GET /info": { body: { Swarm: { ControlAvailable: true } } },

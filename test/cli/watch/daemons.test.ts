@@ -58,6 +58,21 @@ describe("the screen on three real managers", () => {
     io.keyboard.write("1")
   })
 
+  it("shows the last log line of a crash, without the task's secret", async () => {
+    const { ID: SecretID } = await api.createSecret(engine(0), { body: { Name: "key", Data: btoa("hunter22") } })
+    const Secrets = [{ SecretID, SecretName: "key", File: { Name: "key", UID: "0", GID: "0", Mode: 0o444 } }]
+    const ContainerSpec = {
+      Image: "busybox",
+      Command: ["sh", "-c", "echo bad key $(cat /run/secrets/key); exit 1"],
+      Secrets,
+    }
+    await api.createService(engine(0), { body: { Name: "api", TaskTemplate: { ContainerSpec } } })
+    await shows(/▸✗ api .* exited with code 1/, "last log line: bad key ***")
+
+    await engine(0).delete("/services/api")
+    await shows("✓ healthy")
+  })
+
   it("goes on with another manager when the watched one dies, and sends commands there", async () => {
     await world.machines[0]?.crash()
     await shows(/via machine[12]/, /machine[12] +leader ◆/)

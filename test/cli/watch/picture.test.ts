@@ -16,7 +16,16 @@ const text = (
   options: PictureOptions = { unicode: true, hint },
 ) => picture(status, { columns, rows }, options).map(plainText)
 
-const lineWith = (lines: ReadonlyArray<string>, part: string) => lines.find((line) => line.includes(part)) ?? ""
+/** In the tables, which come after the problems. */
+const lineWith = (lines: ReadonlyArray<string>, part: string) =>
+  lines
+    .slice(
+      Math.max(
+        0,
+        lines.findIndex((line) => line.includes("MANAGERS")),
+      ),
+    )
+    .find((line) => line.includes(part)) ?? ""
 
 describe("the picture of the voting app", () => {
   for (const [columns, rows] of [
@@ -114,7 +123,8 @@ describe("what the picture tells", () => {
       { ...task("job", 0, "worker2", "failed", { desired: "shutdown", Err: "exit 3" }), JobIteration: { Index: 1 } },
     ]
     const lines = text(votingApp({ services, tasks }), 120, 30)
-    expect(lineWith(lines, "not restarted: exit 3")).toContain("0/1")
+    expect(lines.join("\n")).toMatch(/not restarted: .*exit 3/)
+    expect(lineWith(lines, "not restarted")).toContain("0/1")
     expect(lineWith(lines, "worker1 ")).not.toContain("job.0")
   })
 

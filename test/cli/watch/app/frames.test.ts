@@ -47,12 +47,13 @@ describe("the screen", () => {
   for (const [name, keys] of [
     ["help", ["?"]],
     ["service-tasks", ["3", "G", "k", "k", "enter"]],
-    ["node-tasks", ["1", "j", "j", "j", "enter"]],
+    ["node-tasks", ["1", "left", "j", "j", "j", "enter"]],
     ["yaml", ["3", "G", "y"]],
     ["describe", ["3", "G", "enter", "d"]],
     ["filter", ["4", "/", "r", "a", "f", "t"]],
     ["palette", [":", "d", "r", "tab"]],
-    ["confirm", ["D"]],
+    ["confirm", ["left", "D"]],
+    ["problem", ["enter"]],
   ] as const) {
     it(`shows ${name} as it did`, async () => {
       const state = press(opening({ size: { columns: 80, rows: 24 }, unicode: true, status: troubled() }), keys)

@@ -9,9 +9,10 @@ import { largeCluster, manager, votingApp } from "../fixture.ts"
 import { press, troubled } from "./screen.ts"
 
 const size = { columns: 80, rows: 24 }
-const start = (): State => opening({ size, unicode: true, status: troubled() })
+/** Without the list of problems, so that the cursor starts on the first node. */
+const start = (): State => opening({ size, unicode: true, status: { ...troubled(), problems: [] } })
 const real = (): State => {
-  const { simulation: _, ...status } = troubled()
+  const { simulation: _, ...status } = start().status
   return opening({ size, unicode: true, status })
 }
 
@@ -49,6 +50,17 @@ describe("moving about", () => {
     expect(name(press(start(), ["G", "j"]))).toBe("voting_vote")
     expect(name(press(start(), ["right"]))).toBe("voting_vote")
     expect(name(press(start(), ["right", "left"]))).toBe("manager1")
+  })
+
+  it("the cursor starts on the worst problem, whose keys act on its subject", () => {
+    const state = opening({ size, unicode: true, status: troubled() })
+    expect(name(state)).toMatch(/^voting_worker has failed/)
+    expect(effectsOf(state, "R")).toMatchObject([{ change: { type: "restart", name: "voting_worker" } }])
+    expect(effectsOf(state, "G", "D")).toMatchObject([{ change: { to: "drain", name: "worker3" } }])
+    expect(name(press(state, ["G", "j"]))).toBe("manager1")
+
+    const row = render(state).findIndex((line) => plainText(line).includes("● manager2"))
+    expect(name(reduce(state, { type: "click", column: 5, row }).state)).toBe("manager2")
   })
 
   it("g and G go to the ends of a list, and no key goes beyond", () => {

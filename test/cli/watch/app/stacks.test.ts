@@ -15,7 +15,8 @@ async function releases(...minors: ReadonlyArray<number>): Promise<Checkout> {
 
 function propose(shop: Checkout, keys: ReadonlyArray<string>) {
   const { prompt } = press(stacksScreen(shop), ["1", "0", ...keys, "U"])
-  return prepareChange(shop.engine(), prompt?.type === "change" ? prompt.change : expect.fail("nothing is asked"))
+  const change = prompt?.type === "change" ? prompt.change : undefined
+  return prepareChange(shop.engine(), change?.type === "stack rollback" ? change : expect.fail("nothing is asked"))
 }
 
 it.each([

@@ -61,7 +61,7 @@ describe("why a task was replaced", () => {
     cluster.run("60s")
     const lines = why(cluster, "s_web")
     expect(lines[0]).toBe("s_web has 0 of 1 task running")
-    expect(lines[1]).toMatch(
+    expect(lines.find((line) => line.startsWith("s_web.1"))).toMatch(
       /failed its health check on \w+: no login with \*\*\* at pg:\/\/me:\*\*\*@db \(\d+ times\)$/,
     )
     expect(history(cluster, "s_web")).toHaveLength(2)
