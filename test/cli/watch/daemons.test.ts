@@ -59,7 +59,9 @@ describe("the screen on three real managers", () => {
   })
 
   it("shows the last log line of a crash, without the task's secret", async () => {
-    const { ID: SecretID } = await api.createSecret(engine(0), { body: { Name: "key", Data: btoa("hunter22") } })
+    const { ID: SecretID } = await engine(0).post<{ ID: string }>("/secrets/create", {
+      body: { Name: "key", Data: btoa("hunter22") },
+    })
     const Secrets = [{ SecretID, SecretName: "key", File: { Name: "key", UID: "0", GID: "0", Mode: 0o444 } }]
     const ContainerSpec = {
       Image: "busybox",

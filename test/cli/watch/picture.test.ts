@@ -80,10 +80,10 @@ describe("what the picture tells", () => {
 
   it("shows tasks without a node with their reason, joined where it is the same", () => {
     const waiting = [1, 2, 3, 4, 5].map((slot) => task("vote", slot, undefined, "pending", { Err: "no suitable node" }))
-    const lines = text(votingApp({ tasks: [...waiting.slice(0, 2), task("db", 1, undefined, "new")] }), 100, 30)
+    const lines = text(votingApp({ tasks: [...waiting.slice(0, 2), task("db", 1, undefined, "new")] }), 100, 60)
     expect(lineWith(lines, "no suitable node")).toContain("vote.1,2  no suitable node")
     expect(lineWith(lines, "db.1")).toContain("◌ db.1  new")
-    expect(lineWith(text(votingApp({ tasks: waiting }), 100, 30), "no suitable")).toContain("vote ×5")
+    expect(lineWith(text(votingApp({ tasks: waiting }), 100, 60), "no suitable")).toContain("vote ×5")
   })
 
   it("keeps a failure in sight until something runs in its place again", () => {
