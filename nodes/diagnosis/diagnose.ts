@@ -9,7 +9,7 @@ import { nodeProblems } from "./nodes.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
 import { examineService } from "./services.ts"
-import { splitGroups, volumeProblems } from "./volumes.ts"
+import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
  * What is wrong with a cluster, root causes first. Every view of problems shows this list. It is empty while tasks merely
@@ -17,7 +17,7 @@ import { splitGroups, volumeProblems } from "./volumes.ts"
  */
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)
-  const findings: Array<Finding> = []
+  const findings: Array<Finding> = [...dataOnLostNodes(facts)]
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
     yield

@@ -15,7 +15,7 @@ import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
 import { reasonOfSurplus, replicaAdvice } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { commandLine, type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Finding, isLost, isOpen, named, ofService } from "./facts.ts"
+import { about, type ClusterFacts, type Consequence, type Finding, isLost, isOpen, named, ofService } from "./facts.ts"
 
 /** Services that run without their data, and moves that get no further. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
@@ -29,6 +29,15 @@ export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem
     ...stuckMove(volume),
   ])
 }
+
+/** A lost node is the root cause for the services that have started elsewhere without their data. */
+export const dataOnLostNodes = (facts: ClusterFacts): ReadonlyArray<Consequence> =>
+  facts.reader.find("volumes", "state", "left").flatMap(({ ID, Users }) =>
+    Users.flatMap(({ Service, DataOn }) => {
+      if (DataOn === undefined || !isLost(facts, DataOn) || !serviceNamed(facts.reader, Service)) return []
+      return { nodeId: DataOn, service: Service, text: `it has the data of ${Service}, in volume ${ID}` }
+    }),
+  )
 
 function stuckMove({ Name, Move, Status, Services }: ShownVolume): ReadonlyArray<Problem> {
   if (!Move || !(Move.IsStuck || (Move.State === "waiting" && Move.Failures > 0))) return []

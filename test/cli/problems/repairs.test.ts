@@ -51,6 +51,7 @@ const incidents: Readonly<Record<string, (world: Troubled) => Promise<string>>> 
     world.shell("app", "echo row > /data/table")
     const { home } = world
     await switchHost(world, "crash", home)
+    expect(world.problems.map(({ Kind }) => Kind)).toEqual(["node", "volume"])
     expect(world.commands).toEqual([`drydock machine start ${home}`])
     await switchHost(world, "start", home)
     return `drydock volume use shop_data ${home}`
