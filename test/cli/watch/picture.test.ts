@@ -16,7 +16,16 @@ const text = (
   options: PictureOptions = { unicode: true, hint },
 ) => picture(status, { columns, rows }, options).map(plainText)
 
-const lineWith = (lines: ReadonlyArray<string>, part: string) => lines.find((line) => line.includes(part)) ?? ""
+/** In the tables, which come after the problems. */
+const lineWith = (lines: ReadonlyArray<string>, part: string) =>
+  lines
+    .slice(
+      Math.max(
+        0,
+        lines.findIndex((line) => line.includes("MANAGERS")),
+      ),
+    )
+    .find((line) => line.includes(part)) ?? ""
 
 describe("the picture of the voting app", () => {
   for (const [columns, rows] of [
@@ -71,10 +80,10 @@ describe("what the picture tells", () => {
 
   it("shows tasks without a node with their reason, joined where it is the same", () => {
     const waiting = [1, 2, 3, 4, 5].map((slot) => task("vote", slot, undefined, "pending", { Err: "no suitable node" }))
-    const lines = text(votingApp({ tasks: [...waiting.slice(0, 2), task("db", 1, undefined, "new")] }), 100, 30)
+    const lines = text(votingApp({ tasks: [...waiting.slice(0, 2), task("db", 1, undefined, "new")] }), 100, 60)
     expect(lineWith(lines, "no suitable node")).toContain("vote.1,2  no suitable node")
     expect(lineWith(lines, "db.1")).toContain("◌ db.1  new")
-    expect(lineWith(text(votingApp({ tasks: waiting }), 100, 30), "no suitable")).toContain("vote ×5")
+    expect(lineWith(text(votingApp({ tasks: waiting }), 100, 60), "no suitable")).toContain("vote ×5")
   })
 
   it("keeps a failure in sight until something runs in its place again", () => {
@@ -114,7 +123,8 @@ describe("what the picture tells", () => {
       { ...task("job", 0, "worker2", "failed", { desired: "shutdown", Err: "exit 3" }), JobIteration: { Index: 1 } },
     ]
     const lines = text(votingApp({ services, tasks }), 120, 30)
-    expect(lineWith(lines, "not restarted: exit 3")).toContain("0/1")
+    expect(lines.join("\n")).toMatch(/not restarted: .*exit 3/)
+    expect(lineWith(lines, "not restarted")).toContain("0/1")
     expect(lineWith(lines, "worker1 ")).not.toContain("job.0")
   })
 
