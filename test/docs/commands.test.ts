@@ -4,12 +4,12 @@ import { type CommandEntry, type Group, isGroup } from "../../cli/table.ts"
 
 /** The commands and groups that docker lacks, with the page that explains each. */
 const guides: Readonly<Record<string, string>> = {
-  capacity: "planning.md#how-many-more-tasks-fit",
+  capacity: "history.md#how-many-more-tasks-fit",
   chaos: "reliability.md",
   daemon: "daemon.md",
   deploy: "projects.md",
   down: "daemon.md#try-it-on-one-host",
-  explain: "planning.md#why-is-my-task-pending",
+  explain: "history.md#why-is-my-task-pending",
   history: "history.md#what-changed",
   "install-plugins": "install.md#plugins-of-the-docker-command",
   machine: "servers.md",
@@ -17,11 +17,11 @@ const guides: Readonly<Record<string, string>> = {
   "network doctor": "networking.md#troubleshoot-a-network",
   "node drain": "maintenance.md#drain-a-node",
   "raft play": "raft.md",
-  rebalance: "planning.md#rebalance-tasks",
+  rebalance: "history.md#rebalance-tasks",
   rehearse: "rehearsal.md",
   sim: "terminal.md#break-a-simulated-cluster",
   snapshot: "rehearsal.md",
-  "stack diff": "planning.md#preview-a-change",
+  "stack diff": "history.md#preview-a-change",
   "stack history": "deploying.md",
   "stack logs": "deploying.md#read-the-logs",
   "stack rollback": "deploying.md#roll-back",

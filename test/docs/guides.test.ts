@@ -99,7 +99,6 @@ it.each([
   "history",
   "maintenance",
   "networking",
-  "planning",
   "rehearsal",
   "second-day",
   "shipped-images",
