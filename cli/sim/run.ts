@@ -114,7 +114,8 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     deploy(options.isDemo ? withSafeData(specs, workers) : specs, cli, ask)
   })
   yield* file ? Effect.catchDefect(preparing, (defect) => Effect.andThen(file.ifBroken, Effect.die(defect))) : preparing
-  const first = cluster.world.hosts[0]
+  // A snapshot may list a worker first.
+  const first = cluster.world.managers[0] ?? cluster.world.hosts[0]
   const host = (first && servers.hostOf(first)) ?? ""
   const pump = yield* Effect.forkScoped(paced.pump)
   yield* servePublishedPorts(paced, (port, reason) =>

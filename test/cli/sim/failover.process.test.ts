@@ -1,4 +1,7 @@
 import { spawn } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { processContext } from "../../../cli/process.ts"
 import { main as run } from "../../../cli/run.ts"
@@ -10,7 +13,7 @@ import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
 /** Starts a simulation. Returns the address that it prints, and the command for that address. */
 async function simulate(...flags: ReadonlyArray<string>) {
   mustBeBuilt()
-  const child = spawn(process.execPath, [main, "sim", "--port=0", "--no-screen", "--seed=a", "--workers=1", ...flags])
+  const child = spawn(process.execPath, [main, "sim", "--port=0", "--no-screen", "--seed=a", ...flags])
   onTestFinished(() => void child.kill())
   let printed = ""
   child.stdout.on("data", (chunk) => {
@@ -31,16 +34,26 @@ async function simulate(...flags: ReadonlyArray<string>) {
 }
 
 it.each(["crash", "cut"])("a deploy finds a simulation's other managers after a %s of the named one", async (fault) => {
-  const { drydock } = await simulate()
+  const { drydock } = await simulate("--workers=1")
   await drydock(`machine ${fault} manager1`)
   const deployed = await drydock("stack deploy -d --resolve-image never -c examples/rolling-web.yml site")
   expect(deployed).toEqual({ code: 0, text: expect.stringContaining("continuing on") })
 })
 
 it("the demo's address serves the cluster to any client after its manager's crash, but not another host's containers", async () => {
-  const { host, drydock } = await simulate("--demo")
+  const { host, drydock } = await simulate("--workers=1", "--demo")
   await drydock("machine crash manager1")
   const engine = httpEngine(host, "test")
   expect(await api.listNodes(engine)).toHaveLength(4)
   await expect(api.listContainers(engine)).rejects.toThrow("manager1 is down")
+})
+
+it("a copy of a cluster whose snapshot lists a worker first prints a manager's address", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-like-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const snapshot = readFileSync("test/releases/0.6.0/snapshot.yml", "utf8")
+  const path = join(folder, "snapshot.yml")
+  writeFileSync(path, snapshot.replaceAll("role: worker", "role: manager").replace("role: manager", "role: worker"))
+  const { host } = await simulate("--like", path)
+  expect(await api.listNodes(httpEngine(host, "test"))).not.toEqual([])
 })
