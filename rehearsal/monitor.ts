@@ -8,6 +8,7 @@ import type { NetworkView } from "../nodes/network/view.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
 import type { Host } from "../sim/cluster/host.ts"
 import type { Simulation } from "../sim/cluster/simulation.ts"
+import { entryHosts } from "../sim/ports/entry.ts"
 import { isJob } from "./stack/profile.ts"
 
 /** A service from an instant on, until its next sample. */
@@ -115,7 +116,7 @@ export class Monitor {
   #sample(isAnew: boolean): void {
     this.#revision++
     const { world } = this.#cluster
-    const entries = entryHosts(this.#cluster)
+    const entries = entryHosts(world)
     if (isAnew) this.#works.clear()
     const isOtherWork = this.#noteWork(entries.map((host) => this.#workOf(host)))
     this.#noteViews(entries.map(({ view }) => view).filter((view) => view !== undefined))
@@ -243,17 +244,6 @@ function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): 
       const { desired, completed } = complete(conditionIn(store, service, Number.POSITIVE_INFINITY))
       return { service, desired: Math.max(0, desired - completed), running: counts.get(service.ID) ?? 0 }
     })
-}
-
-/** The nodes at which requests come in: those that are up and, while the network is cut, on the leader's side. */
-function entryHosts(cluster: Simulation): ReadonlyArray<Host> {
-  const { world } = cluster
-  const leader = world.leader()?.name
-  const isReached = ({ name }: Host): boolean =>
-    leader === undefined ||
-    name === leader ||
-    (world.network.connected(leader, name) && world.network.connected(name, leader))
-  return world.hosts.filter((host) => host.running && isReached(host))
 }
 
 /** Where requests to a service are balanced: on the ingress network if it publishes ports there, else on its first own. */

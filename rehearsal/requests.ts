@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../core/instant.ts"
+import { clientTimeout } from "../sim/ports/entry.ts"
 import type { Action } from "./action.ts"
 import type { ServiceLoad } from "./file/settings.ts"
 import type { Sample } from "./monitor.ts"
@@ -32,8 +33,6 @@ export interface Traffic {
 }
 
 const usual: ServiceLoad = { rate: 1, latency_ms: 20 }
-/** A client that waits longer gives up. */
-const clientTimeout: Millis = 10_000
 
 const hour: Millis = 3_600_000
 /** Load that grows over time does so in this many steps. */

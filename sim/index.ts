@@ -21,8 +21,13 @@ export type {
   WaitOptions,
 } from "./cluster/options.ts"
 export type { Placeholder } from "./cluster/placeholders.ts"
+export type { RollbackOptions } from "./cluster/rollback-stack.ts"
 export type { TaskView } from "./cluster/simulation.ts"
 export { StackError, type StackFile } from "./cluster/stack.ts"
 export type { SavedRecording } from "./cluster/test-log.ts"
 export { defaultStart, type World, type WorldOptions } from "./cluster/world.ts"
 export { RequestRefused, StackRefused, TookTooLong } from "./deprecated.ts"
+export { FetchError, type FetchOptions, type FetchResponse } from "./ports/fetch.ts"
+export type { FailureCode } from "./ports/stream.ts"
+export type { TrafficReport } from "./ports/tally.ts"
+export type { Traffic, TrafficOptions } from "./ports/traffic.ts"

@@ -80,9 +80,9 @@ describe("the documentation", () => {
   })
 })
 
-// What follows the heading of docs/testing.md, run as it stands there; its `it` is this file's.
-const example = /```ts\n([\s\S]*?)```/.exec(readFileSync("docs/testing.md", "utf8"))?.[1] ?? ""
-const body = example.replace(/^import .*$/gm, "")
-describe("the example in docs/testing.md", () => {
+// The tests in docs/testing.md, run as they stand there; their `it` is this file's.
+const examples = readFileSync("docs/testing.md", "utf8").match(/^it\(.*?^\}\)$/gms) ?? []
+const body = examples.join("\n")
+describe("the examples in docs/testing.md", () => {
   new Function("Cluster", "expect", "it", body)(Cluster, expect, it)
 })

@@ -114,7 +114,7 @@ function shortened(name, code) {
   if (!(name in tags)) return short
   const values = [...short.matchAll(new RegExp(`\\b${tags[name]}: ((?:"[\\w.-]+"(?: \\| )?)+)`, "g"))]
   const list = values.flatMap(([, union]) => union.replaceAll('"', "").split(" | ")).join(", ")
-  const more = /\| (\w+);$/.exec(short)?.[1]
+  const more = /\| (\w+(?: \| \w+)*);$/.exec(short)?.[1].replaceAll(" | ", " and ")
   const variants = commented(`By \`${tags[name]}\`: ${list}${more ? `, and those of ${more}` : ""}`)
   return `${/^(\/\/.*\n)+/.exec(short)?.[0] ?? ""}${variants}\ntype ${name}`
 }

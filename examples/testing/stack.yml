@@ -1,6 +1,7 @@
 services:
   web:
     image: nginx:1.27
+    ports: ["8080:80"]
     healthcheck: { test: curl -fs http://localhost/, interval: 2s }
     deploy:
       replicas: 2

@@ -5,10 +5,10 @@ import type { LocalNetwork } from "../../nodes/api/backend.ts"
 import { objectAt, withoutEmpty } from "../../nodes/api/json.ts"
 import { taskHostConfig } from "../../nodes/engine/docker/create-body.ts"
 import { hostnameOf, isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
+import { portBindings } from "../engine/container-ports.ts"
 import type { ImageSettings } from "../engine/image.ts"
 import { mountPoints } from "./container-mounts.ts"
 import { endpoints } from "./container-networks.ts"
-import { portBindings } from "./container-ports.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** GET /containers/{id}/json. */

@@ -7,10 +7,10 @@ import type { LocalNetwork } from "../../nodes/api/backend.ts"
 import { hasLabels, isOneOf, unknownFilter, valuesOf } from "../../nodes/manager/controlapi/filters.ts"
 import type { Filters } from "../../nodes/manager/controlapi/request.ts"
 import { type SimulatedContainer, wordsOf } from "../engine/container.ts"
+import { allPorts, exposedPorts, listedPorts } from "../engine/container-ports.ts"
 import { healthSummary } from "./container-inspect.ts"
 import { mountPoints } from "./container-mounts.ts"
 import { endpoints } from "./container-networks.ts"
-import { allPorts, exposedPorts, listedPorts } from "./container-ports.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 const accepted =

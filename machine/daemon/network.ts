@@ -13,7 +13,7 @@ export class DaemonNetwork implements DataPlaneHost {
   readonly name = "own"
   readonly running = true
   readonly view = new NetworkView()
-  readonly plane: DataPlane
+  readonly dataPlane: DataPlane
   /** Known from the agent's first command. */
   nodeId = ""
   readonly #engine: () => SimulatedEngine
@@ -22,7 +22,7 @@ export class DaemonNetwork implements DataPlaneHost {
   constructor(engine: () => SimulatedEngine, now: () => Instant) {
     this.#engine = engine
     this.#now = now
-    this.plane = new DataPlane(this, {
+    this.dataPlane = new DataPlane(this, {
       now,
       after: (delay_ms, act) => void setTimeout(act, delay_ms).unref(),
       hosts: () => [this],

@@ -45,7 +45,7 @@ export class SimulatedRunner {
     this.engine = new SimulatedEngine({
       random,
       now: now(),
-      sandbox: (container) => this.network.plane.sandbox(container),
+      sandbox: (container) => this.network.dataPlane.sandbox(container),
       driver: { now, wakeAfter: (delay_ms) => void setTimeout(() => this.#driver.wake(), delay_ms).unref() },
       ...restoredFrom(file, now()),
     })

@@ -25,7 +25,7 @@ import type { ContainerLogs } from "./container-logs.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import type { HostSize } from "./description.ts"
-import { connect } from "./endpoints.ts"
+import { connect, hostPortError } from "./endpoints.ts"
 import type { SimulatedImage } from "./image.ts"
 import type { ImageStore } from "./image-store.ts"
 import { logLimitError } from "./log-limit.ts"
@@ -156,8 +156,9 @@ export class ContainerLifecycle {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return `No such container: ${id}`
     if (isUp(container.State)) return { op: "start", pid: container.State.Pid }
-    const endpoints =
-      container.Settings && connect(container, this.#engine.containers.list(), this.networks, this.#engine.random)
+    const endpoints = container.Settings
+      ? connect(container, this.#engine.containers.list(), this.networks, this.#engine.random)
+      : container.Request.ports && hostPortError(container, this.#engine.containers.list())
     if (typeof endpoints === "string") return this.#notStarted(now, container, endpoints)
     const ready = endpoints ? (this.#engine.containers.set(container, endpoints) ?? container) : container
     this.#engine.outbox.emitNetworkMessages(now, ready, "connect")

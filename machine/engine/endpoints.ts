@@ -12,6 +12,22 @@ export interface Endpoints {
 /** The start of the ephemeral port range. */
 const firstPort = 32_768
 
+const failed = "failed to set up container networking: "
+
+const portTaken = (
+  { Name }: SimulatedContainer,
+  endpointId: string | undefined,
+  { PublishedPort }: PortConfig,
+): string =>
+  `${failed}driver failed programming external connectivity on endpoint ${Name} (${endpointId}): Bind for 0.0.0.0:${PublishedPort} failed: port is already allocated`
+
+/** Docker's error if a standalone container has one of a task's host ports. The scheduler knows only those of tasks. */
+export function hostPortError(task: SimulatedContainer, others: ReadonlyArray<SimulatedContainer>): string | undefined {
+  const bound = new Set(others.flatMap(({ State }) => (isUp(State) ? (State.Ports ?? []) : [])).map(keyOf))
+  const taken = task.Request.ports?.find((port) => bound.has(keyOf(port)))
+  return taken && portTaken(task, task.Id, taken)
+}
+
 /** Connects a standalone container to its networks, and publishes its ports. Returns Docker's error if it cannot. */
 export function connect(
   container: SimulatedContainer,
@@ -19,7 +35,6 @@ export function connect(
   networks: ReadonlyArray<LocalNetwork>,
   random: Random,
 ): Endpoints | string {
-  const failed = "failed to set up container networking: "
   const up = others.filter(({ Id, State }) => Id !== container.Id && isUp(State))
   for (const { name, alias } of container.Request.networks ? [] : linksOf(container.Settings?.HostConfig.Links))
     if (others.some(({ Name, State }) => Name === name && !isUp(State)))
@@ -42,9 +57,7 @@ export function connect(
   for (const port of container.Request.ports ?? []) {
     const PublishedPort = port.PublishedPort || freePort(port, bound)
     const published = { ...port, PublishedPort }
-    if (bound.has(keyOf(published))) {
-      return `${failed}driver failed programming external connectivity on endpoint ${container.Name} (${Addresses[0]?.EndpointID}): Bind for 0.0.0.0:${PublishedPort} failed: port is already allocated`
-    }
+    if (bound.has(keyOf(published))) return portTaken(container, Addresses[0]?.EndpointID, published)
     bound.add(keyOf(published))
     Ports.push(published)
   }

@@ -56,9 +56,9 @@ export type EngineRequest =
     }
   /** Injects a fault. */
   | { readonly op: "fault"; readonly fault: EngineFault }
-  /** An external client sends a request to an application in a container. */
+  /** An outside client sends a request to an application. Only recordings before version 3 have this and the next three. */
   | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
-  /** Opens a TCP connection from outside to a container. `engine.listen(id)` gets the received data, and "" at the end. */
+  /** Opens a TCP connection from outside to a container. */
   | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
   /** It writes (bytes as latin1); "" is its half-close. */
   | { readonly op: "send"; readonly id: string; readonly data: string }

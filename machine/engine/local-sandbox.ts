@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import { hostnameOf, isUp, linksOf, type SimulatedContainer } from "./container.ts"
 import type { Containers } from "./containers.ts"
-import type { Connection, NetworkSandbox, Server } from "./sandbox.ts"
+import type { Connection, ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
 
 /** An engine as its local networks see it. */
 export interface LocalContainers {
@@ -34,6 +34,7 @@ export function localSandbox(
   container: SimulatedContainer,
   engine: LocalContainers,
   now: () => Instant,
+  connectToHost?: ConnectToHost,
 ): NetworkSandbox {
   const owner = networkOwner(container.Settings?.HostConfig.NetworkMode, engine.containers.list()) ?? container
   const own = () => engine.containers.get(owner.Id)?.State.Addresses ?? []
@@ -77,7 +78,8 @@ export function localSandbox(
         )
         if (server) return answer(engine, server, port, now(), from)
       }
-      return isPrivate(address) || isCutOff() ? { state: "unreachable" } : { state: "open" }
+      if (isCutOff()) return { state: "unreachable" }
+      return connectToHost?.(address, port) ?? { state: isPrivate(address) ? "unreachable" : "open" }
     },
   }
 }
@@ -95,10 +97,12 @@ function atHost(engine: LocalContainers, port: number, now: Instant): Connection
   return found ? answer(engine, found.container, found.target, now) : { state: "refused" }
 }
 
-/** The running container that was made by hand and has a port of the host, and its own port behind that. */
+/** The running container that has a TCP port of the host, and its own port behind that. */
 export function publisherOf(containers: ReadonlyArray<SimulatedContainer>, port: number) {
   for (const container of containers) {
-    const bound = isUp(container.State) && container.State.Ports?.find(({ PublishedPort }) => PublishedPort === port)
+    if (!isUp(container.State)) continue
+    const ports = container.State.Ports ?? container.Request.ports
+    const bound = ports?.find(({ PublishedPort, Protocol = "tcp" }) => PublishedPort === port && Protocol === "tcp")
     if (bound) return { container, target: bound.TargetPort ?? 0 }
   }
   return undefined

@@ -13,12 +13,17 @@ export interface NetworkSandbox {
   connect(address: string, port?: number): Connection
 }
 
+/** As `connect`, for the addresses of hosts. Undefined: no host has this one. */
+export type ConnectToHost = (address: string, port: number | undefined) => Connection | undefined
+
 /** The server behind a port. */
 export interface Server {
   readonly hostname: string
   readonly name: string
   /** The image for whose real server this is only a placeholder. */
   readonly standsFor?: string
+  /** What a placeholder responds, in place of its names. */
+  readonly page?: string
   /** The application's request handler. */
   readonly answer?: (request: AppRequest) => AppResponse
   /** The client's socket, where a process listens or an application has a protocol of its own. */
@@ -27,7 +32,7 @@ export interface Server {
 
 /** The result of a connection attempt, and the server that it reached. */
 export type Connection = ConnectionState & {
-  /** Present between the containers of tasks. */
+  /** Present between the containers of tasks, and at a host's ports. */
   readonly route?: Route
 }
 

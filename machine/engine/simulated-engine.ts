@@ -46,7 +46,7 @@ import type { TaskRules } from "./policy.ts"
 import type { Print } from "./program.ts"
 import { RegistryClient } from "./registry-client.ts"
 import { RequestHandler } from "./request-handler.ts"
-import type { NetworkSandbox, Server } from "./sandbox.ts"
+import type { ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
 
 export type EngineInput =
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
@@ -90,6 +90,8 @@ export interface SimulatedEngineOptions {
   readonly restored?: DurableEngine
   /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
+  /** How standalone containers reach the ports of hosts. */
+  readonly connectToHost?: ConnectToHost
   /** Finds the server at a host's port. Undefined if there is no such host. By default only "localhost" exists. */
   readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
   /** For sockets to other hosts, which are written between its steps: the time, and how to ask for a step. */
@@ -169,6 +171,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       rules,
       size: options.size ?? {},
       taskSandbox: options.sandbox,
+      connectToHost: options.connectToHost,
       hostname: options.hostname ?? "localhost",
       host: (container: SimulatedContainer): HostAccess => hostAccess(parts, container),
       now: () => this.#now,

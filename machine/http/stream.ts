@@ -14,9 +14,12 @@ export function respond(server: Server | undefined, request: AppRequest): AppRes
   return {
     status: 200,
     headers: { "Content-Type": "text/plain" },
-    body: `${note}Hostname: ${server.hostname}\nName: ${server.name}\n`,
+    body: server.page ?? `${note}Hostname: ${server.hostname}\nName: ${server.name}\n`,
   }
 }
+
+/** Whether more data would not make this the beginning of a request that a server without a process takes. */
+export const cannotBeRequest = (data: string): boolean => data.length > message_max || /^[^A-Z]/.test(data)
 
 /** The client's socket of an open connection. The caller must close it: see `Process.adopt`. */
 export function openStream(connection: Connection): Socket {
@@ -29,7 +32,7 @@ export function openStream(connection: Connection): Socket {
     received += data
     const request = data === "" ? undefined : parseRequest(received)
     if (request) socket.send(formatResponse(respond(server, request), request.method))
-    if (request || data === "" || received.length > message_max || /^[^A-Z]/.test(received)) socket.close()
+    if (request || data === "" || cannotBeRequest(received)) socket.close()
   })
   return client.through(connection.route)
 }

@@ -12,6 +12,7 @@ export { invariants, leaderWithin, linearizable, noLostWrites, oneLeaderPerTerm 
 export { type ClusterScheduleOptions, clusterSchedules } from "./property/cluster-schedules.ts"
 export type { Coverage } from "./property/coverage.ts"
 export { type RaftScheduleOptions, raftSchedules } from "./property/raft-schedules.ts"
+export { noLostRequests, outageAtMost } from "./property/requests.ts"
 export { type RunOf, type RunOptions, type RunResult, runSchedule } from "./property/run-schedule.ts"
 export type { ClusterAction, ClusterSchedule, ClusterStep, RaftSchedule, Schedule } from "./property/schedule.ts"
 export { ChaosError } from "./property/search.ts"

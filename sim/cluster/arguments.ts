@@ -54,7 +54,19 @@ export function checkNames(method: string, options: unknown, known: ReadonlyArra
 }
 
 /** The library's options that are true or false. JavaScript would take "no" for true. */
-const switches = ["allowRollback", "cold", "force", "full", "oneWay", "reorder", "strict", "torn", "trace"]
+const switches = [
+  "allowRollback",
+  "changeVolumes",
+  "cold",
+  "force",
+  "full",
+  "oneWay",
+  "reorder",
+  "rerunJobs",
+  "strict",
+  "torn",
+  "trace",
+]
 
 export function checkSwitches(options: object): void {
   for (const name of switches) {

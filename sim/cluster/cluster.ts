@@ -11,6 +11,8 @@ import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import type { EngineOperation } from "../actions/engines.ts"
 import { undoFaults } from "../actions/table.ts"
+import { type FetchOptions, type FetchResponse, fetchFrom } from "../ports/fetch.ts"
+import { startTraffic, type Traffic, type TrafficOptions } from "../ports/traffic.ts"
 import { digestOf } from "../session/digest.ts"
 import { savesFailures } from "../session/save-file.ts"
 import {
@@ -42,6 +44,7 @@ import {
   sizeNames,
 } from "./options.ts"
 import { type Placeholder, placeholdersOf } from "./placeholders.ts"
+import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
 import { removeStack, type StackFile } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
@@ -110,8 +113,28 @@ export class Cluster extends Simulation {
     )
   }
 
+  /** Returns a stack to an earlier release, as `drydock stack rollback --detach` does. */
+  rollbackStack(stack: string, options: RollbackOptions = {}): void {
+    rollbackStack(stackName(stack), (request) => this.request(request), options)
+  }
+
   removeStack(stack: string): void {
     removeStack(stackName(stack), (request) => this.request(request))
+  }
+
+  /**
+   * Sends an HTTP request to a published port from outside, and lets time pass until the response. The URL has a host's
+   * name or address, or `localhost` for any host that is up. Redirects are not followed.
+   *
+   * @throws FetchError if no response comes.
+   */
+  fetch(url: string, options: FetchOptions = {}): FetchResponse {
+    return fetchFrom(this, url, options)
+  }
+
+  /** Repeats the request of `fetch` at a steady rate from now on, each time on a new connection, and counts the results. */
+  traffic(url: string, options: TrafficOptions = {}): Traffic {
+    return startTraffic(this, url, options, (condition, within) => this.runUntil(condition, { within }))
   }
 
   /** `docker service scale`. */
@@ -304,8 +327,8 @@ export class Cluster extends Simulation {
   }
 
   /**
-   * Makes the link between two hosts slow or lossy, for their daemons and the containers of their tasks. It does not
-   * reach pulls, volume copies, published ports, tools, or the backend calls of built-in sample applications.
+   * Makes the link between two hosts slow or lossy, for their daemons, their tasks and the routing mesh. It does not
+   * reach pulls, volume copies, tools, or the backend calls of built-in sample applications.
    */
   setLink(a: HostName, b: HostName, options: LinkOptions): void {
     checkOptionNames("setLink", options, ["latency", "loss", "oneWay"])

@@ -105,6 +105,12 @@ export function describeInput(input: Input): string | undefined {
       return `swarm ${input.type} on ${input.host}`
     case "engine":
       return input.request.op === "fault" ? `${describeFault(input.request.fault)} on ${input.host}` : undefined
+    case "port-traffic":
+      return `traffic to port ${input.port} starts`
+    case "port-connect":
+    case "port-send":
+    case "port-request":
+    case "port-close":
     case "logs":
     case "logs-taken":
     case "logs-stop":

@@ -4,7 +4,6 @@ import type { Millis } from "../../core/instant.ts"
 import { ignoresLabels, offerLabels } from "../../core/model/carried/offer.ts"
 import type { NodeDescription, Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
-import type { ClusterStore } from "../../core/store/store.ts"
 import { EngineClients, engineDown } from "../../machine/engine/clients.ts"
 import { DataPlane } from "../../machine/engine/data-plane.ts"
 import { describeHost, type HostSize } from "../../machine/engine/description.ts"
@@ -15,6 +14,7 @@ import type { MemoryBudget } from "../../machine/engine/memory-budget.ts"
 import type { TaskRules } from "../../machine/engine/policy.ts"
 import type { Server } from "../../machine/engine/sandbox.ts"
 import { type DurableEngine, SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
+import { serverOf } from "../../machine/http/stream.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -41,7 +41,6 @@ import { HostVolumes } from "./host-volumes.ts"
 import { IdentityDisk } from "./identity-disk.ts"
 import type { Packet } from "./packet.ts"
 import { SimulatedPlatform } from "./platform.ts"
-import { publishedTasks } from "./published-tasks.ts"
 
 export interface HostOptions {
   readonly name: string
@@ -69,8 +68,6 @@ export interface HostEnvironment {
   /** Hears what an engine tells of its containers. */
   readonly hear: (host: Host, message: EngineMessage) => void
   readonly hosts: () => ReadonlyArray<Host>
-  /** What the best informed manager knows; undefined while none is up. */
-  readonly bestStore: () => ClusterStore | undefined
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly rules: TaskRules
   readonly entries: SharedEntries
@@ -97,6 +94,7 @@ export class Host {
   readonly engineClients = new EngineClients()
   readonly conditions = new HostConditions()
   readonly volumes: HostVolumes
+  readonly dataPlane: DataPlane
   /** The gzipped chunks of shipped images on its disk, by hash. */
   readonly chunks = new Map<string, Uint8Array>()
   /** The hashes of those whose reads fail. */
@@ -107,7 +105,6 @@ export class Host {
   readonly #identity: IdentityDisk
   readonly #diskRandom: Random
   #disk: RaftDisk<MemoryLogStorage>
-  readonly #dataPlane: DataPlane
   #starts = 0
   #engine: SimulatedEngine
   #running: Running | undefined
@@ -121,7 +118,7 @@ export class Host {
     this.volumes = new HostVolumes(this, world)
     this.#diskRandom = options.random.fork("disk")
     this.#disk = this.#newDisk()
-    this.#dataPlane = new DataPlane(this, {
+    this.dataPlane = new DataPlane(this, {
       now: () => world.queue.now,
       after: (delay_ms, act) => void world.queue.after(delay_ms, act),
       hosts: world.hosts,
@@ -398,21 +395,20 @@ export class Host {
       },
       postponeCheck: this.conditions.postponeCheck,
       wallOffset: () => this.conditions.clock().wallOffset,
-      sandbox: (container) => this.#dataPlane.sandbox(container),
+      sandbox: (container) => this.dataPlane.sandbox(container),
+      connectToHost: (address, port) => this.dataPlane.connectToHost(address, port),
       machine: (name, port) => this.#machine(name, port),
       ...(restored && { restored, liveRestore }),
     })
   }
 
-  /** Who answers at a port of a host: a container made by hand, or one of the tasks of a service. */
+  /** The registry that this host's engine finds at a port of a host. */
   #machine(name: string, port: number): { readonly answer?: Server["answer"] } | undefined {
     const hosts = this.#world.hosts()
     const host = name === "localhost" ? this : hosts.find((one) => one.name === name || one.addr === name)
     if (host === undefined) return undefined
-    const own = host.engine.servers.answering(host.engine.servers.published(port))
-    if (own.answer) return own
-    const [server] = publishedTasks(hosts, this.#world.bestStore(), port, this.#world.queue.now)
-    return server ? server.host.engine.servers.answering(server.container) : {}
+    // Reads of the API get here too. They are not recorded, so they must not use up a turn.
+    return serverOf(host.dataPlane.accept(port, { from: this, turn: 0, isLocal: name === "localhost" })) ?? {}
   }
 
   #process(): EngineProcess {

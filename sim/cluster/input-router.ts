@@ -21,7 +21,7 @@ export class InputRouter {
     this.#journal = journal
   }
 
-  deliver(input: Input, { answer = ignore, chunk = ignore }: InputCallbacks): void {
+  deliver(input: Input, { answer = ignore, chunk = ignore, stream }: InputCallbacks): void {
     switch (input.type) {
       case "request":
         hostNamed(this.#world, input.host).request(input.request, answer)
@@ -72,6 +72,13 @@ export class InputRouter {
         break
       case "attach":
         hostNamed(this.#world, input.host).node?.runtime.attach(input.attachments)
+        break
+      case "port-connect":
+      case "port-send":
+      case "port-request":
+      case "port-close":
+      case "port-traffic":
+        this.#world.clients.deliver(input, stream)
         break
       default:
         disturb(this.#world, input, (name) => hostNamed(this.#world, name))

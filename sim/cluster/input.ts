@@ -10,6 +10,8 @@ import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts
 import type { UploadQuery } from "../../nodes/protocol/shipping.ts"
 import type { Conditions } from "../network/conditions.ts"
 import type { MessageFault } from "../network/message-faults.ts"
+import type { PortInput } from "../ports/input.ts"
+import type { StreamListener } from "../ports/stream.ts"
 import type { DiskFaults } from "./host-conditions.ts"
 
 /**
@@ -50,6 +52,7 @@ export type Input =
   | { readonly type: "engine"; readonly host: string; readonly request: EngineRequest }
   /** All standalone containers of a host that are attached to the swarm's networks. */
   | { readonly type: "attach"; readonly host: string; readonly attachments: ReadonlyArray<AttachmentRequest> }
+  | PortInput
   | Disturbance
 
 /** What happens to hosts and to the network between them. */
@@ -93,6 +96,7 @@ export type NetworkFaults = Partial<Pick<Conditions, "loss" | "duplication" | "d
 export interface InputCallbacks {
   readonly answer?: (answer: Answer<unknown>) => void
   readonly chunk?: (chunk: LogChunk) => void
+  readonly stream?: StreamListener
 }
 
 type Kind = "string" | "number" | "boolean" | "object" | "list"
@@ -114,6 +118,11 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   "logs-taken": { reader: "number", ticket: "string" },
   "logs-stop": { reader: "number" },
   engine: { ...onHost, request: "object" },
+  "port-connect": { client: "number", port: "number" },
+  "port-send": { client: "number", data: "string" },
+  "port-request": { client: "number", request: "object" },
+  "port-traffic": { client: "number", port: "number", rate: "number", request: "object" },
+  "port-close": { client: "number" },
   crash: onHost,
   stop: onHost,
   "shut-down": onHost,

@@ -11,6 +11,7 @@ import type { ManagerOutput } from "../../nodes/manager/io.ts"
 import type { Limits, Timing } from "../../raft/index.ts"
 import { SharedEntries } from "../disk/shared-entries.ts"
 import { Network } from "../network/network.ts"
+import { OutsideClients } from "../ports/outside-clients.ts"
 import { EventQueue } from "../time/event-queue.ts"
 import { Trace } from "../trace.ts"
 import { FailureDetector, type Orchestrator } from "./failure-detector.ts"
@@ -65,6 +66,7 @@ export class World {
   readonly queue: EventQueue
   readonly quietTime: QuietTime
   readonly network: Network<Packet>
+  readonly clients: OutsideClients
   readonly trace: Trace | undefined
   readonly rules: HostEnvironment["rules"]
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()
@@ -98,6 +100,7 @@ export class World {
     const detector = new FailureDetector(this, orchestrator)
     this.network = new Network(this.queue, this.#random.fork("network"), {}, () => detector.look())
     this.network.messageFaults.typeOf = messageType
+    this.clients = new OutsideClients(this)
     this.trace = options.trace ? new Trace() : undefined
 
     this.rules = {
@@ -118,7 +121,6 @@ export class World {
       trace: this.trace,
       endpointAt: (ip) => this.#byAddr.get(ip)?.name,
       hosts: () => this.#hosts,
-      bestStore: () => this.bestStore(),
       observe: (host, output) => {
         this.#withManager.add(host)
         for (const observer of this.#observers) observer(host, output)

@@ -1,19 +1,17 @@
-import { createServer, type IncomingMessage, type Server } from "node:http"
-import { createServer as createTcpServer, type Socket } from "node:net"
+import { createServer, type Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
 import { isUp } from "../../machine/engine/container.ts"
-import type { AppRequest } from "../../machine/http/request.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
-import { answerTo, connect, streamTarget, type Target } from "./port-client.ts"
+import { connectPaced } from "./paced-ports.ts"
 
 /** How often the published ports are compared with those that are open; containers that start open theirs at once. */
 const look_ms = 250
 
 /**
  * Opens the published ports of a simulated cluster on this machine's loopback, so that `curl localhost:8080` and a browser reach its containers. A
- * port of a service leads to its tasks in turn, as through the routing mesh. `onUnavailable` is called once for each port that cannot be opened.
+ * port of a service leads to its tasks in turn, through the routing mesh. `onUnavailable` is called once for each port that cannot be opened.
  */
 export const servePublishedPorts = (
   paced: PacedCluster,
@@ -32,12 +30,9 @@ export const servePublishedPorts = (
       for (const port of published) {
         if (open.has(port)) continue
         const sockets = new Set<Socket>()
-        const pages = pageServer(paced, port)
-        const server = createTcpServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+        const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
           sockets.add(socket.on("close", () => sockets.delete(socket)))
-          const target = streamTarget(paced, port)
-          if (target) relay(paced, target, socket)
-          else pages.emit("connection", socket)
+          relay(paced, port, socket)
         })
         // A port that is taken is not tried again as long as it is published.
         server.on("error", (error) => onUnavailable(port, error.message))
@@ -68,12 +63,13 @@ function publishedPorts({ cluster }: PacedCluster): ReadonlySet<number> {
 }
 
 /** Joins a real connection with a simulated one. */
-function relay(paced: PacedCluster, target: Target, socket: Socket): void {
-  const connection = connect(paced, target, (data) => {
+function relay(paced: PacedCluster, port: number, socket: Socket): void {
+  const receive = (data: string): void => {
     if (data === "") socket.end()
     else if (socket.writableLength > limits.uploadBytes) socket.destroy()
     else socket.write(data, "latin1")
-  })
+  }
+  const connection = connectPaced(paced, { port }, { data: receive, failed: () => socket.destroy() })
   socket.on("data", (data) => {
     if (socket.bytesRead > limits.uploadBytes) socket.destroy()
     else connection.send(data.toString("latin1"))
@@ -81,31 +77,4 @@ function relay(paced: PacedCluster, target: Target, socket: Socket): void {
   socket.on("end", () => connection.send(""))
   socket.on("error", () => {})
   socket.on("close", connection.close)
-}
-
-/** HTTP for servers that have no process. */
-const pageServer = (paced: PacedCluster, port: number): Server =>
-  createServer((request, response) => {
-    const asked = Effect.tryPromise(() => requestOf(request))
-    const answer = Effect.flatMap(asked, (whole) => answerTo(paced, port, whole))
-    Effect.runCallback(answer, {
-      onExit: (exit) => {
-        const page = exit._tag === "Success" ? exit.value : undefined
-        if (page === undefined) request.socket.destroy()
-        else response.writeHead(page.status, page.headers).end(page.body, "latin1")
-      },
-    })
-  })
-
-async function requestOf(request: IncomingMessage): Promise<AppRequest> {
-  const parts: Array<string> = []
-  let length = 0
-  for await (const part of request.setEncoding("latin1")) {
-    length += part.length
-    if (length > limits.uploadBytes) throw new Error("too large")
-    parts.push(part)
-  }
-  const { method = "GET", url: path = "/", headers } = request
-  const { cookie, authorization } = headers
-  return { method, path, body: parts.join(""), ...(cookie && { cookie }), ...(authorization && { authorization }) }
 }

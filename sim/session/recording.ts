@@ -8,7 +8,7 @@ import type { Entry, Moment, SessionOptions } from "./session.ts"
 /**
  * Format of a recorded session: one JSON object a line, appended as it happens.
  *
- *   {"drydock":"session","version":2,"program":"0.5.0","seed":"x","managers":3,"workers":3,"start":1767258000000,"crc":"..."}
+ *   {"drydock":"session","version":3,"program":"0.7.0","seed":"x","managers":3,"workers":3,"start":1767258000000,"crc":"..."}
  *   {"event":1234,"at":1767258012345,"input":{"type":"crash","host":"manager1"},"crc":"..."}
  *   {"event":1300,"at":1767258012355,"crc":"..."}
  *   {"event":2345,"at":1767258013000,"digest":"...","crc":"..."}
@@ -16,10 +16,10 @@ import type { Entry, Moment, SessionOptions } from "./session.ts"
  * The header has the session's options. Inputs follow, and between them the moments of responses, and checkpoints with
  * a digest. `crc` is the CRC-32 of all text before it, which finds damaged, missing and misplaced lines.
  *
- * Version 2 adds the option `raftTiming`, the inputs `messages`, `rejoin`, `shut-down` and `skip`, and the requests of stacks. It changes
- * nothing of version 1, which is read as it is.
+ * Version 2 adds the option `raftTiming`, the inputs `messages`, `rejoin`, `shut-down` and `skip`, and the requests of stacks. Version 3
+ * adds the inputs of clients at published ports. Neither changes anything else, so older versions are read as they are.
  */
-const recordingVersion = 2
+const recordingVersion = 3
 
 /** A digest of the world at a moment, which a replay must reproduce. */
 export interface Checkpoint extends Moment {
@@ -121,7 +121,7 @@ function headerOf(line: string): Result.Result<Pick<Recording, "program" | "opti
   const { drydock, version, program, crc: _, ...options } = parsed(line)
   if (drydock !== "session") return Result.fail("not a recording of drydock sim")
   const writer = typeof program === "string" ? program : undefined
-  if (version !== 1 && version !== recordingVersion) {
+  if (!isCount(version) || version < 1 || version > recordingVersion) {
     return Result.fail(
       `a recording of version ${JSON.stringify(version)}; this drydock reads versions 1 to ${recordingVersion}`,
     )

@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
+import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { fetchFrom } from "../../sim/interactive/port-client.ts"
+import { fetchPaced } from "../../sim/interactive/paced-ports.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../support/served-simulation.ts"
 
@@ -22,8 +23,8 @@ function node(args: string[], host = ""): Promise<string> {
 /** Asks a published port as the demo's listener does. The port itself may be taken on this machine. */
 async function visit({ paced }: ServedSimulation, url: string): Promise<string> {
   const { port, pathname } = new URL(url)
-  const response = await fetchFrom(paced, Number(port), { method: "GET", path: pathname })
-  return response?.body ?? ""
+  const response = await fetchPaced(paced, { port: Number(port) }, { method: "GET", path: pathname })
+  return Result.getOrThrow(response).body
 }
 
 describe("the README", () => {
@@ -57,6 +58,17 @@ describe("the README", () => {
 
   it("has a test of a cluster that passes as it is pasted", async () => {
     expect(await node(["--input-type=module", "-e", blocks("js")[0] ?? ""])).toMatch(/pass 1\n.* fail 0/)
+  })
+
+  it("shows how that test fails without its line start-first", async () => {
+    const mistaken = blocks("js")[0]?.replace(/.*start-first.*\n/, "") ?? ""
+    const printed = await node(["--input-type=module", "-e", mistaken])
+    expect(printed).toMatch(/pass 0\n.* fail 1/)
+    expect(printed).toContain(
+      blocks("text")
+        .find((block) => block.includes("requests failed"))
+        ?.trim(),
+    )
   })
 
   it("has the lease of the guide to elections, and its report", () => {

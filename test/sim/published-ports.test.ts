@@ -1,11 +1,12 @@
 import { randomInt } from "node:crypto"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import * as Scope from "effect/Scope"
 import { expect, test } from "vitest"
 import { file } from "../../core/files/entry.ts"
 import { pack } from "../../core/tar/tar.ts"
 import { Cluster } from "../../sim/cluster/cluster.ts"
-import { fetchFrom } from "../../sim/interactive/port-client.ts"
+import { fetchPaced } from "../../sim/interactive/paced-ports.ts"
 import { servePublishedPorts } from "../../sim/interactive/published-ports.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { Replay } from "../../sim/session/replay.ts"
@@ -53,7 +54,9 @@ test("whoami tells a client at its published port of the request", async () => {
     await http(api, "POST", "/containers/create?name=who", { body: { Image: "traefik/whoami", HostConfig } })
     await http(api, "POST", "/containers/who/start")
     paced.step(10_000)
-    expect((await fetchFrom(paced, 8080, { method: "PUT", path: "/a" }))?.body).toMatch(/\nName: who\nPUT \/a HTTP/)
+    expect(Result.getOrThrow(await fetchPaced(paced, { port: 8080 }, { method: "PUT", path: "/a" })).body).toMatch(
+      /\nName: who\nPUT \/a HTTP/,
+    )
   } finally {
     await close()
   }

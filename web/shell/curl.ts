@@ -1,7 +1,9 @@
+import * as Result from "effect/Result"
 import { bool, type FlagValues, list, text } from "../../cli/args/flag.ts"
 import { CliError } from "../../client/errors.ts"
 import { bytesOf } from "../../core/files/bytes.ts"
 import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
+import { failureTexts } from "../../sim/ports/exchange.ts"
 import { writeFileSync } from "../platform/files.ts"
 import { basename, resolve } from "../platform/path.ts"
 import { parsed } from "./arguments.ts"
@@ -40,12 +42,13 @@ function urlOf(address: string, base?: URL): URL {
 async function ask(cluster: CommandedCluster, url: URL, request: Omit<AppRequest, "path">): Promise<AppResponse> {
   const { hostname, pathname, search } = url
   const port = Number(url.port || (url.protocol === "https:" ? 443 : 80))
-  const host = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])$/.test(hostname) ? "localhost" : hostname
-  const response = await cluster.visit(host, port, { ...request, path: pathname + search })
+  const response = await cluster.visit(hostname, port, { ...request, path: pathname + search })
   if (response === "no such host")
     throw new CliError(`Could not resolve host: ${hostname} (there are only localhost and the cluster's machines)`, 6)
-  if (response === undefined) throw new CliError(`Failed to connect to ${hostname} port ${port}: Connection refused`, 7)
-  return response
+  return Result.getOrThrowWith(
+    response,
+    (code) => new CliError(`Failed to connect to ${hostname} port ${port}: ${failureTexts[code]}`, 7),
+  )
 }
 
 /** The same, to the end of all redirections. */

@@ -6,13 +6,15 @@ import { CliError, messageOf } from "../../client/errors.ts"
 import type { Handler } from "../../client/request.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { LocalEngine } from "../../machine/api/local-engine.ts"
-import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
+import type { AppRequest } from "../../machine/http/request.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { containerRuns } from "../../sim/cluster/convergence/tasks.ts"
 import type { Host } from "../../sim/cluster/host.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
+import { resolvePort } from "../../sim/ports/entry.ts"
+import type { HttpResult } from "../../sim/ports/exchange.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { Replay } from "../../sim/session/replay.ts"
@@ -129,11 +131,11 @@ export class PageCluster {
     return (await import("./hijack.ts")).hijack(this.#apis.gateway(host), path, options)
   }
 
-  /** Asks what is behind a published port of a host, by its name or address; "localhost" has those of all. Undefined: nothing answers. */
-  async visit(name: string, port: number, request: AppRequest): Promise<AppResponse | "no such host" | undefined> {
-    const host = this.#session.cluster.world.hosts.find((one) => one.name === name || one.addr === name)
-    if (host === undefined && name !== "localhost") return "no such host"
-    return (await import("../../sim/interactive/port-client.ts")).fetchFrom(this.#paced, port, request, host)
+  /** Asks what is behind a published port of a host, by its name or address; "localhost" has those of all. */
+  async visit(name: string, port: number, request: AppRequest): Promise<HttpResult | "no such host"> {
+    const to = resolvePort(this.#session.cluster.world, name, port)
+    if (to === undefined) return "no such host"
+    return (await import("../../sim/interactive/paced-ports.ts")).fetchPaced(this.#paced, to, request)
   }
 
   status(): ClusterStatus {

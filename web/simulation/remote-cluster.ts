@@ -1,6 +1,8 @@
+import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import type { Handler } from "../../client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { HttpResult } from "../../sim/ports/exchange.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import type { Facts } from "../dashboard/facts.ts"
 import type { Question } from "../dashboard/guard.ts"
@@ -74,7 +76,9 @@ export class RemoteCluster {
   }
 
   /** The ports of a cluster elsewhere are not reached from here. */
-  async visit(): Promise<undefined> {}
+  async visit(): Promise<HttpResult> {
+    return Result.fail("ECONNREFUSED")
+  }
 }
 
 const handlerOf =

@@ -7,6 +7,8 @@ import type { ChaosRun, RunUntil, Target } from "./target.ts"
 export interface Watcher {
   /** After every event, also while the cluster forms. */
   early?(): string | undefined
+  /** After the setup, before the first step. */
+  begin?(runUntil: RunUntil): void
   /** After every event from the first step on. */
   event?(): string | undefined
   /** After the last step. It may heal the cluster and let time pass. */
@@ -67,7 +69,7 @@ export function checkList(method: string, checks: ReadonlyArray<Pick<Check, "nam
 /** How long `always` and `sometimes` go on looking after all faults have ended. */
 const recovery_ms = 5_000
 
-function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () => boolean): void {
+export function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () => boolean): void {
   target.heal(runUntil)
   runUntil(isDecided, Math.max(0, (target.healedAt ?? target.now) + recovery_ms - target.now))
 }

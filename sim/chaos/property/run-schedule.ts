@@ -117,6 +117,7 @@ export function runChecks<Run extends ChaosRun>(
   let failure: Failure | undefined
   try {
     target.prepare(runUntil)
+    for (const { watcher } of watchers) watcher.begin?.(runUntil)
     const earlyHooks = afterEvent.length
     afterEvent.push(...hooks("event"))
     target.play(runUntil)

@@ -183,6 +183,8 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
 }
 
 const onHost = { host: "text" } as const
+const opening = { client: "plain", address: "text", port: "plain", timeout_ms: "plain" } as const
+const http = { request: "text", headers: "hidden" } as const
 
 export const inputs: Decisions<Input, "type"> = {
   request: { ...onHost, request: requests },
@@ -199,6 +201,11 @@ export const inputs: Decisions<Input, "type"> = {
   "logs-taken": { reader: "plain", ticket: "text" },
   "logs-stop": { reader: "plain" },
   engine: { ...onHost, request: engineRequests },
+  "port-connect": opening,
+  "port-send": { client: "plain", data: "hidden" },
+  "port-request": { client: "plain", ...http },
+  "port-traffic": { ...opening, ...http, rate: "plain" },
+  "port-close": { client: "plain" },
   crash: onHost,
   stop: onHost,
   "shut-down": onHost,

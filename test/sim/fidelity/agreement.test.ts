@@ -2,9 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
-import { formatRequest, parseResponse } from "../../../machine/http/message.ts"
-import { publishedTasks } from "../../../sim/cluster/published-tasks.ts"
-import { Cluster } from "../../../sim/index.ts"
+import { Cluster, FetchError } from "../../../sim/index.ts"
 import { correct, describeAnswer, type Outcome, stacks, writeStack } from "../../../testbed/fidelity/stacks.ts"
 
 const recorded: Readonly<Record<string, Outcome>> = JSON.parse(readFileSync("testbed/fidelity/recorded.json", "utf8"))
@@ -20,19 +18,13 @@ const folder = mkdtempSync(join(tmpdir(), "drydock-fidelity-"))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 function answerAt(cluster: Cluster, port: number): string {
-  const [task] = publishedTasks(cluster.world.hosts, cluster.world.bestStore(), port, cluster.now)
-  if (task === undefined) return "none"
-  const socket = task.host.engine.servers.at(task.container, task.target).open?.()
-  if (socket === undefined) return "a test page"
-
-  let received = ""
-  socket.receive((data) => {
-    received += data
-  })
-  socket.send(formatRequest({ method: "GET", path: "/" }))
-  cluster.run("5s")
-  const { status = 0, body = "" } = parseResponse(received, "GET", true) ?? {}
-  return describeAnswer(status, body)
+  try {
+    const { status, body } = cluster.fetch(`http://manager1:${port}/`)
+    return describeAnswer(status, body)
+  } catch (error) {
+    if (error instanceof FetchError) return "none"
+    throw error
+  }
 }
 
 it.each(stacks)("$name ends as on a real engine, or the simulation says that it cannot know", (stack) => {

@@ -1,7 +1,7 @@
 import { hostIpsOf } from "../../core/model/carried/container-keys.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import { type Json, listAt, objectAt } from "../../nodes/api/json.ts"
-import { isUp, type SimulatedContainer } from "../engine/container.ts"
+import { isUp, type SimulatedContainer } from "./container.ts"
 
 interface ListedPort {
   readonly IP: string

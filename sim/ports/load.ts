@@ -1,0 +1,56 @@
+import * as Result from "effect/Result"
+import type { Instant, Millis } from "../../core/instant.ts"
+import type { AppRequest } from "../../machine/http/request.ts"
+import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
+import { exchange } from "./exchange.ts"
+import type { Stream, StreamListener } from "./stream.ts"
+import { Tally } from "./tally.ts"
+
+/** Requests a second. The clock counts whole milliseconds. */
+export const rate_max = 1_000
+
+/** Repeats a request at a steady rate. Each has its own connection, is not retried, and does not wait for earlier ones. */
+export class Load {
+  readonly tally: Tally
+  readonly #queue: EventQueue
+  readonly #connect: (listener: StreamListener) => Stream
+  readonly #request: AppRequest
+  readonly #interval_ms: Millis
+  readonly #startedAt: Instant
+  #next: ScheduledEvent | undefined
+  #open = 0
+
+  constructor(queue: EventQueue, connect: (listener: StreamListener) => Stream, request: AppRequest, rate: number) {
+    this.#queue = queue
+    this.#connect = connect
+    this.#request = request
+    // A damaged recording must not stop the clock.
+    this.#interval_ms = Math.max(1_000 / rate, 1_000 / rate_max)
+    this.#startedAt = queue.now
+    this.tally = new Tally(this.#interval_ms)
+    this.#send(0)
+  }
+
+  /** Whether every request so far has ended. */
+  get isIdle(): boolean {
+    return this.#open === 0
+  }
+
+  stop(): void {
+    if (this.#next) this.#queue.cancel(this.#next)
+  }
+
+  #send(number: number): void {
+    this.#next = this.#queue.at(this.#startedAt + (number + 1) * this.#interval_ms, () => this.#send(number + 1))
+
+    this.#open++
+    const stream = exchange(this.#connect, this.#request, (result) => {
+      this.#open--
+      if (Result.isFailure(result)) this.tally.addFailed(number, result.failure)
+      else if (result.success.status < 400) this.tally.addGood()
+      else this.tally.addFailed(number, `HTTP ${result.success.status}`)
+      // The server is still in the middle of its write.
+      this.#queue.after(0, () => stream.close())
+    })
+  }
+}
