@@ -39,6 +39,7 @@ it.each([
   ],
   ["WebAssembly", node("new WebAssembly.Memory({ initial: 1 })"), /WebAssembly/],
   ["a check with its own message", replica("redis-cli eval 'return 1' 0 || { echo down; exit 1; }"), /EVAL/],
+  ["a standard module", { image: "python:3.12", command: ["python", "-c", "import smtplib"] }, /smtplib/],
   ["asyncio", { image: "python:3.12", command: ["python", "-c", "import asyncio"] }, /asyncio/],
   ["replication", replica("redis-cli info replication | grep master_link_status:up"), /INFO/],
 ])("the library cannot judge a task that fails for %s", (_, app, gap) => {
@@ -62,6 +63,7 @@ it.each([
     },
     "not found",
   ],
+  ["a forgotten package", { image: "python:3.12", command: ["python", "-c", "import flask"] }, "flask"],
   ["an attribute of None", { image: "python:3.12", command: ["python", "-c", "None.split()"] }, "NoneType"],
 ])("%s is the stack's own fault", (_, app, cause) => {
   const message = failureOf(deployed(app))

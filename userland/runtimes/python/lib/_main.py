@@ -9,6 +9,7 @@ import signal
 import traceback
 from collections import namedtuple
 
+from _absent import is_really_absent
 from _boot import Sources, call, send, setup
 
 LIMITS = "note: the simulation runs MicroPython, and much of the standard library is not simulated; this may work in a real container"
@@ -76,6 +77,8 @@ def report(error):
     lists = [path for site in setup["sites"] if os.path.isfile(path := site + "/.not-installed")]
     if isinstance(error, ImportError) and lists:
         print("note: the simulation could not install", ", ".join(open(lists[0]).read().split()), file=sys.stderr)
+    elif isinstance(error, ImportError) and is_really_absent(error):
+        pass
     elif str(error).startswith("'NoneType' object has no attribute"):
         pass  # None lacks it in CPython too.
     elif isinstance(error, (ImportError, AttributeError, SyntaxError, NotImplementedError)) or "argument" in str(error):
