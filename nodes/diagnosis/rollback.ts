@@ -6,6 +6,7 @@ import { referencesOf } from "../../core/model/reference-ids.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { revisionsOf } from "../../scheduler/orchestrator/revisions.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import { guardedServices } from "../manager/stacks/outcomes.ts"
@@ -96,7 +97,6 @@ function* isSafeRelease(facts: ClusterFacts, { Stack, Services }: ReleaseRecord)
 /** What speaks against giving a service this earlier spec, as the end of a sentence. */
 function riskOf(facts: ClusterFacts, service: Service, earlier: ServiceSpec): string | undefined {
   const { reader } = facts
-  const { ID, Spec } = service
   const removed = referencesOf(earlier).find(({ kind, id }) => !reader.get(`${kind}s`, id))
   if (removed) return `its ${removed.kind} ${removed.name} was removed`
 
@@ -107,11 +107,22 @@ function riskOf(facts: ClusterFacts, service: Service, earlier: ServiceSpec): st
   if (![...reader.all("nodes")].some(suits)) return "no available node suits it now"
   if (withData.length === 0) return undefined
 
+  const since = specsSince(reader, service, earlier)
+  if (since.some((spec) => suspects.image(spec) !== suspects.image(earlier)))
+    return "check first that its image can still read the data"
+  const places = (spec: ServiceSpec) => mountsOf(spec).map(({ Source, Target }) => ({ Source, Target }))
+  const hasOtherData = since.some((spec) => writesData(spec) && !isEqualSpec(places(earlier), places(spec)))
+  return hasOtherData ? "it mounts other data" : undefined
+}
+
+/** The specs that may have had a service's data after `earlier`. Old tasks are not kept, so every revision in between counts. */
+function specsSince(reader: Reader, { ID, Spec }: Service, earlier: ServiceSpec): ReadonlyArray<ServiceSpec> {
+  const specs = revisionsOf(reader, ID).map((revision) => revision.Spec)
+  const start = specs.findLastIndex(({ TaskTemplate }) => isEqualSpec(TaskTemplate, earlier.TaskTemplate))
+  const between = specs.slice(start + 1)
+
   const hasRun = reader
     .find("tasks", "service", ID)
     .some((task) => hadContainer(task) && isEqualSpec(specOf(reader, task), Spec.TaskTemplate))
-  if (!hasRun) return undefined
-  if (suspects.image(earlier) !== suspects.image(Spec)) return "check first that its image can still read the data"
-  const places = (spec: ServiceSpec) => mountsOf(spec).map(({ Source, Target }) => ({ Source, Target }))
-  return writesData(Spec) && !isEqualSpec(places(earlier), places(Spec)) ? "it mounts other data" : undefined
+  return hasRun ? [...between, Spec] : between
 }

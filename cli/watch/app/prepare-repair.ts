@@ -1,17 +1,28 @@
 import * as api from "../../../client/api/index.ts"
 import { at, type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { problemsIn } from "../../../client/problems/listed.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import type { Repair, RepairAction } from "../../../nodes/protocol/problem.ts"
 import { changeLine } from "../../history/format.ts"
 import { findVolume } from "../../volume/cluster.ts"
 import { consequences } from "../../volume/use.ts"
+import { fetchStatus } from "../fetch.ts"
 import { type PreparedChange, prepareChange, prepareUpdate } from "./prepare-change.ts"
 
 /** The dry run of a problem's command. The command comes first, because the prompt may be too short for it. */
 export async function prepareRepair(engine: Engine, { Command, Action }: Repair): Promise<PreparedChange> {
   const prepared = await prepareAction(engine, Action)
-  return { ...prepared, lines: [`$ ${Command}`, ...prepared.lines] }
+  return {
+    lines: [`$ ${Command}`, ...prepared.lines],
+    async apply(current) {
+      // Whether a command is safe depends on more than its object: the node with the data may have gone meanwhile.
+      const problems = problemsIn(await fetchStatus(current, "the manager"))
+      if (!problems.some(({ Repair }) => Repair?.Command === Command))
+        throw new CliError("nothing was done: the problem has changed since the dry run")
+      await prepared.apply(current)
+    },
+  }
 }
 
 const named = (name: string) => ({ id: name, name })

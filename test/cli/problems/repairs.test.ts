@@ -58,7 +58,7 @@ const incidents: Readonly<Record<string, (world: Troubled) => Promise<string>>> 
   },
 }
 
-describe.each(["in a shell", "with r and y"])(
+describe.each(["twice in a shell", "with r and y"])(
   "the command of the first frame, run %s, brings the data back after",
   (how) => {
     it.each(Object.entries(incidents))("%s", async (_, strike) => {
@@ -66,8 +66,9 @@ describe.each(["in a shell", "with r and y"])(
       const command = await strike(world)
       expect(await world.screen()).toContain(`run: ${command}\n`)
 
-      if (how === "in a shell") {
+      if (how === "twice in a shell") {
         world.parts = { stdin: async () => Buffer.from("y\n") }
+        await world.type(command)
         await world.type(command)
       } else {
         const before = world.objects()
@@ -107,6 +108,24 @@ describe("no rollback is offered", () => {
     expect(unwrapped(await world.screen())).toContain("can still read the data")
   })
 
+  it("to an older image, if the update before the last one has had the data", async () => {
+    const world = new Troubled()
+    await withRow(world, "stay")
+    await world.type("service update -d --image alpine --entrypoint false shop_app")
+    await world.type("service update -d --image nginx:nosuch shop_app")
+    expect(world.commands).toEqual([])
+    expect(unwrapped(await world.screen())).toContain("can still read the data")
+  })
+
+  it("to a release from before an upgrade by hand, but to that upgrade", async () => {
+    const world = new Troubled()
+    await withRow(world, "stay")
+    await world.type("service update -d --image nginx:alpine shop_app")
+    await world.release(file(database("stay").replace("nginx", "nginx:nosuch")))
+    await world.type(world.commands.join())
+    expect(world.status().services[0]?.Spec.TaskTemplate.ContainerSpec?.Image).toMatch(/^nginx:alpine/)
+  })
+
   it("for a crash long after an update", async () => {
     const world = new Troubled()
     await world.release(file(server()))
@@ -116,6 +135,19 @@ describe("no rollback is offered", () => {
     expect(world.problems).toHaveLength(1)
     expect(world.commands).toEqual([])
   })
+})
+
+it("a restart is not run if the node with the data was drained while the screen asked", async () => {
+  const world = new Troubled()
+  const home = await withRow(world, "per-node")
+  await world.type("service update -d --restart-condition none shop_app")
+  await switchHost(world, "crash", home)
+  await switchHost(world, "start", home)
+
+  const frame = await world.screen("r", () => world.type(`node update --availability drain ${home}`), "y")
+  world.cluster.run("60s")
+  expect(world.cluster.running("shop_app")).toEqual([])
+  expect(frame).toContain("nothing was done")
 })
 
 it("an empty volume is only the last resort for a lost one, and has no key", async () => {

@@ -20,7 +20,7 @@ export const database = (policy: string): string =>
 /** A cluster with a screen of 80x24. */
 export class Troubled extends ProjectCluster {
   constructor(managers = 1) {
-    super({ managers, workers: 2 })
+    super({ managers, workers: 2 }, { servesMachines: true })
   }
 
   get problems(): ReadonlyArray<Problem> {
@@ -47,8 +47,8 @@ export class Troubled extends ProjectCluster {
     return this.cluster.node(this.cluster.running("shop_app")[0]?.NodeID ?? "").Description.Hostname
   }
 
-  /** Opens the screen and presses keys. Returns the last frame. */
-  async screen(...keys: ReadonlyArray<string>): Promise<string> {
+  /** Opens the screen and presses keys. A function is what happens between two of them. Returns the last frame. */
+  async screen(...keys: ReadonlyArray<string | (() => Promise<void>)>): Promise<string> {
     let state: State = opening({ size: { columns: 80, rows: 24 }, unicode: true, status: this.status() })
     const performer = new Performer(
       () => this.engine(),
@@ -57,6 +57,10 @@ export class Troubled extends ProjectCluster {
       },
     )
     for (const key of keys) {
+      if (typeof key !== "string") {
+        await key()
+        continue
+      }
       const next = reduce(state, { type: "key", key })
       state = next.state
       for (const effect of next.effects)
