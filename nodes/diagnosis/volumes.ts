@@ -3,6 +3,7 @@ import { each, type Work } from "../../core/files/work.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
 import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
@@ -194,7 +195,10 @@ export function* splitGroups({ reader, listed: isPartial }: ClusterFacts): Work<
   const problems: Array<Problem> = []
   const seen = new Set<string>()
   yield* each(reader.all("services"), (service) => {
-    if (seen.has(service.Spec.Name)) return
+    const { Spec } = service
+    // Most services are tied to nothing, and need no graph.
+    const mayBeInGroup = mayHaveTies(Spec) || reader.find("volumes", "service", Spec.Name).length > 0
+    if (!mayBeInGroup || seen.has(Spec.Name)) return
     for (const { Services, Split } of showGroups(reader, [service])) {
       for (const name of Services) seen.add(name)
       if (Split === undefined) continue
