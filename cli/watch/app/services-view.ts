@@ -1,13 +1,16 @@
 import { serviceColumns } from "../sections.ts"
 import type { ServiceRow } from "../services.ts"
 import { groupedListing } from "../table.ts"
-import { type Line, type Picture, type Style, span } from "../text.ts"
+import { clip, type Line, type Picture, type Style, span, wrap } from "../text.ts"
 import { type Item, selectionOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
 import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
+
+/** Rows below the table, for the reason of the selected service. */
+const reasonRows = 3
 
 /** Services by stack with their progress, one of them selected. */
 export function servicesView(state: State, items: ReadonlyArray<Item>): Picture {
@@ -22,10 +25,24 @@ export function servicesView(state: State, items: ReadonlyArray<Item>): Picture 
   )
   const chosen = selectionOf(state, items)
   const groups = rows.some(({ stack }) => stack !== "") ? stacksOf(rows) : new Map<string, Stack>()
-  return groupedListing(state.size.columns, bodyRows(state), model.glyphs, columns, rows, chosen, ({ stack }) => {
+  const hasReasons = rows.some(({ condition }) => condition.reason !== "") && bodyRows(state) > 3 * reasonRows
+  const height = bodyRows(state) - (hasReasons ? reasonRows + 1 : 0)
+  const list = groupedListing(state.size.columns, height, model.glyphs, columns, rows, chosen, ({ stack }) => {
     const group = groups.get(stack)
     return group && { key: stack, heading: heading(group) }
   })
+  return hasReasons ? [...list, [], ...reasonLines(rows[chosen.index], state.size.columns, model)] : list
+}
+
+/** The table has room for the beginning of a reason at most. */
+function reasonLines(row: ServiceRow | undefined, width: number, { glyphs }: Model): Picture {
+  if (row === undefined || row.condition.reason === "") return []
+  const { level, reason } = row.condition
+  const lines = wrap(reason, width - 2)
+  // The last line takes the rest, so that it ends with an ellipsis.
+  return [...lines.slice(0, reasonRows - 1), lines.slice(reasonRows - 1).join(" ")].map((line) =>
+    clip([span(` ${line}`, level === "bad" ? {} : faint)], width, glyphs.ellipsis),
+  )
 }
 
 interface Stack {
