@@ -1,16 +1,10 @@
+import { escapeSequence } from "../../core/escape-sequence.ts"
 import { styleAfter } from "./program-colours.ts"
 import { type Line, type Span, type Style, span } from "./text.ts"
 import { printable, takeWidth, widthOf } from "./width.ts"
 
-/** The forms of ECMA-48. A string that is never terminated stays as text, so that it cannot hide the rest of a line. */
 const token = new RegExp(
-  [
-    String.raw`\x1b\[(?<colours>[\d;:]*)m`,
-    String.raw`\x1b\[[0-?]*[ -/]*[@-~]`,
-    String.raw`\x1b[\]PX^_][^\x07\x1b]*(?:\x07|\x1b\\)`,
-    String.raw`\x1b[ -/]*[0-~]`,
-    String.raw`(?<text>\t|[^\x1b\t]+)`,
-  ].join("|"),
+  [String.raw`\x1b\[(?<colours>[\d;:]*)m`, escapeSequence, String.raw`(?<text>\t|[^\x1b\t]+)`].join("|"),
   "g",
 )
 

@@ -23,7 +23,11 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 }
 
 export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
-  maskSecrets(without(secretsOf(assignment), text))
+  maskSecrets(withoutSecretValues(text, assignment))
+
+/** Only the task's own secrets, and not what merely looks like one. */
+export const withoutSecretValues = (text: string, assignment: Secrets | undefined): string =>
+  without(secretsOf(assignment), text)
 
 /**
  * An engine's error, which may quote the options of a volume or a log driver. The task's other secrets never appear
@@ -53,8 +57,16 @@ function secretsOf(assignment: Secrets | undefined): ReadonlyArray<string> {
   const processes = [assignment?.spec.ContainerSpec, ...PreStart, ...PostStart, ...PreStop]
   const variables = processes.flatMap((one) => one?.Env ?? [])
   // A secret is often a file of settings, of which a program prints only the value.
-  return [...lines, ...[...variables, ...driverSettings(assignment), ...lines].flatMap(secretValuesIn)]
+  const settings = [...variables, ...driverSettings(assignment), ...lines]
+  return [...lines, ...settings.flatMap(secretValuesIn), ...new Set(lines.flatMap(longValuesIn))]
 }
+
+/** A word that is long enough for a password. The group matches if it is the name of a setting or of a tag. */
+const longWord = /[^\s"'=:,;<>@&{}[\]]{8,}(?=(["']?\s*(?:[:>]|=\s*["']?\w))?)/g
+
+/** In a secret, any value may be the password, whatever its name and the format of the file. */
+const longValuesIn = (line: string): ReadonlyArray<string> =>
+  [...line.matchAll(longWord)].flatMap(([word, afterName]) => (afterName === undefined ? word : []))
 
 /** What is secret in `NAME=value`, `name: value` or `"name": "value",`. */
 function secretValuesIn(setting: string): ReadonlyArray<string> {

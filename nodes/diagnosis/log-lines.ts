@@ -1,6 +1,7 @@
+import { escapeSequence } from "../../core/escape-sequence.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { failureWithDetail, type Secrets, withoutSecrets } from "../agent/failure.ts"
+import { failureWithDetail, type Secrets, withoutSecrets, withoutSecretValues } from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
@@ -33,12 +34,13 @@ export const textOf = (entries: ReadonlyArray<LogEntry>): string =>
 const withShortTraces = (log: string): string =>
   log.replace(/^(([ \t]+)at .*\r?\n)(?:[ \t]+at .*\r?\n){2,}(?=\s*\S)/gm, "$1$2...\n")
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: that is what colours begin with
-const withoutColours = (log: string): string => log.replace(/\x1b\[[\d;]*m/g, "")
+/** An escape sequence can stand within a secret, and a broken one can take its first letter. So secrets go before and after. */
+const cleaned = (log: string, secrets: Secrets): string =>
+  withoutSecrets(withoutSecretValues(log, secrets).replace(new RegExp(escapeSequence, "g"), ""), secrets)
 
 /** The end of a task's log, without passwords and secrets. */
 export const lastLinesOf = (log: string, secrets: Secrets): ReadonlyArray<string> =>
-  withShortTraces(withoutSecrets(withoutColours(log), secrets))
+  withShortTraces(cleaned(log, secrets))
     .split(/\r?\n/)
     .filter((line) => line.trim() !== "")
     .slice(-lines_max)

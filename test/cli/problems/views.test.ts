@@ -127,3 +127,29 @@ it("a password is removed wherever it stands in a log", () => {
     }),
   )
 })
+
+it.each([
+  '{"user":"shop","password":"tr0ub4dor"}',
+  "db:5432:shop:shop:tr0ub4dor",
+  "STRIPE=tr0ub4dor",
+  "requirepass tr0ub4dor",
+  "<password>tr0ub4dor</password>",
+])("a value is removed that is only a part of the secret %s", (content) => {
+  const secrets = [{ id: "1", spec: { Name: "key", Labels: {}, Data: btoa(content) } }]
+  expect(lastLinesOf("shop: bad password tr0ub4dor", { spec: {}, secrets })).toEqual(["shop: bad password ***"])
+})
+
+it("no view passes on an escape sequence from a log, or shows a password that one interrupts", async () => {
+  const world = new Troubled()
+  const prints = script(String.raw`printf '\e]0;title\a\e[2Jbad \e[31m\e[Khunt\e[m\e[Ker22'; exit 1`, never)
+  for (const view of await viewsOf(world, file(`${prints}, environment: [PASSWORD=hunter22]`))) {
+    expect(view).toMatch(/(: |\| |")bad \*{3}/)
+    expect(view).not.toContain("\x1b")
+  }
+})
+
+it("the services view has the whole reason of the selected service", async () => {
+  const world = new Troubled()
+  await world.release(file(server(where("node.labels.disk==ssd"))))
+  expect(unwrapped(await world.screen("3"))).toContain(world.problems[0]?.Cause)
+})

@@ -1,0 +1,9 @@
+/**
+ * A pattern for the forms of ECMA-48. A string that is never terminated stays as text, so that it cannot hide the rest
+ * of a line.
+ */
+export const escapeSequence: string = [
+  String.raw`\x1b\[[0-?]*[ -/]*[@-~]`,
+  String.raw`\x1b[\]PX^_][^\x07\x1b\n]*(?:\x07|\x1b\\)`,
+  String.raw`\x1b[ -/]*[0-~]`,
+].join("|")
