@@ -53,8 +53,10 @@ function svgSpan(part: Span, left: number, top: number): ReadonlyArray<string> {
   const style = `${part.fg ? ` fill="${inkOf(part.fg).rgb}"` : ""}${part.bold ? ' font-weight="bold"' : ""}`
   const x = number(left + lead * cell.width)
   const length = number(widthOf(text) * cell.width)
+  // Chromium does not inherit this from the group: it would merge the spaces, and stretch the letters.
+  const spaces = text.includes("  ") ? ' xml:space="preserve"' : ""
   shapes.push(
-    `<text x="${x}" y="${number(top + cell.baseline)}" textLength="${length}" lengthAdjust="spacingAndGlyphs"${style}>${escaped(text)}</text>`,
+    `<text x="${x}" y="${number(top + cell.baseline)}" textLength="${length}" lengthAdjust="spacingAndGlyphs"${style}${spaces}>${escaped(text)}</text>`,
   )
   return shapes
 }

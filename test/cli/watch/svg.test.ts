@@ -6,6 +6,10 @@ import { span } from "../../../cli/watch/text.ts"
 import { anyStatus } from "./arbitrary.ts"
 
 describe("the picture as SVG", () => {
+  it("keeps the spaces between the columns of one span", () => {
+    expect(svg([[{ text: "TIME   KIND" }]], "")).toContain('xml:space="preserve">TIME   KIND<')
+  })
+
   it("holds text to its cells, with colours and blocks behind it", () => {
     const drawn = svg(
       [[span(" "), span("●vote.1", { fg: "ink", bg: "sky" })], [span("a<b & c", { fg: "bad", bold: true })]],
