@@ -125,3 +125,13 @@ it("the selected one of many problems is shown with its advice", async () => {
   await world.release(file(server(), others.join()))
   expect(await world.screen("G")).toMatch(/▸✗ shop_s19 .*\n.*\n +fix: label a node.*\n NODES/)
 })
+
+it("services that belong together and run apart are a warning", async () => {
+  const world = new Troubled()
+  await world.release(
+    file(server(where("node.hostname==worker1")), `b: { ${server(where("node.hostname==worker2"))} }`),
+  )
+  for (const name of ["shop_app", "shop_b"])
+    await world.type(`service update -d --label-add drydock.together.x=1 ${name}`)
+  expect(world.problems).toMatchObject([{ Level: "warning", Cause: "shop_app, shop_b do not run together" }])
+})
