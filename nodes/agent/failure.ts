@@ -8,7 +8,7 @@ import type { Assignment } from "../protocol/dispatcher.ts"
 export type Secrets = Pick<Assignment, "spec" | "secrets">
 
 /** Shorter values would match ordinary words and numbers. */
-const secretLength_min = 4
+export const secretLength_min = 4
 
 /**
  * A failure with what a health check or the engine printed, on one line. A program may print its password, and the
@@ -58,7 +58,15 @@ function secretsOf(assignment: Secrets | undefined): ReadonlyArray<string> {
   const variables = processes.flatMap((one) => one?.Env ?? [])
   // A secret is often a file of settings, of which a program prints only the value.
   const settings = [...variables, ...driverSettings(assignment), ...lines]
-  return [...lines, ...settings.flatMap(secretValuesIn), ...new Set(lines.flatMap(longValuesIn))]
+  const values = [...lines, ...settings.flatMap(secretValuesIn), ...lines.flatMap(longValuesIn)]
+  return [...new Set([...values, ...files.flatMap(encodingsOf)])]
+}
+
+/** A secret as it appears in a URL, in JSON and in base64. */
+function encodingsOf(file: string): ReadonlyArray<string> {
+  const value = file.trim()
+  const inBase64 = [file, value].map((text) => Buffer.from(text).toString("base64"))
+  return [encodeURIComponent(value), JSON.stringify(value).slice(1, -1), ...inBase64]
 }
 
 /** A word that is long enough for a password. The group matches if it is the name of a setting or of a tag. */

@@ -1,7 +1,13 @@
 import { escapeSequence } from "../../core/escape-sequence.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { failureWithDetail, type Secrets, withoutSecrets, withoutSecretValues } from "../agent/failure.ts"
+import {
+  failureWithDetail,
+  type Secrets,
+  secretLength_min,
+  withoutSecrets,
+  withoutSecretValues,
+} from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
@@ -10,12 +16,13 @@ export const logLinesRead_max = 200
 
 const lines_max = 10
 
-/** All that has to be removed from a task's log. Undefined if the reader lacks a value, so that the log must not be quoted. */
+/** All that has to be removed from a task's log. Undefined if a value is unknown or too short, so that the log must not be quoted. */
 export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
   const secrets: Array<SecretFile> = []
   for (const { SecretID: id } of spec.ContainerSpec?.Secrets ?? []) {
     const secret = reader.get("secrets", id)?.Spec
     if (!secret?.Data || secret.Driver || secret.Templating) return undefined
+    if (Buffer.from(secret.Data, "base64").toString().trim().length < secretLength_min) return undefined
     secrets.push({ id, spec: secret })
   }
   return { spec, secrets }
