@@ -38,7 +38,7 @@ interface PortClient {
   /** Absent outside the cluster. */
   readonly from?: DataPlaneHost
   /** Chooses among the routing mesh's tasks, in place of the node's own count. */
-  readonly turn?: number
+  readonly turn?: number | undefined
   /** It has named localhost, so the address that a port is bound to does not matter. */
   readonly isLocal?: boolean
 }

@@ -71,5 +71,6 @@ export function hasKnownPorts(container: SimulatedContainer): boolean {
 
   // These have settings for their ports that are not read.
   const isStock = !(container.Base || Args?.length || Command?.length || Configs?.length || Mounts?.some(filesImageOf))
-  return isStock && !/PORT/.test(String(Env)) && /^(mysql|mariadb|mongo|memcached|traefik\/whoami)$/.test(repository)
+  const known = /^(mysql|mariadb|mongo|memcached|traefik\/whoami|dockersamples\/examplevotingapp_(vote|result))$/
+  return isStock && !/PORT/.test(String(Env)) && known.test(repository)
 }

@@ -64,7 +64,7 @@ export function parseResponse(data: string, method: string, hasEnded: boolean): 
   const message = data.startsWith("HTTP/") ? parseHead(data) : undefined
   if (message === undefined) return undefined
   const status = Number(message.startLine[1])
-  if (status === 100) return parseResponse(message.body, method, hasEnded)
+  if ([100, 102, 103].includes(status)) return parseResponse(message.body, method, hasEnded)
   // What follows is the other protocol's.
   if (status === 101) return { status, headers: message.headers, body: message.body }
   const isEmpty = method === "HEAD" || [204, 304].includes(status)

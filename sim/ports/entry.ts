@@ -55,15 +55,16 @@ export class LoadBalancer {
     this.#random = new Random(`${world.seed}/load balancer`)
   }
 
-  connect({ address, port }: PortAddress): Connection {
+  /** Steady traffic brings its own turn. With a shared count, two streams in step would each see only one of two tasks. */
+  connect({ address, port }: PortAddress, ownTurn?: number): Connection {
     if (address !== undefined) {
       const host = this.#world.hosts.find(({ addr }) => addr === address)
-      return host?.dataPlane.accept(port) ?? { state: "unreachable" }
+      return host?.dataPlane.accept(port, { turn: ownTurn }) ?? { state: "unreachable" }
     }
 
     // One count for all nodes, so that a user who repeats a request sees the tasks take turns.
-    const turn = this.#turns.get(port) ?? 0
-    this.#turns.set(port, turn + 1)
+    const turn = ownTurn ?? this.#turns.get(port) ?? 0
+    if (ownTurn === undefined) this.#turns.set(port, turn + 1)
     const running = this.#world.hosts.filter((host) => host.running)
     const entry = this.#choose(entryHosts(this.#world), port, turn) ?? this.#choose(running, port, turn)
     return entry?.dataPlane.accept(port, { turn, isLocal: true }) ?? { state: "refused" }

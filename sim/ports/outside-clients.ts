@@ -36,7 +36,9 @@ export class OutsideClients {
         break
       case "port-traffic": {
         const request = { ...input.request, headers: input.headers }
-        this.loads.set(client, new Load(this.#world.queue, (own) => this.#connect(input, own), request, input.rate))
+        let turn = 0
+        const connect = (own: StreamListener): OutsideStream => this.#connect(input, own, turn++)
+        this.loads.set(client, new Load(this.#world.queue, connect, request, input.rate))
         break
       }
       case "port-close":
@@ -47,7 +49,11 @@ export class OutsideClients {
     }
   }
 
-  #connect(input: Extract<PortInput, { readonly port: number }>, listener: StreamListener | undefined): OutsideStream {
-    return new OutsideStream(this.#world.queue, this.#balancer.connect(input), listener, input.timeout_ms)
+  #connect(
+    input: Extract<PortInput, { readonly port: number }>,
+    listener: StreamListener | undefined,
+    turn?: number,
+  ): OutsideStream {
+    return new OutsideStream(this.#world.queue, this.#balancer.connect(input, turn), listener, input.timeout_ms)
   }
 }

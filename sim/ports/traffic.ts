@@ -43,7 +43,12 @@ export function startTraffic(
     stop() {
       cluster.apply({ type: "port-close", client })
       wait(() => load.isIdle, timeout_ms)
-      return load.tally.report()
+
+      // The first request is sent at once, so it says nothing about what the test did afterwards.
+      const report = load.tally.report()
+      if (report.good + report.failed < 2)
+        throw new Error(`the traffic to ${url} sent only one request: call converge() or run() before stop()`)
+      return report
     },
   }
 }

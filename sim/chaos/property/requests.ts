@@ -10,14 +10,15 @@ const convergence_ms: Millis = seconds(600)
 
 /** No request of `cluster.traffic(url, options)` fails, from the first step until the cluster has converged after the last. */
 export const noLostRequests = (url: string, options: TrafficOptions = {}): Check<ClusterRun> =>
-  trafficCheck("no lost requests", url, options, ({ failed }) =>
+  trafficCheck("no lost requests", url, options, 0, ({ failed }) =>
     failed > 0 ? `a request to ${url} failed` : undefined,
   )
 
 /** As `noLostRequests`, but requests may fail as long as no outage is longer than `limit`. */
 export function outageAtMost(url: string, limit: Duration, options: TrafficOptions = {}): Check<ClusterRun> {
   const limit_ms = toMillis("outageAtMost", limit)
-  return trafficCheck("longest outage", url, options, ({ good, longestOutage_ms }, isFinal) => {
+  if (!Number.isFinite(limit_ms)) throw new TypeError("outageAtMost takes a finite duration")
+  return trafficCheck("longest outage", url, options, limit_ms, ({ good, longestOutage_ms }, isFinal) => {
     if (longestOutage_ms > limit_ms) return `${url} was down for more than ${limit_ms} ms`
     // A run may be shorter than the limit.
     return isFinal && good === 0 ? `no request to ${url} succeeded` : undefined
@@ -28,6 +29,7 @@ function trafficCheck(
   name: string,
   url: string,
   options: TrafficOptions,
+  allowedOutage_ms: Millis,
   problemIn: (report: TrafficReport, isFinal: boolean) => string | undefined,
 ): Check<ClusterRun> {
   const judge = (report: TrafficReport, isFinal: boolean): string | undefined => {
@@ -58,7 +60,7 @@ function trafficCheck(
 
           // An outage that goes on is followed until it ends or breaks the limit.
           const good = traffic?.report().good
-          runUntil(() => traffic?.report().good !== good, convergence_ms)
+          runUntil(() => traffic?.report().good !== good, allowedOutage_ms + convergence_ms)
           return traffic && judge(traffic.stop(), true)
         },
       }

@@ -105,6 +105,19 @@ describe("cluster.fetch", () => {
     expect(cluster.fetch(url).body).toMatch(/^Service: site_web\nTask: site_web\.1\.\w+\nNode: worker1\n$/)
   })
 
+  it("returns the status that follows early hints", () => {
+    const response = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n"
+    const cluster = site({ command: ["sh", "-c", `printf '${response}' | nc -l -p 80; sleep 1d`] })
+    expect(cluster.fetch(url).status).toBe(500)
+  })
+
+  it("is refused at a wrong target port of a built-in application", () => {
+    const ports = ["8080:81", "8081:80"]
+    const cluster = site({ image: "dockersamples/examplevotingapp_vote", command: undefined, ports })
+    expect(bodyOrCode(cluster, "localhost")).toBe("ECONNREFUSED")
+    expect(cluster.fetch("http://localhost:8081/").status).toBe(200)
+  })
+
   it("refuses mistakes in its arguments", () => {
     const cluster = site()
     expect(() => cluster.fetch("localhost:8080")).toThrow("expected a URL")

@@ -46,7 +46,23 @@ describe("steady traffic", () => {
     cluster.run("2s")
     expect(traffic.report()).toMatchObject({ good: 0, failed: 0 })
     cluster.heal()
-    expect(traffic.stop()).toMatchObject({ good: 1, failed: 0 })
+    cluster.run("7s")
+    expect(traffic.report()).toMatchObject({ good: 1, failed: 0 })
+  })
+
+  it.each([url, "http://manager1:8080/"])("to %s reaches a broken replica, also beside other traffic", (target) => {
+    const cluster = site({}, { replicas: 2 })
+    cluster.exec(cluster.running("site_web")[0], "rm /tmp/index.html")
+    const both = [cluster.traffic(target), cluster.traffic(target)]
+    cluster.run(990)
+    for (const traffic of both) expect(traffic.stop()).toMatchObject({ good: 10, failed: 10 })
+  })
+
+  it("gives no result if the test forgot to let time pass", () => {
+    const cluster = site()
+    const traffic = cluster.traffic(url)
+    cluster.scale("site_web", 0)
+    expect(() => traffic.stop()).toThrow("sent only one request")
   })
 
   it("measures the outage that a rehearsal computes for a crash", () => {
@@ -196,6 +212,7 @@ describe("in a chaos property", () => {
   it("outageAtMost follows an outage that outlasts the steps", () => {
     const scale = { do: "scale", service: "site_web", replicas: 0, wait_ms: 1000 } as const
     expect(failureOf(scale, outageAtMost(url, "1m"), {})).toContain("was down")
+    expect(failureOf(scale, outageAtMost(url, "11m", { rate: 0.1 }), {})).toContain("was down")
   })
 
   it("a wrong URL is a mistake of the test, and no finding", () => {
