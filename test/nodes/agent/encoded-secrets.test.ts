@@ -4,8 +4,9 @@ import { withoutSecrets } from "../../../nodes/agent/failure.ts"
 import { secretsIn } from "../../../nodes/diagnosis/log-lines.ts"
 
 function secretsWith(value: string) {
-  const reader = listReader({ secrets: [{ ID: "id", Spec: { Name: "word", Data: btoa(value) } }] })
-  return secretsIn(reader, { ContainerSpec: { Secrets: [{ SecretID: "id" }] } })
+  const meta = { ID: "id", Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
+  const reader = listReader({ secrets: [{ ...meta, Spec: { Name: "word", Labels: {}, Data: btoa(value) } }] })
+  return secretsIn(reader, { ContainerSpec: { Secrets: [{ SecretID: "id", SecretName: "word" }] } })
 }
 
 it.each(["p%40ss%22w", 'p@ss\\"w', "cEBzcyJ3", "cEBzcyJ3Cg=="])("the encoded secret %s is removed", (encoded) => {
