@@ -3,6 +3,7 @@ import { Duplex } from "node:stream"
 import type { Millis } from "../../core/instant.ts"
 import { socketError } from "./errors.ts"
 import type { ZoneClock } from "./zone.ts"
+import { outside } from "./zone.ts"
 
 /** What travels on a connection. */
 export type Packet = Buffer | "FIN" | "RST"
@@ -88,7 +89,8 @@ export class MemorySocket extends Duplex {
   }
 
   #inScope(act: () => void): void {
-    if (!this.destroyed) this.#scope.runInAsyncScope(act)
+    // The server's end has no zone, and must not get that of its client.
+    if (!this.destroyed) outside(() => this.#scope.runInAsyncScope(act))
   }
 
   #restartTimeout(): void {

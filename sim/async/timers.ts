@@ -145,11 +145,21 @@ function wrapCallbacks(owner: object, promises: object): void {
   }
 }
 
+/** node-redis sets its timers in a function that it has bound at its import. That must not lead out of the caller's zone. */
+function wrapBoundFunctions(): void {
+  const { runInAsyncScope } = AsyncResource.prototype
+  wrap(AsyncResource.prototype, "runInAsyncScope", (call, act: Callback, self: unknown, ...args: Array<unknown>) => {
+    const run = (): unknown => act.apply(self, args)
+    return runInAsyncScope.call(call.self, () => (currentZone() ? run() : call.zone.run(run)))
+  })
+}
+
 /** Puts every timer of a zone on its virtual clock. */
 export function wrapTimers(): void {
   // Not imported: jest copies a built-in module's exports at its first import, which must come after this.
   const require = createRequire(import.meta.url)
   const promises = require("node:timers/promises")
+  wrapBoundFunctions()
   wrapPromises(promises)
   wrapCallbacks(globalThis, promises)
   wrapCallbacks(require("node:timers"), promises)

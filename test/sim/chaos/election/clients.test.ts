@@ -1,4 +1,5 @@
 import net from "node:net"
+import { createClient } from "@redis/client"
 import fc from "fast-check"
 import { Redis } from "ioredis"
 import { describe, expect, it } from "vitest"
@@ -44,6 +45,20 @@ describe("an election on a real client", () => {
       /^overlap: .*\}\)$/s,
     )
   })
+})
+
+it("a command of node-redis times out in virtual time, although the client detaches that timer", async () => {
+  let waited_ms: number | undefined
+  function ping(): void {
+    const client = createClient({ url: `redis://${host}`, commandOptions: { timeout: 300 } }).on("error", tryLater)
+    const began = performance.now()
+    void client.connect()
+    client.ping().catch(() => {
+      waited_ms = performance.now() - began
+    })
+  }
+  await play("redis", ping, { do: "isolate", host: "n1", at_ms: 0, for_ms: 2_000 })
+  expect(waited_ms).toBe(300)
 })
 
 describe("a socket to the store", () => {
