@@ -2,8 +2,7 @@ import { AsyncResource } from "node:async_hooks"
 import { Duplex } from "node:stream"
 import type { Millis } from "../../core/instant.ts"
 import { socketError } from "./errors.ts"
-import type { ZoneClock } from "./zone.ts"
-import { outside } from "./zone.ts"
+import { outside, type ZoneClock } from "./zone.ts"
 
 /** What travels on a connection. */
 export type Packet = Buffer | "FIN" | "RST"
