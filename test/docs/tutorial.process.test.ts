@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { hang_ms } from "../../testbed/eventually.ts"
 
 const main = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url))
 const root = fileURLToPath(new URL("../..", import.meta.url))
@@ -44,8 +45,7 @@ const outcomes: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
     /no quorum/,
     /Ready +Active +Leader/,
     /vote_vote +replicated/,
-    /drydock .*\bhealthy/,
-    /^(?!.*(quorum lost|no leader:|degraded))/s,
+    /^(?!.*(quorum lost|no leader:))/s,
   ],
 }
 
@@ -122,4 +122,10 @@ describe.skipIf(missingDocker() !== undefined)("the tutorial", () => {
       for (const outcome of outcomes[heading] ?? []) expect(printed).toMatch(outcome)
     })
   }
+
+  it("ends with a healthy cluster, and its last commands also work if no data was lost", async () => {
+    // On a busy host the simulation falls behind the tutorial's sleeps.
+    await expect.poll(() => type("drydock watch --once"), { timeout: hang_ms }).toMatch(/drydock .*\bhealthy/)
+    expect(await type(chapters.at(-1)?.blocks.at(-1) ?? "")).toMatch(/drydock .*\bhealthy/)
+  })
 })

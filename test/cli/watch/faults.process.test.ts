@@ -73,7 +73,8 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
           await watch.keys("j", "G", "g")
         }
         // A page over a view, looked at in full; then another one over it.
-        await watch.keys("1", "G", "Enter")
+        // G would stay in the list of problems, so this walks down to the services.
+        await watch.keys("1", ..."j".repeat(25), "Enter")
         // Which row is last, and which of its columns fit, depends on the faults so far.
         await shows("[1 Cluster]", "STATE", "esc back")
         await watch.keys("d")
