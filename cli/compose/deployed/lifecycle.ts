@@ -158,7 +158,7 @@ async function awaitStop(cli: Cli, service: Service): Promise<void> {
 }
 
 /**
- * Updates a service, and waits until its replicas have started anew. This is no release: as with docker compose, the
+ * Updates a service, and waits until its replicas have restarted. This is no release: as with docker compose, the
  * command does not wait to see whether they keep running.
  */
 async function startService(
