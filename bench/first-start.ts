@@ -6,6 +6,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { parseArgs } from "node:util"
+import { atExit } from "../testbed/clean-up.ts"
+import { exitWhenInterrupted } from "./live/interrupted.ts"
 
 /** Linux counts CPU time in hundredths of a second. */
 const ticksPerSecond = 100
@@ -30,12 +32,15 @@ function groupCpuSeconds(group: number): number {
 
 async function firstStart(commit: string): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "drydock-first-start-"))
+  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+  atExit(remove)
   try {
     const id = execFileSync("git", ["rev-parse", commit], { encoding: "utf8" }).trim()
     execFileSync("git", ["clone", "--quiet", "--no-checkout", ".", folder])
     execFileSync("git", ["checkout", "--quiet", id], { cwd: folder })
     const child = spawn("npm", ["start"], { cwd: folder, detached: true, stdio: ["ignore", "pipe", "inherit"] })
-    const exited = once(child, "exit")
+    const cancelKill = atExit(() => child.pid && process.kill(-child.pid, "SIGKILL"))
+    const exited = once(child, "exit").then(cancelKill)
     let output = ""
     for await (const chunk of child.stdout) {
       output += String(chunk)
@@ -47,11 +52,12 @@ async function firstStart(commit: string): Promise<number> {
     }
     throw new Error(`npm start of ${commit} exited before its tasks ran:\n${output}`)
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    remove()
   }
 }
 
 const { values } = parseArgs({ options: { beside: { type: "string", default: "46245896" } } })
+exitWhenInterrupted()
 const now = await firstStart("HEAD")
 const before = await firstStart(values.beside)
 console.log(

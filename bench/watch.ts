@@ -9,6 +9,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { fetchStatus } from "../cli/watch/fetch.ts"
 import { startScreen } from "../cli/watch/screen.ts"
 import { httpEngine } from "../client/http.ts"
+import { exitWhenInterrupted } from "./live/interrupted.ts"
 
 const nodes = 1_000
 const tasks = 20_000
@@ -78,6 +79,8 @@ class Keyboard extends PassThrough {
 const flag = process.argv.indexOf("--seconds")
 const seconds = Number(flag < 0 ? 20 : process.argv[flag + 1])
 const child = spawn(process.execPath, ["-e", server], { stdio: ["ignore", "pipe", "inherit"] })
+process.on("exit", () => child.kill())
+exitWhenInterrupted()
 try {
   const [port = "", size = ""] = (await firstLine(child)).split(" ")
   const host = `tcp://127.0.0.1:${port}`

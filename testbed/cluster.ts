@@ -1,10 +1,10 @@
-import { spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { removeFolder, taskFilesFolder } from "../nodes/engine/docker/files-folder.ts"
 import { nameServerSocket } from "../nodes/network/names/server-process.ts"
+import { atExit, removeWithMounts, unmountBelow } from "./clean-up.ts"
 import { eventually, hang_ms } from "./eventually.ts"
 import type { Machine } from "./lan.ts"
 import { NodeProcess } from "./node-process.ts"
@@ -40,6 +40,7 @@ export class LiveCluster {
   readonly nodes: ReadonlyArray<NodeProcess>
   readonly managers: ReadonlyArray<NodeProcess>
   readonly #membership: Array<object> = []
+  readonly #cancelRemoval = atExit(() => removeWithMounts(this.folder))
 
   private constructor({ managers, workers, place }: ClusterOptions) {
     // Two clusters at the same time do not meet.
@@ -94,10 +95,8 @@ export class LiveCluster {
       // A name server outlives its daemon, but not its socket.
       if (process.getuid?.() === 0) rmSync(nameServerSocket(dataDir), { force: true })
     }
-    for (const line of readFileSync("/proc/self/mounts", "utf8").split("\n").reverse()) {
-      const at = line.split(" ")[1] ?? ""
-      if (at.startsWith(`${this.folder}/`)) spawnSync("umount", ["-l", at])
-    }
+    this.#cancelRemoval()
+    unmountBelow(this.folder)
     if (!keep) rmSync(this.folder, { recursive: true, force: true })
   }
 

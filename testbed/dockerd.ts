@@ -1,11 +1,12 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process"
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs"
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync } from "node:fs"
 import { request } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { promisify } from "node:util"
 import { threadId } from "node:worker_threads"
+import { atExit, killAllIn, removeWithMounts } from "./clean-up.ts"
 import { importImages, makeRootfs } from "./images.ts"
 import type { Machine } from "./lan.ts"
 import { watchDaemon } from "./watchdog.ts"
@@ -78,6 +79,14 @@ export async function startDockerd({
     (await run(command, args, { env: { ...process.env, DOCKER_HOST: `unix://${socketPath}` } })).stdout.trimEnd()
   let process_: ChildProcess | undefined
   let over = false
+  const remove = (): void => {
+    process_?.kill("SIGKILL")
+    // After a crash its shims may be left.
+    killAllIn(namespace)
+    if (!machine) spawnSync("ip", ["netns", "del", namespace])
+    removeWithMounts(folder)
+  }
+  const cancelRemoval = atExit(remove)
   const engine: Dockerd = {
     socketPath,
     folder,
@@ -100,11 +109,8 @@ export async function startDockerd({
       const ids = await engine.docker("ps", "-aq").catch(() => "")
       if (ids !== "") await engine.docker("rm", "-f", "-v", ...ids.split("\n")).catch(() => undefined)
       await end(process_, "SIGTERM")
-      // After a crash its shims may be left. Some of those that are listed end by themselves meanwhile.
-      spawnSync("sh", ["-c", `kill -KILL $(ip netns pids ${namespace})`])
-      if (!machine) spawnSync("ip", ["netns", "del", namespace])
-      spawnSync("sh", ["-c", `grep -o '${folder}[^ ]*' /proc/self/mounts | sort -r | xargs -r umount -l`])
-      rmSync(folder, { recursive: true, force: true })
+      remove()
+      cancelRemoval()
     },
   }
   try {

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process"
 import { threadId } from "node:worker_threads"
+import { atExit, killAllIn } from "./clean-up.ts"
 
 /** A host of a Lan: a network namespace with an address. */
 export interface Machine {
@@ -18,6 +19,7 @@ export class Lan {
   readonly #prefix = `ddl${process.pid}t${threadId}l${++lans}`
   readonly #isRouted: boolean
   readonly #routers: Array<string> = []
+  readonly #cancelRemoval = atExit(() => this.remove())
   #count = 0
 
   /** `isRouted`: the n-th machine is in 10.0.n.0/24, and reaches the others through the router 10.0.n.1. */
@@ -109,9 +111,11 @@ export class Lan {
   }
 
   remove(): void {
-    for (const router of this.#routers) spawnSync("ip", ["netns", "del", router], { stdio: "ignore" })
-    for (let number = this.#count; number >= 0; number--) {
-      spawnSync("ip", ["netns", "del", this.#name(number)], { stdio: "ignore" })
+    this.#cancelRemoval()
+    const machines = Array.from({ length: this.#count + 1 }, (_, number) => this.#name(number))
+    for (const namespace of [...this.#routers, ...machines.reverse()]) {
+      killAllIn(namespace)
+      spawnSync("ip", ["netns", "del", namespace], { stdio: "ignore" })
     }
   }
 

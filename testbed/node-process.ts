@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { type Answer, call } from "./api.ts"
+import { atExit } from "./clean-up.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { type Machine, within } from "./lan.ts"
 import { watchDaemon } from "./watchdog.ts"
@@ -96,9 +97,8 @@ export class NodeProcess {
     // Linux shares CPU time equally among sessions. Each dockerd and each container has its own, so a host's daemon needs one too.
     // Ctrl-C does not reach that session, so the kernel ends the daemon with its parent.
     const started = spawn(command, all, { env, detached: machine !== undefined, stdio: ["ignore", log, log] })
-    const orphan = () => started.kill("SIGKILL")
-    process.once("exit", orphan)
-    started.once("exit", () => process.off("exit", orphan))
+    const cancelKill = atExit(() => started.kill("SIGKILL"))
+    started.once("exit", cancelKill)
     watchDaemon(`the daemon of ${name}`, started, this.logFile)
     this.#process = started
     this.#paused = false

@@ -6,6 +6,7 @@ import { join, resolve } from "node:path"
 import { parseArgs } from "node:util"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { within } from "../../testbed/lan.ts"
+import { exitWhenInterrupted } from "../live/interrupted.ts"
 import { differences } from "./differences.ts"
 import { readReport, type Suite, suites } from "./suites.ts"
 import { addImages, startReal, startSimulated } from "./targets.ts"
@@ -86,6 +87,7 @@ if (given.length === 0 || given.length < positionals.length || missingDockerd())
   console.error(usage)
   process.exit(2)
 }
+exitWhenInterrupted()
 const reports = resolve(values.reports ?? mkdtempSync(join(tmpdir(), "drydock-clients-")))
 mkdirSync(reports, { recursive: true })
 for (const { name, suite, folder } of given) if (!(await compare(name, suite, folder, reports))) process.exitCode = 1

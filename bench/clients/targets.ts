@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
+import { atExit, killAllIn } from "../../testbed/clean-up.ts"
 import { startDockerd } from "../../testbed/dockerd.ts"
 import { within } from "../../testbed/lan.ts"
 
@@ -63,6 +64,11 @@ export async function startReal(): Promise<Target> {
 export async function startSimulated(): Promise<Target> {
   const namespace = `ddc${process.pid}`
   execFileSync("ip", ["netns", "add", namespace])
+  const remove = (): void => {
+    killAllIn(namespace)
+    execFileSync("ip", ["netns", "del", namespace])
+  }
+  const cancelRemoval = atExit(remove)
   execFileSync("ip", ["-n", namespace, "link", "set", "lo", "up"])
   const main = fileURLToPath(new URL("../../cli/main.js", import.meta.url))
   const args = [main, "sim", "--managers=0", "--workers=1", "--port=2375", "--no-screen"]
@@ -74,7 +80,8 @@ export async function startSimulated(): Promise<Target> {
     async stop() {
       child.kill()
       await ended
-      execFileSync("ip", ["netns", "del", namespace])
+      cancelRemoval()
+      remove()
     },
   }
   for (let round = 0; round < 120; round++) {

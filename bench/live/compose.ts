@@ -8,6 +8,7 @@ import { promisify } from "node:util"
 import { startDockerd } from "../../testbed/dockerd.ts"
 import { row } from "../daemons/measure.ts"
 import { summary } from "../samples.ts"
+import { exitWhenInterrupted } from "./interrupted.ts"
 
 const pairs = 5
 const tools = [[process.execPath, fileURLToPath(new URL("../../cli/main.js", import.meta.url))], ["docker"]] as const
@@ -23,6 +24,7 @@ const services = Array.from({ length: 20 }, (_, i) => [
   { image: "busybox:1.36", command: "sleep 1d", stop_signal: "KILL", depends_on: i < 5 ? [] : [`s${i - 5}`] },
 ])
 
+exitWhenInterrupted()
 const dockerd = await startDockerd()
 try {
   writeFileSync(

@@ -2,6 +2,7 @@ import { execFile, spawn } from "node:child_process"
 import { createReadStream } from "node:fs"
 import { createInterface } from "node:readline"
 import { fileURLToPath } from "node:url"
+import { exitWhenInterrupted } from "../live/interrupted.ts"
 
 export interface Simulation {
   readonly pid: number
@@ -21,6 +22,7 @@ export async function startSimulation(): Promise<Simulation> {
   const main = fileURLToPath(new URL("../../cli/main.js", import.meta.url))
   const args = "sim --managers 0 --workers 1 --port 0 --seed bench --no-screen".split(" ")
   const child = spawn(process.execPath, [main, ...args], { stdio: ["ignore", "pipe", "inherit"] })
+  exitWhenInterrupted()
   process.on("exit", () => child.kill())
   child.on("exit", (code, signal) => {
     if (!child.killed) throw new Error(`the simulation has died (${signal ?? `exit code ${code}`})`)
