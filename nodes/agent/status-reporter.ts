@@ -5,6 +5,8 @@ import { shortened } from "../../core/shown-text.ts"
 import type { AgentMessage, TaskReport } from "../protocol/dispatcher.ts"
 import type { AgentTiming } from "./timing.ts"
 
+const manyTasks = 5
+
 interface Batch {
   readonly number: number
   readonly reports: ReadonlyArray<TaskReport>
@@ -21,8 +23,10 @@ export class StatusReporter {
   readonly #news = new Map<string, TaskStatus>()
   #batch: Batch | undefined
   #number = 0
-  /** The earliest time for the next batch. After an idle period, a batch is sent at once. */
-  #nextAt: Instant = 0
+  /** When the last batch of this session was first sent. */
+  #sentAt: Instant | undefined
+  /** The tasks whose containers are being created or started. */
+  readonly #starting = new Set<string>()
 
   constructor(timing: AgentTiming) {
     this.#timing = timing
@@ -30,6 +34,8 @@ export class StatusReporter {
 
   put(taskId: string, status: TaskStatus): void {
     this.#news.set(taskId, fitting(status))
+    if (status.State === "preparing" || status.State === "starting") this.#starting.add(taskId)
+    else this.#starting.delete(taskId)
   }
 
   /** Whether a status of the task is not confirmed yet. */
@@ -39,12 +45,13 @@ export class StatusReporter {
 
   forget(taskId: string): void {
     this.#news.delete(taskId)
+    this.#starting.delete(taskId)
   }
 
   /** Starts a new session. The batch in flight is dropped, and its statuses are sent again. */
   restart(): void {
     this.#batch = undefined
-    this.#nextAt = 0
+    this.#sentAt = undefined
   }
 
   confirmed(batch: number): void {
@@ -72,9 +79,16 @@ export class StatusReporter {
     return this.#news.size === 0 ? undefined : this.#nextAt
   }
 
+  /** The earliest time for the next batch. After an idle period, a batch is sent at once. */
+  get #nextAt(): Instant {
+    if (this.#sentAt === undefined) return 0
+    const { gather, gatherWhileStarting = gather } = this.#timing
+    return this.#sentAt + (this.#starting.size >= manyTasks ? gatherWhileStarting : gather)
+  }
+
   #newBatch(now: Instant): Batch | undefined {
     if (this.#news.size === 0 || now < this.#nextAt) return undefined
-    this.#nextAt = now + this.#timing.gather
+    this.#sentAt = now
     const reports: Array<TaskReport> = []
     let room: number = limits.statusTextPerBatch
     for (const [taskId, status] of this.#news) {

@@ -19,6 +19,8 @@ export interface AgentTiming {
   readonly retryMax: Millis
   /** Minimum interval between batches of status reports, so that the changes of many tasks are committed together. */
   readonly gather: Millis
+  /** The same while many tasks start, because the commits would take CPU time from their containers. */
+  readonly gatherWhileStarting?: Millis
   /** Delay before unconfirmed reports are resent. It doubles each time, up to the maximum. */
   readonly resend: Millis
   readonly resendMax: Millis
@@ -39,6 +41,7 @@ export const defaultAgentTiming: AgentTiming = {
   retry: 200,
   retryMax: 2_000,
   gather: 100,
+  gatherWhileStarting: 500,
   resend: 1_000,
   resendMax: 8_000,
   engineRetry: 1_000,

@@ -70,7 +70,8 @@ export class Networks {
     const attached = new Map(
       Object.values(NetworkSettings.Networks).map((endpoint) => [endpoint.NetworkID, endpoint.IPAddress]),
     )
-    return Effect.flatMap(this.#own({}), (networks) => {
+    const isOnDefaultBridgeOnly = Object.keys(NetworkSettings.Networks).join() === "bridge"
+    return Effect.flatMap(isOnDefaultBridgeOnly ? Effect.succeed([]) : this.#own({}), (networks) => {
       const own = networks.filter(({ Id }) => attached.has(Id))
       const networkIds = own.map(({ Labels }) => Labels?.[networkLabel] ?? "")
       const addresses = own.flatMap(({ Id }) => attached.get(Id) ?? [])
@@ -279,8 +280,16 @@ export class Networks {
   }
 
   #ensure(id: string, spec: NetworkCreate, place?: Bridge): Effect.Effect<string, EngineError> {
-    const known = this.#known.get(id)
-    if (known !== undefined && known.address === place?.address) return Effect.succeed(known.network)
+    const knownOr = (otherwise: Effect.Effect<string, EngineError>) =>
+      Effect.suspend(() => {
+        const known = this.#known.get(id)
+        return known !== undefined && known.address === place?.address ? Effect.succeed(known.network) : otherwise
+      })
+    // Another task may create the bridge while this one waits for the permit.
+    return knownOr(this.#one.withPermit(knownOr(this.#findOrCreate(id, spec, place))))
+  }
+
+  #findOrCreate(id: string, spec: NetworkCreate, place?: Bridge): Effect.Effect<string, EngineError> {
     let replaced: NetworkInspect | undefined
     const found = Effect.flatMap(this.#own({ label: `${networkLabel}=${id}` }), ([first]) => {
       if (first === undefined || place === undefined || first.IPAM?.Config?.[0]?.Gateway === place.address)
@@ -321,7 +330,6 @@ export class Networks {
       Effect.retry({ times: 50, while: (error) => error.status === beingMade("").status }),
       Effect.tap((network) => (replaced && replaced.Id !== network ? this.#moveExited(replaced) : Effect.void)),
       Effect.tap((network) => Effect.sync(() => this.#known.set(id, { network, address: place?.address }))),
-      this.#one.withPermit,
     )
   }
 

@@ -51,7 +51,9 @@ class Shell {
   run(words: ReadonlyArray<string>, input: string, done: (result: ProgramResult) => void): () => void {
     this.#setIdle(false)
     this.#done = done
-    const program = `printf %s ${quoted(input)} 2>/dev/null | ${words.map(quoted).join(" ")}`
+    const command = words.map(quoted).join(" ")
+    // A pipe costs another process.
+    const program = input === "" ? `(${command}) </dev/null` : `printf %s ${quoted(input)} 2>/dev/null | ${command}`
     // The braces keep a command that was cut off from running.
     this.#process.stdin?.write(`{ ${program}; printf %03d${this.#marker} $? >&2; printf ${this.#marker}; }\n`)
     return () => {

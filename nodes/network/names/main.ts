@@ -4,6 +4,7 @@
 import { existsSync, rmSync, statSync } from "node:fs"
 import { createServer, type Socket } from "node:net"
 import { createInterface } from "node:readline"
+import { setFlagsFromString } from "node:v8"
 import { jsonOr } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { reportConnectionError } from "../connection-errors.ts"
@@ -76,5 +77,8 @@ for (const stream of [process.stdout, process.stderr]) stream.on("error", report
 createServer(accept).listen(socketPath, () => {
   ownSocket = socketIdentity()
   process.stdout.write("ready\n")
+  // This keeps the young generation small. Any flag makes Node discard the compiled code of its own modules, so on
+  // the command line it would slow down the start, for which containers wait.
+  setFlagsFromString("--semi-space-growth-factor=1")
   setInterval(exitIfUseless, check_ms)
 })

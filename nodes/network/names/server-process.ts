@@ -46,7 +46,7 @@ export function startServer(
   warn: (message: string) => void,
 ): Effect.Effect<ServerConnection, HostNetworkError> {
   const program = fileURLToPath(new URL("./main.js", import.meta.url))
-  const command = [process.execPath, "--max-semi-space-size=1", program, nameServerSocket(dataDir), resolve(dataDir)]
+  const command = [process.execPath, program, nameServerSocket(dataDir), resolve(dataDir)]
   const started = isSystemdUnit()
     ? Effect.catch(launch(dataDir, [...ownScope(), ...command]), ({ message }) => {
         warn(`the DNS server has no systemd scope, so it stops with the daemon: ${message}`)

@@ -29,6 +29,18 @@ describe("the reports of an agent", () => {
     expect(reports.nextWake()).toBeUndefined()
   })
 
+  it("gather for 500 ms while many tasks start, but the last tasks do not wait that long", () => {
+    const reports = new StatusReporter(defaultAgentTiming)
+    for (let task = 1; task <= 6; task++) reports.put(`t${task}`, status("starting"))
+    expect(sent(reports, 1_000)).toHaveLength(6)
+    reports.confirmed(1)
+    reports.put("t1", status("running"))
+    expect(reports.nextWake()).toBe(1_500)
+    expect(sent(reports, 1_200)).toBeUndefined()
+    reports.put("t2", status("running"))
+    expect(sent(reports, 1_200)).toEqual(["t1 running", "t2 running"])
+  })
+
   it("wait for the batch before to be confirmed, however long that takes", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     reports.put("t1", status("preparing"))
