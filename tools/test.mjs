@@ -23,6 +23,11 @@ const argumentsOf = {
 /** Simulations make many short-lived objects, which a larger young generation collects with less work. */
 const heapOptions = ["--min-semi-space-size=64", "--max-semi-space-size=64"]
 
+/** Node 20 optimizes functions so early that the compiler costs more than it saves. Later versions lack this flag. */
+const compilerOptions = process.version.startsWith("v20.") ? ["--interrupt-budget=1000000"] : []
+
+const vitest = [...heapOptions, ...compilerOptions, "node_modules/vitest/vitest.mjs", "run"]
+
 const args = process.argv.slice(2)
 const at = args.indexOf("--tier")
 // A file that is asked for by name runs even if it is slow.
@@ -50,10 +55,7 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
     DRYDOCK_ENGINES: hasEngines ? "real" : "simulated",
     ...(chosen.includes("seeds") && { DRYDOCK_ALL_SEEDS: "1" }),
   }
-  const code = await runNode(
-    [...heapOptions, "node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...reporters, ...args],
-    env,
-  )
+  const code = await runNode([...vitest, ...(own ? [own] : []), ...reporters, ...args], env)
   if (code !== 0) process.exitCode = code
 }
 
