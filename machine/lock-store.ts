@@ -23,6 +23,8 @@ export type LockServer = (socket: ClientSocket) => (data: string) => void
 export interface LockStore {
   /** Starts a server on the data. Sessions and cached scripts of earlier ones are gone. */
   start(host: LockStoreHost): LockServer
+  /** The commands between two offsets of all that a client has sent on a connection, in words. */
+  describeRequest(stream: string, from: number, to: number): string
 }
 
 /** Each creates an empty store. */

@@ -4,6 +4,8 @@ import type { EventEmitter } from "node:events"
 import { createRequire } from "node:module"
 import { createClient } from "@redis/client"
 import { Redis } from "ioredis"
+import postgres from "postgres"
+import postgres3 from "postgres3"
 import type { ElectionSpec } from "../sim/chaos/index.ts"
 
 /** pg has no types of its own. */
@@ -14,6 +16,9 @@ export interface Database extends EventEmitter {
 }
 
 export const pg: Record<"Client" | "Pool", new (options: object) => Database> = createRequire(import.meta.url)("pg")
+
+/** Version 4 is a rewrite. What tests use of them has the same shape. */
+export const postgresJs = { 3: postgres3 as unknown as typeof postgres, 4: postgres }
 
 /** Faults cause errors all the time, and the next attempt is the answer to each. */
 export const tryLater = (): void => {}
@@ -97,6 +102,49 @@ export const rowLease = (): ElectionSpec =>
     }
   })
 
+export const postgresJsLease = (version: 3 | 4): ElectionSpec =>
+  lease("postgres", (me) => {
+    const sql = postgresJs[version](connectionString)
+    let hasTable = false
+    return async () => {
+      if (!hasTable) await sql.unsafe(createTable)
+      hasTable = true
+      return (await sql.unsafe(acquireRow, [me], { prepare: true }))[0]?.token
+    }
+  })
+
+const releaseScript = `if redis.call("get", "leader") == ARGV[1] then redis.call("del", "leader") end`
+
+/** A lease that its holder gives back at SIGTERM. */
+export const releasedLease = (bug?: "leads while it drains" | "deletes the key of another"): ElectionSpec => ({
+  timeout_ms,
+  store: "redis",
+  checks: ["overlap", "recovery", "failover", "stability"],
+  faults: ["default", "stop"],
+  start() {
+    const me = randomUUID()
+    const redis = new Redis("redis://cache.invalid").on("error", tryLater)
+    let until = 0
+    let hasResigned = false
+    const renewal = setInterval(async () => {
+      const asked = performance.now()
+      if (await redis.eval(acquireScript, 0, me).catch(tryLater)) until = asked + valid_ms
+    }, 1_000)
+
+    process.once("SIGTERM", async () => {
+      clearInterval(renewal)
+      hasResigned = bug !== "leads while it drains"
+      if (performance.now() < until) {
+        const release = bug === "deletes the key of another" ? redis.del("leader") : redis.eval(releaseScript, 0, me)
+        await release.catch(tryLater)
+      }
+      await sleep(2_000)
+      redis.disconnect()
+    })
+    return () => ({ leads: !hasResigned && performance.now() < until })
+  },
+})
+
 export const advisoryLock = (bug?: "trusts a dead session" | "is taken through a pool"): ElectionSpec => ({
   timeout_ms,
   store: "postgres",
@@ -130,5 +178,8 @@ export const correctElections: Readonly<Record<string, ElectionSpec>> = {
   "a lease on ioredis": ioredisLease(),
   "a lease on node-redis": nodeRedisLease(),
   "a lease row on pg": rowLease(),
+  "a lease row on postgres.js 3": postgresJsLease(3),
+  "a lease row on postgres.js 4": postgresJsLease(4),
+  "a lease that is released at SIGTERM": releasedLease(),
   "an advisory lock on pg": advisoryLock(),
 }

@@ -8,6 +8,7 @@ it("the vote has one winner per term, and survives the loss of a minority", asyn
   await assertElection(fc, {
     timeout_ms: 300,
     checks: ["term", "recovery", "failover", sometimes("a third election", (run) => run.elections.length > 2)],
+    faults: ["default", "stop"],
     start: vote,
   })
 })
@@ -15,7 +16,8 @@ it("the vote has one winner per term, and survives the loss of a minority", asyn
 it("the lease never has two holders", async () => {
   await assertElection(fc, {
     timeout_ms: 3_000,
-    checks: ["term", "overlap", "recovery", "failover"],
+    checks: ["term", "overlap", "recovery", "failover", "stability"],
+    faults: ["default", "stop"],
     transport: "stream",
     store,
     start: lease,

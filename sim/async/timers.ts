@@ -8,6 +8,7 @@ type Callback = (...args: Array<unknown>) => void
 
 interface WaitOptions {
   readonly signal?: AbortSignal | undefined
+  readonly ref?: boolean | undefined
 }
 
 /** Timers that were converted to numbers, for `clearTimeout(id)`. Their IDs are far above Node's own. */
@@ -36,10 +37,11 @@ export class VirtualTimer {
   refresh(): this {
     if (this.#isClosed) return this
     this.#cancel?.()
-    this.#cancel = this.#zone.clock.after(this.#span, () => {
+    const fire = (): void => {
       if (this.#repeats) this.refresh()
       this.#act()
-    })
+    }
+    this.#cancel = this.#zone.clock.after(this.#span, fire, () => this.#hasRef)
     return this
   }
 
@@ -81,12 +83,13 @@ function toDelay(given: unknown): Millis {
   return span >= 1 && span < 2 ** 31 ? Math.trunc(span) : 1
 }
 
-function sleep(zone: Zone, span: Millis, value: unknown, { signal }: WaitOptions = {}): Promise<unknown> {
+function sleep(zone: Zone, span: Millis, value: unknown, { signal, ref }: WaitOptions = {}): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const timer = new VirtualTimer(zone, span, () => {
       signal?.removeEventListener("abort", abort)
       resolve(value)
     })
+    if (ref === false) timer.unref()
     function abort(): void {
       timer.close()
       const error = new Error("The operation was aborted", { cause: signal?.reason })
@@ -167,7 +170,7 @@ export function wrapTimers(): void {
     const controller = new AbortController()
     const abort = (): void =>
       controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"))
-    new VirtualTimer(zone, toDelay(span), abort)
+    new VirtualTimer(zone, toDelay(span), abort).unref()
     return controller.signal
   })
 }

@@ -20,8 +20,8 @@ export interface ZoneClock {
   readonly start: Instant
   /** By their async IDs. */
   readonly jobs: Map<number, Job>
-  /** Returns a function that cancels it. */
-  after(span: Millis, act: () => void): () => void
+  /** Returns a function that cancels it. `hasRef` tells whether it keeps a process from exiting. */
+  after(span: Millis, act: () => void, hasRef?: () => boolean): () => void
   /** The code did something that no seed decides. `what` completes "a tool ...". */
   report(kind: Unrepeatable, what: string): void
 }

@@ -32,6 +32,13 @@ export class MessageQueue {
     this.#resume = resume
   }
 
+  /** Ends the wait of the present message with `instead`, and goes on with the next. */
+  interrupt(instead: () => void): void {
+    if (this.#resume === undefined) return
+    this.#resume = instead
+    this.#retry()
+  }
+
   /** Drops what waits, and gives up the client's locks. */
   close(): void {
     this.#received = ""

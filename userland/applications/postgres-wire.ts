@@ -2,27 +2,41 @@ import type { StreamHost } from "../../machine/engine/application.ts"
 import type { ClientSocket, LockServer } from "../../machine/lock-store.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"
-import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
-import { loginError, runSql, type SqlLogin, type SqlOutcome, type SqlResult } from "./sql/database.ts"
+import { type Column, type SqlConnection, SqlError, type SqlFailure } from "./sql/catalog.ts"
+import {
+  abortStatement,
+  loginError,
+  runSql,
+  type SqlHost,
+  type SqlLogin,
+  type SqlOutcome,
+  type SqlResult,
+} from "./sql/database.ts"
 import { type LockTable, lockTableOf } from "./sql/locks.ts"
+import { describePrepared, type Prepared, prepare } from "./sql/prepared.ts"
+import { parseTimeout, timeoutOf } from "./sql/statement-timeout.ts"
+import { typeId, typeWithId } from "./sql/type-ids.ts"
 
-const typeIds: Readonly<Record<string, number>> = {
-  bool: 16,
-  int8: 20,
-  int4: 23,
-  json: 114,
-  float8: 701,
-  date: 1082,
-  timestamp: 1114,
-  timestamptz: 1184,
-  numeric: 1700,
-}
-const textType = 25
 const protocol3 = 3 << 16
 const message_max = 16 * 2 ** 20
 
 const int16 = (value: number): string => String.fromCharCode((value >> 8) & 255, value & 255)
 const int32 = (value: number): string => int16(value >> 16) + int16(value)
+
+/** By the files of a server, which outlast a restart: clients tell by a new process ID that their session has ended. */
+const lastPids = new WeakMap<object, number>()
+
+function nextPid({ files }: SqlHost): number {
+  const pid = (lastPids.get(files) ?? 100) + 1
+  lastPids.set(files, pid)
+  return pid
+}
+
+/** A statement with its values. */
+interface Portal extends Prepared {
+  readonly parameters: ReadonlyArray<string | null>
+  isDescribed: boolean
+}
 
 /** Sees what clients do. `settings` are those of a client's first message. */
 export interface PostgresObserver {
@@ -38,11 +52,15 @@ class PostgresClient {
   readonly #observer: PostgresObserver | undefined
   readonly #settings = new Map<string, string>()
   readonly #server: StreamHost
-  readonly #statements = new Map<string, string>()
+  readonly #statements = new Map<string, Prepared>()
   #login: { readonly user: string; readonly database: string } | undefined
   #isAdmitted = false
   #connection: SqlConnection = {}
-  #portal: { sql: string; parameters: ReadonlyArray<string | null>; isDescribed: boolean } | undefined
+  #portal: Portal | undefined
+  /** The rest of the message whose first statement waits for a lock. */
+  #waiting: Portal | undefined
+  /** A statement since the last Sync was committed by itself. A real server commits them together. */
+  #hasCommittedEarly = false
   /** An extended query has failed: messages are skipped until Sync. */
   #skips = false
   readonly #queue: MessageQueue
@@ -64,6 +82,14 @@ class PostgresClient {
   take(data: string): void {
     if (data === "") this.#close()
     else this.#queue.take(data)
+  }
+
+  get #host(): SqlHost {
+    return { ...this.#server.host(), locks: this.#queue.locks }
+  }
+
+  get #database(): string {
+    return this.#login?.database ?? ""
   }
 
   /** Messages before the login have no type. */
@@ -107,39 +133,84 @@ class PostgresClient {
     }
     const refusal = loginError(host, "postgres", { ...this.#login, password: type === "p" ? fields.text() : "" })
     if (refusal) return void this.#fail(refusal, "FATAL")
+
+    const timeout = this.#settings.get("statement_timeout") ?? "0"
+    const timeout_ms = parseTimeout(timeout)
+    if (timeout_ms === undefined)
+      return void this.#fail(new SqlError("badSetting", "statement_timeout", timeout).in("postgres"), "FATAL")
+
+    const backend = { pid: nextPid(host), defaultTimeout_ms: timeout_ms, timeout_ms }
     this.#isAdmitted = true
-    this.#connection = { user: this.#login.user }
+    this.#connection = { user: this.#login.user, backend }
     this.#send("R", int32(0))
     const settings = {
       server_version: host.env.get("PG_VERSION") ?? "17.7",
       client_encoding: "UTF8",
       DateStyle: "ISO, MDY",
       standard_conforming_strings: "on",
+      default_transaction_read_only: "off",
+      in_hot_standby: "off",
     }
     for (const pair of Object.entries(settings)) this.#send("S", `${pair.join("\0")}\0`)
+    this.#send("K", int32(backend.pid) + int32(0))
     this.#send("Z", "I")
   }
 
   #handle(type: string, fields: Fields): void {
-    if (type === "Q") this.#execute(fields.text(), [], true, () => this.#sendReady())
+    if (type === "Q")
+      this.#execute({ sql: fields.text(), typeIds: [], parameters: [], isDescribed: true }, () => this.#sendReady())
     else if (type === "S") this.#sendReady()
     else if (type === "X") this.#close()
     else if (this.#skips || type === "H") return
-    else if (type === "P") {
-      this.#statements.set(fields.text(), fields.text())
-      this.#send("1")
-    } else if (type === "B") this.#bind(fields)
+    else if (type === "P") this.#parse(fields)
+    else if (type === "B") this.#bind(fields)
     else if (type === "C") this.#send("3")
-    else if (type === "D" && fields.bytes(1) === "P" && this.#portal) this.#portal.isDescribed = true
-    else if (type === "E" && this.#portal)
-      this.#execute(this.#portal.sql, this.#portal.parameters, this.#portal.isDescribed)
+    else if (type === "D" && fields.bytes(1) === "S") this.#describe(fields.text())
+    else if (type === "D" && this.#portal) this.#portal.isDescribed = true
+    else if (type === "E" && this.#portal) this.#execute(this.#portal)
     else this.#fail({ code: "0A000", message: "this part of the protocol is not simulated" })
   }
 
   #sendReady(): void {
     this.#skips = false
+    this.#hasCommittedEarly = false
     const { transaction } = this.#connection
     this.#send("Z", transaction ? (transaction.hasFailed ? "E" : "T") : "I")
+  }
+
+  #parse(fields: Fields): void {
+    const [name, sql] = [fields.text(), fields.text()]
+    const declared = Array.from({ length: fields.integer(2) }, () => fields.integer(4))
+    const prepared = prepare(sql, declared)
+    if ("code" in prepared) return void this.#abort(prepared)
+    this.#statements.set(name, prepared)
+    this.#send("1")
+  }
+
+  /** Fails the query if there is none. */
+  #findStatement(name: string): Prepared | undefined {
+    const prepared = this.#statements.get(name)
+    if (!prepared) this.#abort({ code: "26000", message: `prepared statement "${name}" does not exist` })
+    return prepared
+  }
+
+  #describe(name: string): void {
+    const prepared = this.#findStatement(name)
+    if (!prepared) return
+    const description = describePrepared(this.#host, this.#database, this.#connection, prepared)
+    if ("code" in description) {
+      this.#observer?.executed(
+        prepared.sql,
+        { results: [], database: this.#database, error: description },
+        this.#settings,
+      )
+      return void this.#abort(description)
+    }
+
+    const { typeIds, columns } = description
+    this.#send("t", int16(typeIds.length) + typeIds.map(int32).join(""))
+    if (columns.length > 0) this.#sendColumns(columns)
+    else this.#send("n")
   }
 
   #bind(fields: Fields): void {
@@ -148,38 +219,68 @@ class PostgresClient {
       const length = fields.integer(4)
       return length < 0 ? null : fields.bytes(length)
     })
-    this.#portal = { sql: this.#statements.get(statement) ?? "", parameters, isDescribed: false }
+    const prepared = this.#findStatement(statement)
+    if (!prepared) return
+    if (parameters.length !== prepared.typeIds.length) {
+      const message = `bind message supplies ${parameters.length} parameters, but prepared statement "${statement}" requires ${prepared.typeIds.length}`
+      return void this.#abort({ code: "08P01", message })
+    }
+    this.#portal = { ...prepared, parameters, isDescribed: false }
     this.#send("2")
   }
 
-  #execute(sql: string, parameters: ReadonlyArray<string | null>, describes: boolean, done?: () => void): void {
-    const outcome = runSql(
-      { ...this.#server.host(), locks: this.#queue.locks },
-      "postgres",
-      this.#login?.database ?? "",
-      sql,
-      parameters,
-      this.#connection,
-    )
+  #execute(portal: Portal, done?: () => void): void {
+    const { sql, parameters, typeIds, isDescribed } = portal
+    if (this.#hasCommittedEarly) this.#observer?.refused("a batch of statements outside a transaction")
+    const types = typeIds.map(typeWithId)
+    const outcome = runSql(this.#host, "postgres", this.#database, sql, parameters, this.#connection, types)
     this.#observer?.executed(sql, outcome, this.#settings)
 
     const { results, error, rest } = outcome
-    for (const result of results) this.#sendResult(result, describes)
-    if (rest) this.#queue.wait(() => this.#execute(rest, parameters, describes, done))
-    else if (error) this.#fail(error)
+    for (const result of results) this.#sendResult(result, isDescribed)
+    if (rest) {
+      const waitsOn = portal === this.#waiting && results.length === 0
+      return void this.#wait(waitsOn ? portal : { ...portal, sql: rest }, done)
+    }
+
+    this.#waiting = undefined
+    this.#hasCommittedEarly = !this.#connection.transaction
+    if (error) this.#fail(error)
     else if (results.length === 0) this.#send("I")
-    if (!rest) done?.()
+    done?.()
+  }
+
+  /** A statement's timeout counts from its first wait, however often it is woken. */
+  #wait(portal: Portal, done?: () => void): void {
+    this.#queue.wait(() => this.#execute(portal, done))
+    if (portal === this.#waiting) return
+    this.#waiting = portal
+
+    const cancel = (): void => {
+      this.#abort(new SqlError("statementTimeout").in("postgres"))
+      done?.()
+    }
+    const timeout_ms = timeoutOf(this.#connection)
+    if (timeout_ms > 0) this.#server.after(timeout_ms, () => portal === this.#waiting && this.#queue.interrupt(cancel))
+  }
+
+  #sendColumns(columns: ReadonlyArray<Column>): void {
+    const described = columns.map(
+      ({ name, type }) => `${name}\0${int32(0)}${int16(0)}${int32(typeId(type))}${int16(-1)}${int32(-1)}${int16(0)}`,
+    )
+    this.#send("T", int16(columns.length) + described.join(""))
   }
 
   #sendResult({ tag, columns, rows }: SqlResult, describes: boolean): void {
-    const described = columns.map(
-      ({ name, type }) =>
-        `${name}\0${int32(0)}${int16(0)}${int32(typeIds[type] ?? textType)}${int16(-1)}${int32(-1)}${int16(0)}`,
-    )
-    if (describes && columns.length > 0) this.#send("T", int16(columns.length) + described.join(""))
+    if (describes && columns.length > 0) this.#sendColumns(columns)
     for (const row of rows)
       this.#send("D", int16(row.length) + row.map((value) => int32(value?.length ?? -1) + (value ?? "")).join(""))
     this.#send("C", `${tag}\0`)
+  }
+
+  #abort(failure: SqlFailure): void {
+    abortStatement(this.#host, this.#connection)
+    this.#fail(failure)
   }
 
   #fail({ code, message }: SqlFailure, severity = "ERROR"): void {

@@ -23,6 +23,17 @@ export function useOnlyDoubles(): void {
     number.setsvalue(strings.luaS_newliteral(state, formatNumber(number.value)))
 }
 
+/** Long strings and comments, line comments and strings, which hide what is in them; then what Lua 5.1 lacks. */
+const lexemes = /(?:--)?\[(=*)\[.*?\]\1\]|--[^\n]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(\/\/|<<|>>|::|[&|]|~(?!=))/gs
+
+/** Why Lua 5.1 cannot compile a script that 5.3 can: it has no `//`, no bitwise operators, and no labels for `goto`. */
+export function newerSyntaxError(script: string): string | undefined {
+  for (const { 2: symbol, index } of script.matchAll(lexemes)) {
+    if (symbol) return `user_script:${script.slice(0, index).split("\n").length}: unexpected symbol near '${symbol[0]}'`
+  }
+  return undefined
+}
+
 /** Sets up what scripts see, and returns the function that runs one. All runs share it, so scripts can change none of it. */
 export const prelude = `
 local command, report = ...

@@ -3,6 +3,7 @@ import type { LockStore, LockStoreHost } from "../../machine/lock-store.ts"
 import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
 import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"
 import { asContainer, emptyFiles } from "./host.ts"
+import { describePostgresRequest } from "./requests.ts"
 
 type Settings = ReadonlyMap<string, string>
 
@@ -38,7 +39,7 @@ class Strictness implements PostgresObserver {
     if (/\bset_config\s*\((?!\s*'(application_name|search_path|\w+\.\w+)')/i.test(sql)) this.refused("set_config")
 
     // Statements take no time, so a timeout matters only while one waits or a transaction is open.
-    const timeouts = rest ? ["statement_timeout", "lock_timeout"] : []
+    const timeouts = rest ? ["lock_timeout"] : []
     if (connection.transaction?.isImplicit === false) timeouts.push("idle_in_transaction_session_timeout")
     for (const name of timeouts) if ((settings.get(name) ?? "0") !== "0") this.refused(name)
   }
@@ -47,6 +48,7 @@ class Strictness implements PostgresObserver {
 export function createPostgres(): LockStore {
   const files = emptyFiles()
   return {
+    describeRequest: describePostgresRequest,
     start(host) {
       const container = asContainer(host, files)
       return postgresServer(container, new Strictness(host, container))

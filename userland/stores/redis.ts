@@ -5,6 +5,8 @@ import { type RedisExtension, redisServer } from "../applications/redis/server.t
 import type { Reply } from "../protocols/resp.ts"
 import { asContainer, emptyFiles } from "./host.ts"
 import { type CallRedis, compileError, runLua } from "./lua.ts"
+import { newerSyntaxError } from "./lua-dialect.ts"
+import { describeRedisRequest } from "./requests.ts"
 
 type Words = ReadonlyArray<string>
 
@@ -62,6 +64,9 @@ class Scripting implements RedisExtension {
     const error = compileError(script)
     // The interpreter has the syntax of Lua 5.3, and Redis that of 5.1.
     if (error !== undefined) return { error: `ERR not simulated: this Lua, or it is a syntax error (${error})` }
+    const newer = newerSyntaxError(script)
+    if (newer !== undefined) return { error: `ERR Error compiling script (new function): ${newer}` }
+
     const hash = createHash("sha1").update(Buffer.from(script, "latin1")).digest("hex")
     this.#scripts.set(hash, script)
     return hash
@@ -70,5 +75,8 @@ class Scripting implements RedisExtension {
 
 export function createRedis(): LockStore {
   const files = emptyFiles()
-  return { start: (host) => redisServer(asContainer(host, files), new Scripting(host)) }
+  return {
+    describeRequest: describeRedisRequest,
+    start: (host) => redisServer(asContainer(host, files), new Scripting(host)),
+  }
 }

@@ -5,6 +5,9 @@ import type { Observer } from "./observer.ts"
 import type { ElectionSpec } from "./spec.ts"
 import type { ElectionWorld } from "./world.ts"
 
+/** For how many timeouts a leader must stay. An election that never settles nearly always has some leader. */
+export const steady_timeouts = 5
+
 /** The checks that look at every event of one run. */
 export class EventChecks {
   /** The names of the `sometimes` checks whose case was reached. */
@@ -18,6 +21,9 @@ export class EventChecks {
   #electionsSeen = 0
   #grantsSeen = 0
   #overlapSince: Millis | undefined
+  #lastLeaders: ReadonlyArray<string> = []
+  /** From when the schedule's faults explain no change of the leader any more. */
+  #calmFrom: Millis = Number.POSITIVE_INFINITY
 
   constructor(spec: ElectionSpec, world: ElectionWorld, run: Observer) {
     this.#spec = spec
@@ -27,6 +33,8 @@ export class EventChecks {
 
   /** Starts the time limits of the `eventually` checks. */
   noteHealing(): void {
+    // Late messages, expiring leases and clients that reconnect outlast the fault that caused them.
+    this.#calmFrom = this.#run.now + (this.#world.hasHadFault ? steady_timeouts * this.#spec.timeout_ms : 0)
     for (const check of this.#spec.checks) {
       if (typeof check === "string" || check.rule?.kind !== "eventually") continue
       this.pending.set(check, this.#run.now + check.rule.within)
@@ -39,6 +47,7 @@ export class EventChecks {
       if (check === "term") this.#checkTerms()
       if (check === "fencing") this.#checkFencing()
       if (check === "overlap") this.#checkOverlap()
+      if (check === "stability") this.#checkStability()
       if (typeof check === "string" || check.rule === undefined) continue
       const { name, rule } = check
       const isTrue = (): boolean => holds(name, rule.condition, this.#run)
@@ -92,6 +101,18 @@ export class EventChecks {
     if (now - this.#overlapSince < overlap_ms) return
     const span = overlap_ms > 0 ? ` for ${overlap_ms} ms` : ""
     this.#world.fail("overlap", `${leaders.join(" and ")} lead at the same time${span}`)
+  }
+
+  #checkStability(): void {
+    const { leaders, now } = this.#run
+    const { hasHadFault, active } = this.#world
+    const former = this.#lastLeaders.filter((id) => !leaders.includes(id))
+    this.#lastLeaders = leaders
+    if (hasHadFault && now < this.#calmFrom) return
+
+    // A run ends with a crash of the leader, so that its successor is tested too.
+    const unharmed = former.find((id) => ![...active].some(({ host }) => host === id))
+    if (unharmed) this.#world.fail("stability", `${unharmed} lost the lead, although no fault hit it`)
   }
 
   #lookAfter(span: Millis): void {

@@ -3,10 +3,13 @@ import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
 import type { Phase } from "./observer.ts"
 import type { ElectionOutcome } from "./run.ts"
-import type { ElectionSchedule } from "./steps.ts"
+import { type ElectionSchedule, healthyLatency_ms } from "./steps.ts"
+import { delayOf, type Exchange } from "./traffic.ts"
 
 const columns = 60
 const logLines_max = 40
+const requests_max = 6
+const command_max = 160
 
 /** A column shows the first of these states that the node had in it. */
 const marks = [
@@ -15,8 +18,10 @@ const marks = [
   ["frozen", "~"],
 ] as const
 
+const columnAt = (at_ms: Millis, end_ms: Millis): number => Math.floor((at_ms / Math.max(1, end_ms)) * (columns - 1))
+
 function drawBar(phases: ReadonlyArray<Phase>, end_ms: Millis): string {
-  const column = (at_ms: Millis): number => Math.floor((at_ms / Math.max(1, end_ms)) * (columns - 1))
+  const column = (at_ms: Millis): number => columnAt(at_ms, end_ms)
   const bar = Array.from({ length: columns }, () => ".")
   for (const [state, mark] of marks.toReversed()) {
     for (const [i, phase] of phases.entries()) {
@@ -35,14 +40,78 @@ function shorten(log: ReadonlyArray<string>): ReadonlyArray<string> {
   return [...log.slice(0, logLines_max / 2), gap, ...log.slice(-logLines_max / 2)]
 }
 
+/** Of each node, the request that waited longest and its last two, if they differ. The latest leaders have the first claim to the space. */
+function chooseRequests({ stalled, elections }: ElectionOutcome, end_ms: Millis): ReadonlyArray<Exchange> {
+  const senders = new Set([...elections.map(({ leader }) => leader).reverse(), ...stalled.map(({ from }) => from)])
+  const chosen = [...senders].flatMap((id) => {
+    const own = stalled.filter(({ from }) => from === id)
+    const [longest] = own.toSorted((a, b) => delayOf(b, end_ms) - delayOf(a, end_ms))
+    // A node's last words are often to close its connection, and the command before that matters.
+    const others = new Map(own.slice(-2).map((exchange) => [exchange.describe(), exchange]))
+    if (longest === undefined) return []
+    others.delete(longest.describe())
+    return [longest, ...others.values()]
+  })
+  const shown = new Set(chosen.slice(0, requests_max))
+  return stalled.filter((exchange) => shown.has(exchange))
+}
+
+function drawRequest({ request, reply = request }: Exchange, end_ms: Millis): string {
+  const from = columnAt(request.sentAt, end_ms)
+  const to = columnAt(reply.readAt ?? end_ms, end_ms)
+  return `${" ".repeat(from)}${"-".repeat(to - from)}${reply.readAt === undefined ? "?" : ">"}`
+}
+
+function describeTimes({ request, reply }: Exchange): string {
+  const sent = `sent ${offset(request.sentAt)}`
+  if (request.readAt === undefined) return `${sent}, never received`
+  const received = `${sent}, received ${offset(request.readAt)}`
+  if (reply === undefined) return received
+  const answered = reply.sentAt > request.readAt ? `${received}, answered ${offset(reply.sentAt)}` : received
+  return `${answered}, reply ${reply.readAt === undefined ? "never read" : `read ${offset(reply.readAt)}`}`
+}
+
+function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyArray<string> {
+  if (shown.length === 0) return []
+  const lines = shown.flatMap((exchange, i) => {
+    const command = exchange.describe().replace(/[\s\p{Cc}]+/gu, " ")
+    const short = command.length > command_max ? `${command.slice(0, command_max)}...` : command
+    return [`  [${i + 1}] ${exchange.from} > ${exchange.to}: ${short}`, `      ${describeTimes(exchange)}`]
+  })
+  const more = total > shown.length ? [`  ... and ${total - shown.length} more (trace: true shows all)`] : []
+  return ["requests that stalled or were lost:", ...lines, ...more, ""]
+}
+
+/** Causes that no step shows. */
+function listHints(
+  { kind }: Failure,
+  { hasHadFault }: ElectionOutcome,
+  { latency_ms }: ElectionSchedule,
+): ReadonlyArray<string> {
+  const hints: Array<string> = []
+  if (latency_ms > healthyLatency_ms) {
+    hints.push(`Links are slow throughout this schedule: a message takes up to ${latency_ms} ms (latency_ms).`, "")
+  }
+  if (kind === "overlap" && !hasHadFault) {
+    hints.push(
+      "No fault came before this overlap. All nodes run in one process, so a module's variables are shared between them.",
+      "If one holds an ID, a client or the lock's state, create that in start.",
+      "",
+    )
+  }
+  return hints
+}
+
 /** What is wrong, what happened, who led when, and the line that repeats it. */
 export function explainElection(
   failure: Failure,
-  { log, phases }: ElectionOutcome,
+  outcome: ElectionOutcome,
   schedule: ElectionSchedule,
   heading: string,
   isTraced: boolean,
 ): string {
+  const { log, phases, stalled } = outcome
+  const requests = isTraced ? stalled : chooseRequests(outcome, failure.at_ms)
   return [
     `${failure.kind}: ${failure.what}`,
     "",
@@ -52,7 +121,10 @@ export function explainElection(
     "",
     `who led until ${offset(failure.at_ms)} (# leads, x down, ~ frozen):`,
     ...[...phases].map(([id, own]) => `  ${id.padEnd(3)} ${drawBar(own, failure.at_ms)}`),
+    ...requests.slice(0, requests_max).map((exchange, i) => `  [${i + 1}] ${drawRequest(exchange, failure.at_ms)}`),
     "",
+    ...listRequests(requests, stalled.length),
+    ...listHints(failure, outcome, schedule),
     "as a regression test:",
     `  await assertElection(fc, election, { schedule: ${JSON.stringify(schedule)} })`,
   ].join("\n")

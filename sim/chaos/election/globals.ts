@@ -9,10 +9,10 @@ import { currentZone } from "../../async/zone.ts"
 import { type Call, NodeProcess, wrapInNodes } from "./process.ts"
 import { guardRealClients } from "./real-clients.ts"
 import { guardRealSockets, noteOwner } from "./real-sockets.ts"
-import { attachSocket, setIdleTimeout, storeAddress } from "./socket.ts"
+import { attachSocket, keepsProcessAlive, setIdleTimeout, storeAddress } from "./socket.ts"
 
 /** Listeners for these would outlive their node, and a signal's would keep the test from being interrupted. */
-const ownEvents = /^(SIG\w+|exit|beforeExit|uncaughtException|unhandledRejection)$/
+const ownEvents = /^(SIG\w+|exit|beforeExit|uncaughtException(Monitor)?|unhandledRejection)$/
 
 function wrapProperty<Name extends "pid" | "env">(
   name: Name,
@@ -52,11 +52,14 @@ function wrapProcess(): void {
     "prependOnceListener",
     "off",
     "removeListener",
+    "removeAllListeners",
+    "listeners",
+    "listenerCount",
   ] as const) {
     wrapInNodes(process, name, ({ node, self, original }, event: string, listener: () => void) => {
       if (!ownEvents.test(String(event))) return original()
-      node.events[name](event, listener)
-      return self
+      const result = node.events[name](event, listener)
+      return result === node.events ? self : result
     })
   }
   wrapInNodes(process, "abort", ({ node }) => node.exit("aborts"))
@@ -101,6 +104,7 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   if (/^n\d+$/.test(name)) node.world.notSimulated("sockets between nodes (use send() or request())")
   const transmit = store.connect(node, name, number, (segment) => receive(segment))
   const receive = attachSocket(socket, number, transmit)
+  node.keepAlive(() => keepsProcessAlive(socket))
   return socket
 }
 

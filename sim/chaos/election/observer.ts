@@ -66,7 +66,7 @@ export class Observer implements ElectionRun {
     try {
       process.status = checkedStatus(process.zone.run(process.readStatus))
     } catch (error) {
-      process.threw(error)
+      process.fail(error)
       return
     }
     const { leads, term } = process.status

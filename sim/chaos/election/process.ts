@@ -1,4 +1,5 @@
 import { EventEmitter } from "node:events"
+import { inspect, types } from "node:util"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
@@ -6,9 +7,11 @@ import type { Timeline } from "../../async/timeline.ts"
 import { type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
+import type { Failure } from "../suite.ts"
 import type { StoreNews } from "./fencing.ts"
 import type { Segment, Transmit } from "./socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
+import type { Exchange, Traffic } from "./traffic.ts"
 
 /** What survives a crash. */
 export interface Host {
@@ -28,9 +31,10 @@ export interface Host {
 export interface Envelope {
   /** Undefined for a message that is itself undefined. */
   readonly json: string | undefined
-  readonly request?: number
+  readonly request?: number | undefined
   readonly replyTo?: number | undefined
   readonly sentAt?: Millis
+  readonly exchange?: Exchange | undefined
   /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
   readonly arrive?: () => void
 }
@@ -40,6 +44,8 @@ export interface Surroundings {
   readonly timeline: Timeline
   readonly now: Millis
   readonly isStream: boolean
+  readonly traffic: Traffic
+  readonly failure: Failure | undefined
   /** The simulated Redis or Postgres. */
   readonly store:
     | { connect(client: NodeProcess, host: string, port: number, receive: (segment: Segment) => void): Transmit }
@@ -50,10 +56,17 @@ export interface Surroundings {
   exited(host: Host, how: string): void
   notSimulated(what: string, advice?: string): Error
   countEvent(): void
+  note(what: string): void
   threw(id: string, error: unknown): void
 }
 
 const parse = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json))
+
+/** What Node raises for a rejection that has no listener. */
+function asError(reason: unknown): unknown {
+  if (types.isNativeError(reason) || reason instanceof Error) return reason
+  return Object.assign(new Error(`a promise was rejected with ${inspect(reason)}`), { code: "ERR_UNHANDLED_REJECTION" })
+}
 
 /** One boot of a host, and the clock of its code. It holds events while it is frozen, and drops them after a crash. */
 export class NodeProcess implements ZoneClock {
@@ -61,7 +74,7 @@ export class NodeProcess implements ZoneClock {
   readonly zone: Zone
   readonly world: Surroundings
   readonly pid: number
-  /** Stands in for `process` as an emitter of signals. */
+  /** Stands in for `process` as an emitter of signals and uncaught errors. */
   readonly events = new EventEmitter()
   readonly disconnectListeners: Array<(id: string) => unknown> = []
   /** What it has got from the store since it last took the lead, and the message before that. */
@@ -77,6 +90,9 @@ export class NodeProcess implements ZoneClock {
   /** The senders of messages since this process last sent one to them. */
   readonly #unanswered = new Set<string>()
   readonly #held: Array<{ readonly fire: () => void; readonly isTimer: boolean }> = []
+  /** Its timers, sockets and writes. Each tells whether it keeps the event loop running. */
+  readonly #handles = new Set<{ readonly hasRef: () => boolean }>()
+  #hasGotSigterm = false
   #isFrozen = false
 
   constructor(host: Host, world: Surroundings, pid: number) {
@@ -112,20 +128,90 @@ export class NodeProcess implements ZoneClock {
     return this.#host.process === this
   }
 
-  after(span: Millis, act: () => void): () => void {
-    return this.#enter(span / this.#host.rate, act, true)
+  /** After SIGTERM, it has nothing left to wait for. Node exits then, without a call of `process.exit`. */
+  get hasDrained(): boolean {
+    return this.#hasGotSigterm && this.#replies.size === 0 && ![...this.#handles].some(({ hasRef }) => hasRef())
+  }
+
+  /** Returns a function that ends it. */
+  keepAlive(hasRef = (): boolean => true): () => void {
+    const handle = { hasRef }
+    this.#handles.add(handle)
+    return () => void this.#handles.delete(handle)
+  }
+
+  after(span: Millis, act: () => void, hasRef?: () => boolean): () => void {
+    const release = this.keepAlive(hasRef)
+    const fire = (): void => {
+      release()
+      act()
+    }
+    const cancel = this.#enter(span / this.#host.rate, fire, true)
+    return () => {
+      release()
+      cancel()
+    }
   }
 
   report(kind: Unrepeatable, what: string): void {
     this.world.timeline.report(kind, what)
   }
 
-  threw(error: unknown): void {
+  /** Fails the run, whatever listeners the node has. */
+  fail(error: unknown): void {
     if (this.#isAlive) this.world.threw(this.#host.id, error)
   }
 
+  /** Runs code of the node that has no caller to catch its errors. */
+  attempt(act: () => void): void {
+    try {
+      this.zone.run(act)
+    } catch (error) {
+      this.threw(error)
+    }
+  }
+
+  threw(thrown: unknown, origin: NodeJS.UncaughtExceptionOrigin = "uncaughtException"): void {
+    if (!this.#admitError("uncaughtException", thrown)) return void this.fail(thrown)
+    const error = origin === "unhandledRejection" ? asError(thrown) : thrown
+    try {
+      this.zone.run(() => {
+        this.events.emit("uncaughtExceptionMonitor", error, origin)
+        this.events.emit("uncaughtException", error, origin)
+      })
+    } catch (fromListener) {
+      this.fail(fromListener)
+    }
+  }
+
+  rejected(reason: unknown, promise: unknown): void {
+    if (!this.#admitError("unhandledRejection", reason)) this.threw(reason, "unhandledRejection")
+    else this.attempt(() => this.events.emit("unhandledRejection", reason, promise))
+  }
+
+  /** Whether a listener gets this error, which is then logged. None gets a mistake in the test, or "not simulated". */
+  #admitError(event: NodeJS.UncaughtExceptionOrigin, error: unknown): boolean {
+    const isOver = !this.#isAlive || this.world.failure !== undefined
+    if (isOver || error instanceof CheckMisuse || this.events.listenerCount(event) === 0) return false
+    this.world.note(`${this.id} handles an ${event}: ${String(asError(error)).split("\n")[0]}`)
+    // A listener that causes another error would loop without letting time pass.
+    this.world.countEvent()
+    return true
+  }
+
   boot(main: (node: ElectionNode) => Promise<void>): void {
-    this.#enter(0, () => main(this.#createNode()).catch((error) => this.threw(error)))
+    this.#enter(0, () => {
+      const started = main(this.#createNode())
+      started.catch((error) => this.rejected(error, started))
+    })
+  }
+
+  /** Sends SIGTERM. A frozen process gets it when it wakes up. */
+  terminate(): void {
+    this.enter(() => {
+      this.#hasGotSigterm = true
+      if (!this.events.emit("SIGTERM", "SIGTERM", 15)) this.exit("exits, as it has no listener for SIGTERM")
+    })
   }
 
   /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
@@ -151,8 +237,10 @@ export class NodeProcess implements ZoneClock {
     for (const { fire } of held) this.world.timeline.after(0, fire)
   }
 
-  receive(from: string, { json, request, replyTo, sentAt }: Envelope): void {
+  receive(from: string, { json, request, replyTo, sentAt, exchange }: Envelope): void {
+    const { traffic } = this.world
     this.#enter(0, () => {
+      if (exchange) traffic.noteRead(exchange, replyTo === undefined ? "request" : "reply")
       if (from === "store" && sentAt !== undefined) this.storeNews.push({ sentAt, text: json ?? "" })
       if (replyTo !== undefined) {
         this.#replies.get(replyTo)?.(parse(json))
@@ -160,7 +248,11 @@ export class NodeProcess implements ZoneClock {
         return
       }
       this.#unanswered.add(from)
-      const reply = (answer: unknown): void => this.send(from, { json: JSON.stringify(answer), replyTo: request })
+      const reply = (answer: unknown): void => {
+        if (request === undefined) return void this.#sendMessage(from, answer)
+        if (exchange && this.#isAlive) traffic.noteReplied(exchange)
+        this.send(from, { json: JSON.stringify(answer), replyTo: request, exchange })
+      }
       for (const listener of this.#listeners) listener(from, parse(json), reply)
     })
   }
@@ -180,11 +272,7 @@ export class NodeProcess implements ZoneClock {
         return
       }
       this.world.countEvent()
-      try {
-        this.zone.run(act)
-      } catch (error) {
-        this.threw(error)
-      }
+      this.attempt(act)
     }
     const cancel = this.world.timeline.after(span, fire)
     return () => {
@@ -197,6 +285,16 @@ export class NodeProcess implements ZoneClock {
     if (this.#isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
   }
 
+  /** Follows a message for the report of a failure. A dead process sends none. */
+  track(to: string, describe: () => string): Exchange | undefined {
+    return this.#isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
+  }
+
+  #sendMessage(to: string, message: unknown, request?: number): void {
+    const json = JSON.stringify(message)
+    this.send(to, { json, request, exchange: this.track(to, () => String(json)) })
+  }
+
   #createNode(): ElectionNode {
     const host = this.#host
     // As with files, a process reads its own writes before they are durable.
@@ -204,10 +302,10 @@ export class NodeProcess implements ZoneClock {
     return {
       id: host.id,
       peers: [...host.peers],
-      send: (to, message) => this.send(to, { json: JSON.stringify(message) }),
+      send: (to, message) => this.#sendMessage(to, message),
       request: <Reply>(to: string, message: unknown) => {
         const request = ++host.requests
-        this.send(to, { json: JSON.stringify(message), request })
+        this.#sendMessage(to, message, request)
         return new Promise<Reply>((resolve) => this.#replies.set(request, (reply) => resolve(reply as Reply)))
       },
       onMessage: (listener) => void this.#listeners.push(listener),
@@ -221,7 +319,12 @@ export class NodeProcess implements ZoneClock {
           new Promise((resolve) => {
             const json = JSON.stringify(value)
             written.set(key, json)
-            if (this.#isAlive) host.disk.write([key, json], () => this.#enter(0, resolve))
+            const release = this.keepAlive()
+            const finish = (): void => {
+              release()
+              resolve()
+            }
+            if (this.#isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
           }),
       },
     }

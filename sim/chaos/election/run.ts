@@ -4,11 +4,12 @@ import { install } from "../../async/install.ts"
 import { unwatchResources, watchResources } from "../../async/resources.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
-import { EventChecks } from "./checks.ts"
+import { EventChecks, steady_timeouts } from "./checks.ts"
 import { isolateNodes } from "./globals.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
 import type { ElectionSpec } from "./spec.ts"
 import type { ElectionSchedule, ElectionStep } from "./steps.ts"
+import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
 import { ElectionWorld } from "./world.ts"
 
@@ -21,10 +22,10 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections"> 
   readonly skipped: number
   /** Whether a node led at some moment of a fault. */
   readonly hasMetLeader: boolean
+  readonly hasHadFault: boolean
+  /** The requests that stalled or were lost, if the run has failed. */
+  readonly stalled: ReadonlyArray<Exchange>
 }
-
-/** For how many timeouts a leader must stay. An election that never settles nearly always has some leader. */
-const steady_timeouts = 5
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
 
@@ -77,12 +78,24 @@ class Runner {
     let hasMetLeader: boolean
     watchResources(world.timeline)
     try {
-      if (await this.#reach(origin, start_ms_max)) await this.#play(steps)
-      else for (const step of steps) this.#skip(step, origin === "ready" ? "no node has started" : "no node has led")
+      // Slow links do not wait for the origin: the first election is the most contested one.
+      const others = steps.filter((step) => step.do !== "slow")
+      for (const step of steps) {
+        if (step.do === "slow") this.#begin({ ...step, after_ms: step.at_ms + (step.after_ms ?? 0) })
+      }
+
+      const hasOrigin = await this.#reach(origin, start_ms_max)
+      if (hasOrigin) await this.#play(others)
+      else for (const step of others) this.#skip(step, origin === "ready" ? "no node has started" : "no node has led")
+      await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && world.active.size === 0)
+      if (hasOrigin && steps.length > 0) world.note("all faults have ended")
+
       // The crashes of the check "failover" do not count.
       hasMetLeader = this.#hasMetLeader
       await this.#recover()
-      if (this.#spec.checks.includes("failover") && world.failure === undefined) await this.#failOver()
+      const { checks } = this.#spec
+      const needsSuccessor = checks.includes("failover") || checks.includes("stability")
+      if (needsSuccessor && world.failure === undefined) await this.#failOver()
     } finally {
       world.close()
       unwatchResources(world.timeline)
@@ -99,6 +112,8 @@ class Runner {
       reached: [...this.#checks.reached],
       skipped: this.#skipped,
       hasMetLeader,
+      hasHadFault: world.hasHadFault,
+      stalled: failure ? world.traffic.stalled : [],
     }
   }
 
@@ -128,8 +143,6 @@ class Runner {
     }
     await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#armed.length === 0)
     for (const step of this.#armed.splice(0)) this.#skip(step, `no "${step.host}" event came`)
-    await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && this.#world.active.size === 0)
-    if (steps.length > 0) this.#world.note("all faults have ended")
   }
 
   async #recover(): Promise<void> {
@@ -188,6 +201,7 @@ class Runner {
     const world = this.#world
     const hasFailed = (): boolean => {
       if (world.isDirty && world.failure === undefined) {
+        world.endDrainedProcesses()
         world.isDirty = false
         this.#observer.look()
         this.#checks.check()

@@ -1,17 +1,58 @@
 import type { Arbitrary } from "fast-check"
 import { type FastCheck, seeds } from "../property/arbitraries.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
-import { type ElectionSchedule, type ElectionStep, nodeIds, stepNames, stepTable } from "./steps.ts"
+import { type ElectionSchedule, type ElectionStep, healthyLatency_ms, nodeIds, stepNames, stepTable } from "./steps.ts"
+
+/** The steps that an election's `faults` ask for. */
+function wantedSteps(spec: ElectionSpec): ReadonlyArray<ElectionStep["do"]> {
+  const { faults = ["default"] } = spec
+  return stepNames(setupOf(spec)).filter((name) => {
+    const { kind } = stepTable[name]
+    return faults.includes(name) || faults.includes(kind) || (kind !== "stop" && faults.includes("default"))
+  })
+}
+
+const spansOf =
+  (fc: FastCheck, { timeout_ms }: ElectionSpec) =>
+  (...shares: Array<number>): Arbitrary<number> =>
+    fc.constantFrom(...shares.map((share) => Math.ceil(share * timeout_ms)))
+
+/** Slow links widen every race. They last through the other faults, and through the elections before and after those. */
+function slowStep(latency_ms: number, others: ReadonlyArray<ElectionStep>, timeout_ms: number): ElectionStep {
+  const end_ms = Math.max(0, ...others.map(({ at_ms, for_ms }) => at_ms + for_ms))
+  return { at_ms: 0, do: "slow", latency_ms, for_ms: Math.ceil(end_ms + 4 * timeout_ms) }
+}
+
+/** SIGTERM for the leader, which may be cut off. What it sends to give up its lease then arrives when another has it. */
+function leaderStops(fc: FastCheck, spec: ElectionSpec): Arbitrary<ReadonlyArray<ElectionStep>> {
+  const timeouts = spansOf(fc, spec)
+  const cuts = wantedSteps(spec).filter((name) => name === "isolate" || name === "mute" || name === "deafen")
+  return fc
+    .record({
+      at_ms: timeouts(0, 0.5, 1.2),
+      cut: fc.constantFrom(undefined, ...cuts),
+      cut_ms: timeouts(2, 1.5, 3.2),
+      after_ms: timeouts(0, 0.1, 0.5),
+      for_ms: timeouts(0, 2),
+    })
+    .map(({ at_ms, cut, cut_ms, after_ms, for_ms }) => {
+      const grace_ms = Math.ceil(4 * spec.timeout_ms)
+      const stop: ElectionStep = { at_ms, do: "stop", host: "leader", grace_ms, for_ms }
+      if (cut === undefined) return [stop]
+      return [
+        { at_ms, do: cut, host: "leader", for_ms: cut_ms },
+        { ...stop, after_ms },
+      ]
+    })
+}
 
 /** Schedules whose spans scale with the election's timeout. The first of each list of constants is what it shrinks to. */
 export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<ElectionSchedule> {
-  const { timeout_ms, sizes = [3, 4, 5], drift = 0.01, faults } = spec
-  const wanted = stepNames(setupOf(spec)).filter(
-    (name) => faults === undefined || faults.includes(name) || faults.includes(stepTable[name].kind),
-  )
-  const names = wanted.filter((name) => name !== "lapse")
-  const timeouts = (...shares: Array<number>): Arbitrary<number> =>
-    fc.constantFrom(...shares.map((share) => Math.ceil(share * timeout_ms)))
+  const { timeout_ms, sizes = [3, 4, 5], drift = 0.01 } = spec
+  const wanted = wantedSteps(spec)
+  const names = wanted.filter((name) => name !== "lapse" && name !== "slow")
+  const timeouts = spansOf(fc, spec)
+  const healthy_ms = Math.min(healthyLatency_ms, Math.ceil(0.005 * timeout_ms))
   const index = fc.integer({ min: 0, max: Math.max(...sizes) })
   // Faults without a host need a contested election to do harm, so they are drawn twice as often.
   const weighted = [...names, ...names.filter((name) => !stepTable[name].fields.includes("host"))]
@@ -29,22 +70,25 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
     isLate: fc.boolean(),
     step_ms: timeouts(-2, 2, -100, 100),
     share: fc.constantFrom(0.2, 0.5, 0.8),
+    grace_ms: names.includes("roll") ? timeouts(4, 1, 0.3) : fc.constant(0),
   })
 
   const mixed = fc
     .record({
       drafts: fc.array(draft, { maxLength: names.length > 0 ? 16 : 0, size: "max" }),
       size: fc.constantFrom(...sizes),
-      latency_ms: timeouts(0.005, 0.02, 0.1),
+      slow_ms: timeouts(0, 0.02, 0.1),
       drift: fc.constantFrom(0, drift),
       origin: fc.constantFrom(undefined, "ready" as const, "leader" as const),
       seed: seeds(fc),
     })
-    .map(({ drafts, seed, size, latency_ms, drift, origin }): ElectionSchedule => {
-      const steps = drafts.map(({ name, at_ms, for_ms, aim, host, other, isLate, step_ms, share }): ElectionStep => {
+    .map(({ drafts, seed, size, slow_ms, drift, origin }): ElectionSchedule => {
+      const latency_ms = wanted.includes("slow") ? Math.max(healthy_ms, slow_ms) : healthy_ms
+      const steps = drafts.map((drawn): ElectionStep => {
+        const { name, at_ms, for_ms, aim, host, other, isLate, step_ms, share, grace_ms } = drawn
         const { kind, fields } = stepTable[name]
         // No lease survives a store that forgets it or whose clock jumps.
-        const hitsStore = spec.store !== undefined && kind !== "crash" && kind !== "clock"
+        const hitsStore = spec.store !== undefined && kind !== "crash" && kind !== "clock" && kind !== "stop"
         const idAt = (i: number): string => nodeIds(size)[i % (size + Number(hitsStore))] ?? "store"
         const hasHost = fields.includes("host")
         return {
@@ -55,19 +99,20 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
           ...(fields.includes("other") && { other: idAt(other) }),
           ...(fields.includes("step_ms") && { step_ms }),
           ...(fields.includes("share") && { share }),
+          ...(fields.includes("grace_ms") && { grace_ms }),
           for_ms: name === "reset" ? 0 : for_ms,
         }
       })
+      if (latency_ms > healthy_ms) steps.unshift(slowStep(latency_ms, steps, timeout_ms))
       return {
         seed,
         size,
-        latency_ms,
+        latency_ms: healthy_ms,
         drift,
         ...(origin && { origin }),
         steps: steps.sort((a, b) => a.at_ms - b.at_ms),
       }
     })
-  if (!wanted.includes("lapse")) return mixed
 
   // Drift takes a hundredth off a lease. That shows only on fast links, and while no other fault is in the way.
   const lapses = fc
@@ -77,5 +122,19 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
       const steps = Array.from({ length: count }, (_, i) => ({ at_ms: Math.ceil(3 * i * timeout_ms), ...lapse }))
       return { seed, size, latency_ms: 1, drift, origin: "leader", steps }
     })
-  return fc.oneof({ arbitrary: mixed, weight: 5 }, { arbitrary: lapses, weight: 1 })
+
+  const stops = fc.record({ steps: leaderStops(fc, spec), size: fc.constantFrom(...sizes), seed: seeds(fc) }).map(
+    ({ steps, size, seed }): ElectionSchedule => ({
+      seed,
+      size,
+      latency_ms: healthy_ms,
+      drift: 0,
+      origin: "leader",
+      steps,
+    }),
+  )
+
+  const aimed = [...(wanted.includes("lapse") ? [lapses] : []), ...(wanted.includes("stop") ? [stops] : [])]
+  if (aimed.length === 0) return mixed
+  return fc.oneof({ arbitrary: mixed, weight: 5 }, ...aimed.map((arbitrary) => ({ arbitrary, weight: 1 })))
 }

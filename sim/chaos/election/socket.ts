@@ -11,16 +11,17 @@ export type Transmit = (data: string) => void
 /** From a range that is reserved for documentation. */
 export const storeAddress = "192.0.2.1"
 
+const unreferenced = new WeakSet<Socket>()
+
+export const keepsProcessAlive = (socket: Socket): boolean => !socket.destroyed && !unreferenced.has(socket)
+
 const idleTimers = new WeakMap<Socket, NodeJS.Timeout>()
 
 /** `socket.setTimeout` on the node's clock. Node's own uses an internal timer. */
 export function setIdleTimeout(socket: Socket, timeout: Millis, listener?: () => void): Socket {
   clearTimeout(idleTimers.get(socket))
   if (timeout > 0 && !socket.destroyed)
-    idleTimers.set(
-      socket,
-      setTimeout(() => socket.emit("timeout"), timeout),
-    )
+    idleTimers.set(socket, setTimeout(() => socket.emit("timeout"), timeout).unref())
   if (listener && timeout > 0) socket.once("timeout", listener)
   else if (listener) socket.off("timeout", listener)
   return Object.assign(socket, { timeout })
@@ -58,8 +59,14 @@ export function attachSocket(socket: Socket, port: number, transmit: Transmit): 
 
   Object.assign(socket, {
     connecting: true,
-    ref: () => socket,
-    unref: () => socket,
+    ref() {
+      unreferenced.delete(socket)
+      return socket
+    },
+    unref() {
+      unreferenced.add(socket)
+      return socket
+    },
     resetAndDestroy: () => socket.destroy(),
     _read() {},
     _writev: writeAll,

@@ -68,13 +68,13 @@ export interface ElectionRun {
   }>
 }
 
-const readyMade = ["term", "fencing", "overlap", "recovery", "failover"] as const
+const readyMade = ["term", "fencing", "overlap", "recovery", "failover", "stability"] as const
 
 export type ElectionCheck = (typeof readyMade)[number] | Check<ElectionRun>
 
 /** Your election, and what it promises. */
 export interface ElectionSpec<Message = unknown> {
-  /** Your longest election timeout, or the length of your lease. Faults and latencies scale with it. */
+  /** Your longest election timeout, or the length of your lease. Faults scale with it. */
   readonly timeout_ms: Millis
   readonly checks: ReadonlyArray<ElectionCheck>
   /** Runs at every boot of a node. Returns a function that reports its status, and changes nothing. */
@@ -88,7 +88,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly transport?: "datagram" | "stream"
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
-  /** Default: all. */
+  /** Default: all but "stop", which sends SIGTERM. `["default", "stop"]` adds it. */
   readonly faults?: ReadonlyArray<ElectionFault>
   /** By which share a clock may run fast or slow. Default: 0.01. */
   readonly drift?: number
@@ -122,6 +122,8 @@ const check = field(
 /** Throws a TypeError that names the first wrong field. */
 export function checkSpec(spec: ElectionSpec): void {
   const setup = setupOf(spec ?? {})
+  const faults = faultNames(setup)
+  const fault = field(`one of "${faults.join('", "')}"`, (value) => faults.some((name) => name === value))
   const fields: Fields<ElectionSpec> = {
     timeout_ms: number("at least 10 milliseconds", 10),
     checks: listOf(check),
@@ -129,7 +131,7 @@ export function checkSpec(spec: ElectionSpec): void {
     store: optional(store),
     transport: optional(oneOf(setup.hasServer ? ["stream"] : ["datagram", "stream"])),
     sizes: optional(listOf(integer(1, nodes_max))),
-    faults: optional(listOf(oneOf(faultNames(setup)))),
+    faults: optional(listOf(fault)),
     drift: optional(drift),
     overlap_ms: optional(millis),
     recover_ms: optional(millis),

@@ -17,6 +17,12 @@ import type { FaultKind } from "../property/arbitraries.ts"
 
 export const nodes_max = 15
 
+/** The longest that a message takes between two hosts of a data centre. */
+export const healthyLatency_ms: Millis = 2
+
+/** As in `docker stop`. */
+export const defaultGrace_ms: Millis = 10_000
+
 type StepName =
   | "crash"
   | "bounce"
@@ -34,9 +40,12 @@ type StepName =
   | "lapse"
   | "reset"
   | "outage"
+  | "slow"
+  | "stop"
+  | "roll"
 
-/** A kind of fault, as for clusters, or the name of one step. */
-export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName
+/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop". */
+export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
 
 /** A fault that ends by itself. Its time is absolute, so that shrinking can remove it without moving the others. */
 export interface ElectionStep {
@@ -52,6 +61,10 @@ export interface ElectionStep {
   readonly step_ms?: Millis
   /** The share of all messages that is hit. */
   readonly share?: number
+  /** The longest time that a slow link or disk takes. */
+  readonly latency_ms?: Millis
+  /** How long after SIGTERM a node is killed. Default: 10 seconds. It is down for `for_ms` once it has exited. */
+  readonly grace_ms?: Millis
 }
 
 /** One run of your election, as plain JSON. It determines everything that happens. */
@@ -61,7 +74,7 @@ export interface ElectionSchedule {
   /** The longest time that a healthy link or disk takes. */
   readonly latency_ms: Millis
   readonly drift: number
-  /** From when the times of steps count: once the first `start` has returned, or the first node leads. Default: the boot. */
+  /** From when the times of steps count: once the first `start` has returned, or the first node leads. Default, and always for `slow`: the boot. */
   readonly origin?: "ready" | "leader"
   readonly steps: ReadonlyArray<ElectionStep>
 }
@@ -76,7 +89,7 @@ export interface Setup {
 
 interface Row {
   readonly kind: ElectionFault
-  readonly fields: ReadonlyArray<"host" | "other" | "step_ms" | "share">
+  readonly fields: ReadonlyArray<"host" | "other" | "step_ms" | "share" | "latency_ms" | "grace_ms">
   readonly fits?: (setup: Setup) => boolean
   readonly describe: (step: ElectionStep) => string
   /** Whether it stops the messages of a link. */
@@ -137,6 +150,11 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     describe: (step) => `${percent(step)} arrive twice`,
   },
   delay: { kind: "link", fields: ["share"], describe: (step) => `${percent(step)} are delayed` },
+  slow: {
+    kind: "link",
+    fields: ["latency_ms"],
+    describe: ({ latency_ms }) => `links and disks are slow (up to ${latency_ms} ms for a message or a write)`,
+  },
   // The other nodes sleep for one timeout, and so ask for the lease just when it runs out.
   lapse: {
     kind: "lapse",
@@ -152,11 +170,13 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     describe: ({ host }) => `the connections of ${host} are reset`,
   },
   outage: { kind: "outage", fields: [], fits: hasServer, describe: () => "the store is down" },
+  stop: { kind: "stop", fields: ["host", "grace_ms"], describe: ({ host }) => `${host} gets SIGTERM` },
+  roll: { kind: "stop", fields: ["grace_ms"], describe: () => "a rolling restart begins" },
 }
 
 export function describeStep(step: ElectionStep): string {
   const what = stepTable[step.do].describe(step)
-  if (step.do === "reset") return what
+  if (step.do === "reset" || stepTable[step.do].kind === "stop") return what
   if (step.for_ms === 0 && (step.do === "crash" || step.do === "outage")) return `${step.host ?? "the store"} restarts`
   return Number.isFinite(step.for_ms) ? `${what} for ${step.for_ms} ms` : `${what} from now on`
 }
@@ -165,6 +185,7 @@ export const stepNames = (setup: Setup): ReadonlyArray<StepName> =>
   (Object.keys(stepTable) as Array<StepName>).filter((name) => stepTable[name].fits?.(setup) ?? true)
 
 export const faultNames = (setup: Setup): ReadonlyArray<ElectionFault> => [
+  "default",
   ...new Set(stepNames(setup).flatMap((name) => [stepTable[name].kind, name])),
 ]
 
@@ -190,6 +211,8 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
     other: oneOf(ids),
     share,
     step_ms: signedMillis,
+    latency_ms: integer(1),
+    grace_ms: optional(millis),
   }
   const row = (name: StepName) => ({
     fields: Object.fromEntries(stepTable[name].fields.map((key) => [key, known[key]])),

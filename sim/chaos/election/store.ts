@@ -1,6 +1,7 @@
 import type { LockServer, LockStore } from "../../../machine/lock-store.ts"
 import type { NodeProcess, Surroundings } from "./process.ts"
 import { type Segment, storeAddress, type Transmit } from "./socket.ts"
+import type { Exchange } from "./traffic.ts"
 
 interface Connection {
   readonly client: NodeProcess
@@ -9,6 +10,8 @@ interface Connection {
   session: ((data: string) => void) | undefined
   /** What the server has written in this event. */
   output: string
+  /** What the server has read since it last wrote. */
+  readonly unanswered: Array<Exchange>
   /** Replies that are still on their way are lost then, so the client cannot tell whether its command has run. */
   isReset: boolean
 }
@@ -60,10 +63,20 @@ export class StoreHost {
 
   connect(client: NodeProcess, host: string, port: number, receive: Connection["receive"]): Transmit {
     this.#checkAddress(host, port)
-    const connection: Connection = { client, receive, session: undefined, output: "", isReset: false }
-    client.send("store", { json: "connect", arrive: () => this.#accept(connection) })
-    return (data) =>
-      client.send("store", { json: data ? JSON.stringify(data) : "end", arrive: () => this.#take(connection, data) })
+    const connection: Connection = { client, receive, session: undefined, output: "", unanswered: [], isReset: false }
+    const opening = client.track("store", () => "connect")
+    client.send("store", { json: "connect", arrive: () => this.#accept(connection, opening) })
+
+    // A command may span writes, or name a statement that an earlier one has prepared.
+    let stream = ""
+    return (data) => {
+      const from = stream.length
+      stream += data
+      const describe = (): string => this.#data.describeRequest(stream, from, from + data.length)
+      const exchange = data ? client.track("store", describe) : undefined
+      const arrive = (): void => this.#take(connection, data, exchange)
+      client.send("store", { json: data ? JSON.stringify(data) : "end", arrive })
+    }
   }
 
   /** Any address leads to the store. Two would make the independent servers of a Redlock share their keys. */
@@ -76,7 +89,14 @@ export class StoreHost {
     }
   }
 
-  #accept(connection: Connection): void {
+  #noteRead(connection: Connection, exchange: Exchange | undefined): void {
+    if (exchange === undefined) return
+    this.#world.traffic.noteRead(exchange, "request")
+    connection.unanswered.push(exchange)
+  }
+
+  #accept(connection: Connection, opening: Exchange | undefined): void {
+    this.#noteRead(connection, opening)
     connection.session = this.#running?.accept({
       send(data) {
         connection.output += data
@@ -87,8 +107,11 @@ export class StoreHost {
     this.#send(connection, connection.session ? "accept" : "reset")
   }
 
-  #take(connection: Connection, data: string): void {
-    this.#running?.process.enter(() => this.#serve(() => connection.session?.(data)))
+  #take(connection: Connection, data: string, exchange?: Exchange): void {
+    this.#running?.process.enter(() => {
+      if (connection.session) this.#noteRead(connection, exchange)
+      this.#serve(() => connection.session?.(data))
+    })
   }
 
   /** One command can cause replies to many clients. */
@@ -106,6 +129,8 @@ export class StoreHost {
     if (!this.#open.delete(connection)) return
     connection.isReset = how === "reset"
     this.#flush(connection)
+    // The end of a connection is no reply.
+    connection.unanswered.length = 0
     this.#send(connection, how)
     connection.session?.("")
     connection.session = undefined
@@ -113,9 +138,17 @@ export class StoreHost {
 
   #send(connection: Connection, segment: Segment): void {
     const { client, receive } = connection
+    const { traffic } = this.#world
+    const answered = connection.unanswered.splice(0)
+    for (const exchange of answered) traffic.noteReplied(exchange)
+    const read = (): void => {
+      for (const exchange of answered) traffic.noteRead(exchange, "reply")
+      receive(segment)
+    }
+
     const news = { sentAt: this.#world.now, text: typeof segment === "string" ? "" : segment.data }
     const arrive = (): void => {
-      if (typeof segment === "string" || !connection.isReset) client.enter(() => receive(segment), news)
+      if (typeof segment === "string" || !connection.isReset) client.enter(read, news)
     }
     const json = typeof segment === "string" ? segment : JSON.stringify(segment.data)
     this.#world.post("store", client.id, { json, arrive })

@@ -12,7 +12,9 @@ import type { Failure } from "../suite.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
 import { describeStep, type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
+import { Stops } from "./stops.ts"
 import { StoreHost } from "./store.ts"
+import { Traffic } from "./traffic.ts"
 
 const epoch = Date.UTC(2030, 0, 1)
 
@@ -27,6 +29,7 @@ export class ElectionWorld implements Surroundings {
   readonly timeline: Timeline
   readonly isStream: boolean
   readonly store: StoreHost | undefined
+  readonly traffic: Traffic
   /** The hosts without the store. */
   readonly nodes: ReadonlyArray<Host>
   readonly active = new Set<ElectionStep>()
@@ -37,6 +40,8 @@ export class ElectionWorld implements Surroundings {
   cause: unknown
   /** Whether a node's status may have changed since it was read. */
   isDirty = true
+  /** Whether any fault has begun. */
+  hasHadFault = false
   onSend: (from: Host) => void = () => {}
   readonly #spec: ElectionSpec
   readonly #latency_ms: Millis
@@ -45,6 +50,7 @@ export class ElectionWorld implements Surroundings {
   readonly #network: Network<Envelope>
   #stalled: Array<{ readonly from: string; readonly to: string; readonly envelope: Envelope }> = []
   #window = { start: 0, events: 0 }
+  readonly #stops = new Stops(this)
   #bounces = 0
   #boots = 0
   /** Hosts whose process has exited by itself, and waits for its restart. */
@@ -58,6 +64,7 @@ export class ElectionWorld implements Surroundings {
   ) {
     this.isStream = setupOf(spec).isStream
     this.store = data && new StoreHost(data, this)
+    this.traffic = new Traffic(this, latency_ms)
     this.#spec = spec
     this.#latency_ms = latency_ms
     this.#isTraced = isTraced
@@ -132,15 +139,28 @@ export class ElectionWorld implements Surroundings {
     return error
   }
 
-  /** A supervisor starts the process again after one timeout. */
+  /** A supervisor starts the process again after one timeout, unless a step has stopped it. */
   exited(host: Host, how: string): void {
     this.note(`${host.id} ${how}`)
+    if (this.#stops.isStopping(host)) {
+      this.#crash(host)
+      this.#reconcile()
+      return
+    }
+
     this.#exited.add(host)
     this.#reconcile()
     this.timeline.after(this.#spec.timeout_ms, () => {
       this.#exited.delete(host)
       this.#reconcile()
     })
+  }
+
+  /** Call it between events, when no microtask can give a process more work. */
+  endDrainedProcesses(): void {
+    for (const host of this.#hosts) {
+      if (host.process?.hasDrained) this.exited(host, "exits, as it has nothing left to do")
+    }
   }
 
   countEvent(): void {
@@ -179,6 +199,8 @@ export class ElectionWorld implements Surroundings {
       step.other = this.#hosts.findLast(({ id }) => id !== step.host)?.id ?? step.other
     }
     this.note(describeStep(step))
+    this.hasHadFault = true
+    if (stepTable[step.do].kind === "stop") return void this.#beginStop(step)
 
     if (step.do === "reset") this.store?.reset(step.host ?? "store")
     if (step.do === "lapse") {
@@ -188,10 +210,26 @@ export class ElectionWorld implements Surroundings {
 
     this.active.add(step)
     this.#reconcile()
+    this.keepActive(step)
+  }
+
+  /** Keeps a fault active for its `for_ms`. */
+  keepActive(step: ElectionStep, done?: () => void): void {
+    this.active.add(step)
     this.timeline.after(step.for_ms, () => {
       this.active.delete(step)
       this.#reconcile()
+      done?.()
     })
+  }
+
+  /** How long it lasts depends on when the nodes exit. */
+  #beginStop(step: ElectionStep): void {
+    const host = this.#hosts.find(({ id }) => id === step.host)
+    const done = (): void => void this.active.delete(step)
+    this.active.add(step)
+    if (host) this.#stops.stop(host, step, done)
+    else this.#stops.roll(this.nodes, step, done)
   }
 
   close(): void {
@@ -212,17 +250,19 @@ export class ElectionWorld implements Surroundings {
 
   /** Derives the state of hosts and links from the active faults, so that faults which overlap end correctly. */
   #reconcile(): void {
+    const latency_ms = Math.max(this.#latency_ms, ...[...this.active].map((step) => step.latency_ms ?? 0))
     for (const host of this.#hosts) {
       const isOut = this.#exited.has(host) || (host.id === "store" && this.#find("outage"))
       if (isOut || this.#find("crash", host.id)) this.#crash(host)
       else if (host.process === undefined) this.#boot(host)
       host.process?.setFrozen(this.#find("freeze", host.id) !== undefined)
       host.clockStep_ms = this.#find("clock", host.id)?.step_ms ?? 0
-      const fsync_ms_max = this.#find("disk", host.id) ? this.#spec.timeout_ms : this.#latency_ms
+      const fsync_ms_max = this.#find("disk", host.id) ? this.#spec.timeout_ms : latency_ms
       host.disk.conditions = { ...host.disk.conditions, fsync_ms_max }
     }
     this.#network.conditions = {
       ...this.#network.conditions,
+      latency_ms_max: latency_ms,
       loss: this.#find("drop")?.share ?? 0,
       duplication: this.#find("duplicate")?.share ?? 0,
       delay: this.#find("delay")?.share ?? 0,
@@ -235,6 +275,7 @@ export class ElectionWorld implements Surroundings {
     const dead = host.process
     host.process = undefined
     host.disk.crash()
+    if (dead) this.#stops.noteDeath(dead)
     if (this.store && host.id === "store") {
       this.store.stop()
       return

@@ -33,6 +33,9 @@ function score(text: string): string {
 }
 
 function set(db: Keyspace, key: string, value: string, ...options: Array<string>): Reply {
+  const count = (...names: Array<string>): number => names.filter((name) => option(options, name) !== undefined).length
+  if (count("NX", "XX") > 1 || count("EX", "PX", "KEEPTTL") > 1) throw new RedisError("ERR syntax error")
+
   const reply = option(options, "GET") === undefined ? ok : db.string(key)
   if (option(options, db.type(key) === "none" ? "XX" : "NX") !== undefined) return reply === ok ? null : reply
   const [seconds, millis] = [option(options, "EX"), option(options, "PX")]
@@ -92,8 +95,11 @@ function increaseMember(db: Keyspace, key: string, type: MapType, member: string
   return sum
 }
 
+const sortedMembers = (db: Keyspace, key: string): Array<[member: string, score: string]> =>
+  [...db.map(key, "zset")].sort(([a, x], [b, y]) => Number(x) - Number(y) || (a < b ? -1 : 1))
+
 const ranking: Command = (db, key, first, last, ...options) => {
-  const sorted = [...db.map(key, "zset")].sort(([a, x], [b, y]) => Number(x) - Number(y) || (a < b ? -1 : 1))
+  const sorted = sortedMembers(db, key)
   const found = range(option(options, "REV") === undefined ? sorted : sorted.reverse(), first, last)
   return option(options, "WITHSCORES") === undefined ? found.map(([member]) => member) : found.flat()
 }
@@ -103,6 +109,25 @@ function within(bound: string, side: 1 | -1): (score: number) => boolean {
   const limit = Number(bound.replace(/^\(/, "").replace(/inf$/i, "Infinity"))
   if (Number.isNaN(limit)) throw new RedisError("ERR min or max is not a float")
   return (score) => side * score > side * limit || (score === limit && !bound.startsWith("("))
+}
+
+const rangeByScore: Command = (db, key, min, max, ...options) => {
+  let hasScores = false
+  let page = { offset: 0, count: -1 }
+  while (options.length > 0) {
+    const name = options.shift()?.toUpperCase()
+    if (name === "WITHSCORES") hasScores = true
+    else if (name === "LIMIT" && options.length >= 2) {
+      const [offset = 0, count = 0] = options.splice(0, 2).map(integer)
+      page = { offset, count }
+    } else throw new RedisError("ERR syntax error")
+  }
+
+  const bounds = [within(min, 1), within(max, -1)]
+  const inRange = sortedMembers(db, key).filter(([, score]) => bounds.every((holds) => holds(Number(score))))
+  if (page.offset < 0) return []
+  const found = inRange.slice(page.offset, page.count < 0 ? undefined : page.offset + page.count)
+  return hasScores ? found.flat() : found.map(([member]) => member)
 }
 
 const removeByScore: Command = (db, key, min, max) => {
@@ -194,6 +219,7 @@ const commands: Readonly<Record<string, Command>> = {
   zscore: (db, key, member) => db.map(key, "zset").get(member) ?? null,
   zcard: (db, key) => db.map(key, "zset").size,
   zrange: ranking,
+  zrangebyscore: rangeByScore,
   zrevrange: (db, key, first, last, ...options) => ranking(db, key, first, last, "REV", ...options),
   zrem: removeMembers("zset"),
   zremrangebyscore: removeByScore,
@@ -202,7 +228,7 @@ const commands: Readonly<Record<string, Command>> = {
 export const databases = 16
 /** What may follow the arguments that a command needs: any words, pairs of words, or these options. */
 const tails: ReadonlyArray<readonly [commands: RegExp, tail: "any" | "pairs" | RegExp]> = [
-  [/^(ping|exists|del|unlink|mget|[lr]push|hmget|hdel|sadd|srem|zrem|flushdb)$/, "any"],
+  [/^(ping|exists|del|unlink|mget|[lr]push|hmget|hdel|sadd|srem|zrem|zrangebyscore|flushdb)$/, "any"],
   [/^(mset|hm?set|zadd)$/, "pairs"],
   [/^set$/, /^( (nx|xx|get|keepttl|[ep]x \S+))*$/i],
   [/^info$/, /^( (server|persistence|replication))*$/i],

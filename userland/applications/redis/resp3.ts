@@ -9,7 +9,7 @@ export function formatResp3(reply: Reply, words?: ReadonlyArray<string>): string
   if (typeof reply === "string" && /^z(score|incrby)$/.test(name)) return double(reply)
   if (!Array.isArray(reply)) return formatResp(reply)
   const items: ReadonlyArray<Reply> = reply
-  if (/^z(rev)?range$/.test(name) && words?.slice(4).some((word) => /^withscores$/i.test(word))) {
+  if (/^z(range|revrange|rangebyscore)$/.test(name) && words?.slice(4).some((word) => /^withscores$/i.test(word))) {
     const pairs = items.flatMap((one, at) => (at % 2 ? [] : `*2\r\n${formatResp(one)}${double(items[at + 1])}`))
     return `*${pairs.length}\r\n${pairs.join("")}`
   }

@@ -89,6 +89,19 @@ export interface Snapshot {
   readonly commits: Array<Changes>
 }
 
+/** What a transaction has set `statement_timeout` to. Only `kept_ms` outlasts its commit; SET LOCAL leaves that alone. */
+export interface TimeoutChange {
+  readonly current_ms: number
+  readonly kept_ms: number | undefined
+}
+
+interface Savepoint {
+  readonly name: string
+  readonly changes: Changes
+  readonly locks: number
+  readonly timeout: TimeoutChange | undefined
+}
+
 export interface Transaction {
   readonly beganAt?: number
   /** It has no BEGIN, and ends with its statement or message. */
@@ -96,14 +109,24 @@ export interface Transaction {
   changes: Changes
   /** For each updated row, the ID that it had before the transaction. */
   readonly origins: WeakMap<Row, string>
-  readonly savepoints: Array<{ readonly name: string; readonly changes: Changes; readonly locks: number }>
+  readonly savepoints: Array<Savepoint>
+  timeout?: TimeoutChange | undefined
   /** In PostgreSQL, nothing but its end is taken after an error. */
   hasFailed?: boolean
+}
+
+/** The process that serves a client library of PostgreSQL. */
+export interface Backend {
+  readonly pid: number
+  /** The `statement_timeout` of the login. 0 is none. */
+  readonly defaultTimeout_ms: number
+  timeout_ms: number
 }
 
 /** What a server remembers of a client between statements. */
 export interface SqlConnection {
   readonly user?: string
+  readonly backend?: Backend
   transaction?: Transaction | undefined
   /** MySQL's `SET autocommit = 0`. */
   beginsItself?: boolean
@@ -142,6 +165,10 @@ export interface SqlSession {
   readonly dialect: Dialect
   readonly catalog: Catalog
   readonly parameters: ReadonlyArray<string | null>
+  /** Those that the client has declared. */
+  readonly parameterTypes?: ReadonlyArray<ColumnType | undefined> | undefined
+  /** Set if the statement is only described, and nothing is evaluated. It collects the types that parameters meet. */
+  readonly describing?: Map<number, ColumnType>
   readonly now: number
   readonly version: string
   /** What its statements have passed over. */
@@ -195,6 +222,10 @@ const postgresErrors = {
   rowDeadlock: "40P01 deadlock detected",
   locked: '55P03 could not obtain lock on row in relation "%"',
   lockTimeout: "55P03 canceling statement due to lock timeout",
+  statementTimeout: "57014 canceling statement due to statement timeout",
+  badSetting: '22023 invalid value for parameter "%": "$2"',
+  notInScope: '42P01 invalid reference to FROM-clause entry for table "$2"',
+  noConflictTarget: "42601 ON CONFLICT DO UPDATE requires inference specification or constraint name",
   unionWidth: "42601 each UNION query must have the same number of columns",
   zero: "22012 division by zero",
   noUser: '28000 role "%" does not exist',
@@ -203,7 +234,17 @@ const postgresErrors = {
 
 type ErrorKind = keyof typeof postgresErrors
 
-type OnlyInPostgres = "aborted" | "ungrouped" | "zero" | "hasUser" | "noType" | "noSetting"
+type OnlyInPostgres =
+  | "aborted"
+  | "ungrouped"
+  | "zero"
+  | "hasUser"
+  | "noType"
+  | "noSetting"
+  | "statementTimeout"
+  | "badSetting"
+  | "notInScope"
+  | "noConflictTarget"
 
 const mysqlErrors: Readonly<Record<Exclude<ErrorKind, OnlyInPostgres>, string>> = {
   syntax: "1064 (42000) You have an error in your SQL syntax near '%'",

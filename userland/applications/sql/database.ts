@@ -215,13 +215,13 @@ export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<strin
 
 const isCatalog = (value: unknown): value is Catalog => Object(value).format === 1
 
-function catalogOf(host: SqlHost, dialect: Dialect): Catalog {
+export function catalogOf(host: SqlHost, dialect: Dialect): Catalog {
   initialise(host, dialect)
   const stored = recall(host.files, catalogPath(host, dialect))
   return isCatalog(stored) ? stored : { format: 1, users: [], databases: [] }
 }
 
-function sessionOf(
+export function sessionOf(
   { env, now = 0, locks }: SqlHost,
   dialect: Dialect,
   catalog: Catalog,
@@ -236,7 +236,7 @@ function sessionOf(
   return { locks, connection, dialect, catalog, database, parameters, now, version, work: 0, warnings: new Set() }
 }
 
-function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
+export function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
   const { whole, rest } = splitStatements(sql, dialect)
   return [...whole, rest]
 }
@@ -301,8 +301,10 @@ export function runSql(
   sql: string,
   parameters: SqlSession["parameters"] = [],
   connection: SqlConnection = {},
+  parameterTypes?: SqlSession["parameterTypes"],
 ): SqlOutcome {
-  const session = sessionOf(host, dialect, catalogOf(host, dialect), database, connection, parameters)
+  const catalog = catalogOf(host, dialect)
+  const session = { ...sessionOf(host, dialect, catalog, database, connection, parameters), parameterTypes }
   const results: Array<SqlResult> = []
   let error: SqlFailure | undefined
   let rest: string | undefined
@@ -340,6 +342,17 @@ export function runSql(
   // Only for the client: the log has already named the skipped statements.
   if (!error) warnings.push(...skippedReads(session.catalog, sql))
   return { results, connection, warnings, database: session.database, ...(error && { error }), ...(rest && { rest }) }
+}
+
+/** Fails a statement of PostgreSQL that is not running: it waits for a lock, or could not be prepared. */
+export function abortStatement(host: SqlHost, connection: SqlConnection): void {
+  const { transaction } = connection
+  host.locks?.endStatement()
+  if (transaction === undefined) return
+
+  const session = sessionOf(host, "postgres", catalogOf(host, "postgres"), "", connection)
+  if (transaction.isImplicit) endTransaction(session, "ROLLBACK")
+  else abort(session, transaction, new SqlError("aborted"))
 }
 
 export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>

@@ -11,6 +11,8 @@ export interface Expression extends Column {
   readonly of: (rows: ReadonlyArray<Row>) => Value
   /** The columns that it reads outside of aggregates. */
   readonly uses?: ReadonlyArray<ScopeColumn>
+  /** Its index, if it is nothing but a parameter. */
+  readonly parameter?: number
   /** The length of an interval. */
   readonly span_ms?: (rows: ReadonlyArray<Row>) => number | null
 }
@@ -29,6 +31,15 @@ export const columnAt = (column: ScopeColumn, at: number): Expression => ({
   ...make(column.type, ([row]) => row?.[at] ?? null, column.name),
   uses: [column],
 })
+
+/** For the description of a statement: a parameter has the type that it meets first. */
+export function inferParameter(
+  { parameter }: Expression,
+  type: ColumnType | undefined,
+  { describing }: SqlSession,
+): void {
+  if (parameter !== undefined && type && !describing?.has(parameter)) describing?.set(parameter, type)
+}
 
 /** A text takes the type of what it meets, as a literal or a parameter does. */
 const widening = "text json bool int4 int8 numeric float8 date timestamp timestamptz".split(" ")
@@ -156,6 +167,10 @@ export class ExpressionParser {
     if (isOr || symbol === "and") return this.#junction(isOr, [left, right])
     const timed = withInterval(symbol, left, right, this.#session)
     if (timed) return timed
+    if (symbol !== "||") {
+      inferParameter(left, right.type, this.#session)
+      inferParameter(right, left.type, this.#session)
+    }
     const [type, run] = operatorFor(symbol, commonType(left.type, right.type), this.#session)
     return make(type, (rows) => {
       const [a = null, b = null] = [left, right].map(({ of }) => of(rows))
@@ -214,7 +229,9 @@ export class ExpressionParser {
     try {
       const { columns, rows } = this.#subquery()
       this.#tokens.expect(")")
-      return rows.map(([value = null]) => constant(columns[0]?.type ?? "text", value, columns[0]?.name))
+      // A description has no rows, but needs the column's type.
+      const shown: ReadonlyArray<Row> = this.#session.describing ? [[]] : rows
+      return shown.map(([value = null]) => constant(columns[0]?.type ?? "text", value, columns[0]?.name))
     } catch (error) {
       const isOuter = error instanceof SqlError && this.#scope.some(({ name }) => name === error.message)
       throw isOuter ? new SqlError("unsupported", "a subquery that refers to the query around it") : error
@@ -232,6 +249,7 @@ export class ExpressionParser {
       const { of, name } = value
       const column = { name, ...readType(this.#tokens, this.#session) }
       if (column.type === "text" && column.size) throw new SqlError("unsupported", `a cast to ${column.declared}`)
+      inferParameter(value, column.type, this.#session)
       value = make(column.type, (rows) => cast(of(rows), column, this.#session), name)
     }
     return value
@@ -247,6 +265,8 @@ export class ExpressionParser {
     }
 
     if (!tokens.take("interval")) return undefined
+    // libpg-query's grammar takes a parameter here, but no server does.
+    if (/^\$\d/.test(tokens.next?.source ?? "")) throw new SqlError("syntax", tokens.next?.source)
     const text = tokens.next?.kind === "text" ? this.#literal() : undefined
     if (!text || /^(second|minute|hour|day|month|year)$/.test(tokens.next?.value ?? "")) throw tokens.error()
     return asInterval(text)
@@ -259,9 +279,15 @@ export class ExpressionParser {
     if (kind !== "text" && !(kind === "symbol" && /^\$?[\d.]*\d$/.test(value))) return undefined
     this.#tokens.at++
     if (kind === "text") return make("text", () => value)
-    if (value.startsWith("$")) return make("text", () => this.#session.parameters[Number(value.slice(1)) - 1] ?? null)
+    if (value.startsWith("$")) return this.#parameter(Number(value.slice(1)) - 1)
     const type = !/^\d{1,18}$/.test(value) ? "numeric" : Number(value) < 2 ** 31 ? "int4" : "int8"
     return constant(type, cast(value, { name: "", type }, this.#session))
+  }
+
+  #parameter(index: number): Expression {
+    const session = this.#session
+    const type = session.parameterTypes?.[index] ?? "text"
+    return { ...constant(type, cast(session.parameters[index] ?? null, { name: "", type }, session)), parameter: index }
   }
 
   #primary(): Expression {
@@ -304,7 +330,12 @@ export class ExpressionParser {
   }
 
   #column(name: string, table?: string): Expression {
-    const isIn = (own: string): boolean => (table === undefined ? own !== "excluded" : own === table)
+    // In an upsert, PostgreSQL sees each column twice: in the stored row and in the new one. MySQL means the stored one.
+    const isPostgres = this.#session.dialect === "postgres"
+    const isIn = (own: string): boolean => (table === undefined ? isPostgres || own !== "excluded" : own === table)
+    const has = (wanted: string): boolean => this.#scope.some((column) => column.table === wanted)
+    if (isPostgres && table && has("excluded") && !has(table)) throw new SqlError("notInScope", name, table)
+
     const [column, other] = this.#scope.filter(
       (one) => one.name.toLowerCase() === name.toLowerCase() && isIn(one.table),
     )
@@ -336,6 +367,8 @@ export class ExpressionParser {
     if (run === undefined) throw new SqlError("unsupported", `function ${name}`)
     const args = tokens.sees("(") ? tokens.group(this.read) : []
     const valuesIn = (rows: ReadonlyArray<Row>): Row => args.map(({ of }) => of(rows))
-    return make(type ?? commonType(...args.map((arg) => arg.type)), (rows) => run(valuesIn(rows), session), name)
+    const result = type ?? commonType(...args.map((arg) => arg.type))
+    if (type === undefined) for (const arg of args) inferParameter(arg, result, session)
+    return make(result, (rows) => (session.describing ? null : run(valuesIn(rows), session)), name)
   }
 }

@@ -150,10 +150,16 @@ const transactionTime: SqlFunction<SqlSession> = [
   "timestamptz",
 ]
 
+function backendPid(_: Row, { connection }: SqlSession): number {
+  if (!connection.backend) throw new SqlError("unsupported", "function pg_backend_pid without a client library")
+  return connection.backend.pid
+}
+
 export const postgresFunctions: typeof functions = new Map([
   ...functions,
   ["now", transactionTime],
   ["current_timestamp", transactionTime],
   ["clock_timestamp", [(_, session) => timeAt(session.now, "timestamptz", session), "timestamptz"]],
+  ["pg_backend_pid", [backendPid, "int4"]],
   ["hashtext", ofText(hashText, "int4")],
 ])

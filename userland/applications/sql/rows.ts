@@ -1,7 +1,7 @@
 import type { Relation, Row, SqlSession, Table, TableColumn, Value } from "./catalog.ts"
 import { indexOf, SqlError, spend, warn } from "./catalog.ts"
 import { inKeyOrder } from "./changes.ts"
-import type { Expression, ScopeColumn } from "./expression.ts"
+import { type Expression, inferParameter, type ScopeColumn } from "./expression.ts"
 import { withReferences } from "./foreign-keys.ts"
 import { asSuccessor, idOf, lock, rowLocker, targetRows } from "./isolation.ts"
 import { parserOf, readOutputs, readTable, scopeOf, select } from "./select.ts"
@@ -61,9 +61,10 @@ function commit(
   session: SqlSession,
   table: Table,
   change: { readonly tag: string; readonly all: ReadonlyArray<Row>; readonly changed: ReadonlyArray<Row> },
+  alias?: string,
 ): Relation {
   const { tag, all, changed } = change
-  const columns = tokens.take("returning") ? readOutputs(tokens, session, scopeOf(table)) : []
+  const columns = tokens.take("returning") ? readOutputs(tokens, session, scopeOf(table, alias)) : []
   if (tokens.next) throw tokens.error()
   spend(session, all.length)
   lockKeys(session, table, changed)
@@ -93,7 +94,9 @@ const readPairs = (tokens: Tokens, session: SqlSession, table: Table, scope?: Re
     const at = indexOf(table, tokens.name())
     tokens.expect("=")
     if (tokens.sees("default")) throw tokens.error()
-    return { ...parserOf(tokens, session, scope).read(), at }
+    const value = parserOf(tokens, session, scope).read()
+    inferParameter(value, table.columns[at]?.type, session)
+    return { ...value, at }
   })
 
 /** What follows SET, as the change of a row. In MySQL an assignment sees those before it. */
@@ -109,15 +112,22 @@ function readNewRows(tokens: Tokens, session: SqlSession, table: Table): Readonl
   const named = tokens.sees("(") ? tokens.group(() => indexOf(table, tokens.name())) : pairs?.map(({ at }) => at)
   const places = named ?? [...table.columns.keys()]
   const check = rowChecker(table, session)
-  const readValue = () => (tokens.take("default") ? undefined : parserOf(tokens, session).read().of([]))
+  const readValue = () => (tokens.take("default") ? undefined : parserOf(tokens, session).read())
+  const readRow = () =>
+    tokens.group(readValue).map((value, at) => {
+      if (value) inferParameter(value, table.columns[places[at] ?? -1]?.type, session)
+      return value?.of([])
+    })
   const source = pairs ? "set" : tokens.take("default values", "select", "values", "value")
   if (source === undefined) throw tokens.error()
   const given =
     source === "select"
       ? select(tokens, session).rows
       : source.startsWith("value")
-        ? tokens.list(() => tokens.group(readValue))
+        ? tokens.list(readRow)
         : [pairs?.map(({ of }) => of([])) ?? []]
+  if (session.describing) return []
+
   return given.map((values) => {
     if (values.length > places.length) throw new SqlError("count", "expressions than target columns")
     if (values.length > 0 && values.length < places.length && (named || session.dialect === "mysql"))
@@ -138,12 +148,14 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
   const ignores = tokens.take("ignore")
   tokens.expect("into")
   const table = readTable(tokens, session)
+  const alias = session.dialect === "postgres" && tokens.take("as") ? tokens.name() : undefined
   const added = readNewRows(tokens, session, table)
+  if (session.dialect === "postgres" && tokens.sees("on conflict do update")) throw new SqlError("noConflictTarget")
   if (tokens.take("on conflict") && !tokens.sees("do")) {
     tokens.skipTo("do")
     if (table.keys.length !== 1) warn(session, "the target of ON CONFLICT: a conflict on any key counts")
   }
-  const scope = [...scopeOf(table), ...scopeOf(table, "excluded")]
+  const scope = [...scopeOf(table, alias), ...scopeOf(table, "excluded")]
   const merge = tokens.take("do update set", "on duplicate key update")
     ? readAssignments(tokens, session, table, scope)
     : undefined
@@ -172,7 +184,7 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
     changed.push(next)
   }
   const insertId = Number(changed[0]?.[table.columns.findIndex(({ serial }) => serial !== undefined)] ?? 0)
-  return { ...commit(tokens, session, table, { tag: "INSERT 0", all, changed }), insertId }
+  return { ...commit(tokens, session, table, { tag: "INSERT 0", all, changed }, alias), insertId }
 }
 
 export function update(tokens: Tokens, session: SqlSession): Relation {

@@ -79,7 +79,7 @@ const joins = [",", "join", "inner join", "cross join", "left join", "left outer
 
 function readFrom(tokens: Tokens, session: SqlSession) {
   let scope: ReadonlyArray<ScopeColumn> = []
-  let rows: ReadonlyArray<Row> = [[]]
+  let rows: ReadonlyArray<Row> = session.describing ? [] : [[]]
   const tables: Array<Table> = []
   for (let join = tokens.take("from"); join; join = tokens.take(...joins)) {
     const table = readSource(tokens, session)
@@ -144,6 +144,7 @@ interface Selection {
 }
 
 function rowsOf({ columns, groups, isDistinct }: Selection, session: SqlSession): ReadonlyArray<Row> {
+  if (session.describing) return []
   const rows = groups.map((group) => columns.map(({ of }) => of(group)))
   return isDistinct ? groupsOf(rows, (row) => rowKey(row, columns, session)).map(([row = []]) => row) : rows
 }

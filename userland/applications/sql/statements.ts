@@ -4,6 +4,7 @@ import { catalogColumns, showColumns } from "./columns.ts"
 import { catalogIndexes, catalogTypes, showIndex } from "./indexes.ts"
 import { deleteRows, insert, update } from "./rows.ts"
 import { listing, select } from "./select.ts"
+import { changeTimeout } from "./statement-timeout.ts"
 import {
   alterSequence,
   alterTable,
@@ -15,6 +16,7 @@ import {
   truncate,
 } from "./tables.ts"
 import type { Tokens } from "./tokens.ts"
+import { catalogArrayTypes } from "./type-ids.ts"
 
 function createDatabase(tokens: Tokens, { catalog }: SqlSession): undefined {
   const [mayExist, name] = [tokens.take("if not exists"), tokens.name()]
@@ -91,6 +93,7 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "with ranges as ( select pg_range": catalogTypes,
   "select t . typname enum_name": catalogTypes,
   'select "n" . "nspname" , "t" . "typname" from "pg_type"': catalogTypes,
+  "select b . oid , b . typarray from pg_catalog . pg_type a": catalogArrayTypes,
   "select pk . constraint_type as": catalogColumns,
   "show full columns from": showColumns,
   "show columns from": showColumns,
@@ -148,6 +151,9 @@ const unsupported =
 
 /** Errors: SqlError. */
 export function execute(tokens: Tokens, session: SqlSession): Relation {
+  const changed = changeTimeout(tokens, session)
+  if (changed) return changed
+
   const words = tokens.take(...Object.keys(statements), ...withoutEffect.split(","))
   if (words === undefined) {
     if (!unsupported.test(tokens.next?.value ?? "")) throw new SqlError("syntax", tokens.next?.source)

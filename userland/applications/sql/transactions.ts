@@ -22,6 +22,8 @@ export function endTransaction(session: SqlSession, how: "COMMIT" | "ROLLBACK"):
     session.hasCommitted = true
     locks?.announce(changes)
   }
+  const kept_ms = connection.transaction?.timeout?.kept_ms
+  if (connection.backend && kept_ms !== undefined && how === "COMMIT") connection.backend.timeout_ms = kept_ms
   connection.transaction = undefined
   locks?.end("transaction")
 }
@@ -35,6 +37,7 @@ function leaveSavepoint(tokens: Tokens, { connection, dialect, locks }: SqlSessi
   if (!rollsBack) return
 
   transaction.changes = savepoint.changes
+  transaction.timeout = savepoint.timeout
   transaction.hasFailed = false
   // InnoDB keeps its row locks.
   if (dialect === "postgres") locks?.end("transaction", savepoint.locks)
@@ -52,8 +55,8 @@ function control(tokens: Tokens, session: SqlSession): string | undefined {
 
   if (word === "begin" || word === "start transaction") begin(session, false)
   else if (word === "savepoint") {
-    const { savepoints, changes } = begin(session, !connection.beginsItself)
-    savepoints.push({ name: tokens.name(), changes, locks: locks?.count ?? 0 })
+    const { savepoints, changes, timeout } = begin(session, !connection.beginsItself)
+    savepoints.push({ name: tokens.name(), changes, timeout, locks: locks?.count ?? 0 })
   } else if (word === "release" || tokens.take("to")) leaveSavepoint(tokens, session, word !== "release")
   else {
     const how = (word === "commit" || word === "end") && !hasFailed ? "COMMIT" : "ROLLBACK"

@@ -6,7 +6,16 @@ import { describe, expect, it } from "vitest"
 import { runElection } from "../../../../sim/chaos/election/run.ts"
 import { electionSchedules } from "../../../../sim/chaos/election/schedules.ts"
 import { assertElection, type ElectionSpec, type ElectionStep } from "../../../../sim/chaos/index.ts"
-import { advisoryLock, correctElections, ioredisLease, pg, tryLater } from "../../../../testbed/elections.ts"
+import {
+  advisoryLock,
+  correctElections,
+  ioredisLease,
+  pg,
+  postgresJs,
+  releasedLease,
+  tryLater,
+} from "../../../../testbed/elections.ts"
+import { randomRuns } from "../../../support/runs.ts"
 
 const host = "store.invalid"
 const redis = (options = {}) => new Redis({ host, ...options }).on("error", tryLater)
@@ -34,12 +43,15 @@ describe("an election on a real client", () => {
       expect(failure).toBeUndefined()
       expect((await runElection(spec, schedule, { trace: true })).log).toEqual(log)
     })
-    await fc.assert(repeats, { numRuns: 10, endOnFailure: true })
+    await fc.assert(repeats, { numRuns: randomRuns(15), endOnFailure: true })
   })
 
   it.each([
     ...(["has no margin for drift", "renews in two commands"] as const).map((bug) => [bug, ioredisLease(bug)] as const),
     ...(["trusts a dead session", "is taken through a pool"] as const).map((bug) => [bug, advisoryLock(bug)] as const),
+    ...(["leads while it drains", "deletes the key of another"] as const).map(
+      (bug) => [bug, releasedLease(bug)] as const,
+    ),
   ])("fails if its lock %s", async (_, spec) => {
     await expect(assertElection(fc, { ...spec, checks: ["overlap"] }, { numRuns: 500 })).rejects.toThrow(
       /^overlap: .*\}\)$/s,
@@ -103,6 +115,18 @@ describe("an outage", () => {
     await play("redis", main, outage)
   })
 
+  it("gives the next session of Postgres another process ID", async () => {
+    const pids: Array<unknown> = []
+    async function main(): Promise<void> {
+      const first = await session()
+      for (const connect of [() => first, () => first, () => afterOutage().then(() => session())]) {
+        pids.push((await (await connect()).query("select pg_backend_pid() as pid")).rows[0]?.pid)
+      }
+    }
+    await play("postgres", main, outage)
+    expect(pids.map((pid) => pid === pids[0])).toEqual([true, true, false])
+  })
+
   it("keeps only the committed rows of Postgres, and no locks", async () => {
     expect.assertions(1)
     async function main(): Promise<void> {
@@ -149,4 +173,50 @@ describe("what is not simulated fails the test, although the node swallows the e
     }
     await expect(play("postgres", () => use().catch(tryLater))).rejects.toThrow(`not simulated: ${what}`)
   })
+})
+
+it("a statement_timeout of the login ends a wait for a lock after that time", async () => {
+  expect.assertions(1)
+  await play("postgres", async () => {
+    await (await session()).query("select pg_advisory_lock(1)")
+    const second = await session({ statement_timeout: 300 })
+    const began = performance.now()
+    const code = await second.query("select pg_advisory_lock(1)").catch(({ code }) => code)
+    expect([code, performance.now() - began]).toEqual(["57014", 302])
+  })
+})
+
+describe.each([3, 4] as const)("postgres.js %d", (version) => {
+  it("holds a lock on a reserved connection, and rolls back transactions and savepoints", async () => {
+    const seen: Array<unknown> = []
+    await play("postgres", async () => {
+      const sql = postgresJs[version]({ host, user: "app", target_session_attrs: "primary" })
+      const reserved = await sql.reserve()
+      for (const client of [reserved, sql]) seen.push(...(await client`select pg_try_advisory_lock(${7}) as held`))
+      reserved.release()
+
+      await sql`create table t (n int primary key)`
+      await sql.begin((tx) => [tx`insert into t values (${1})`, tx`insert into t values (${1})`]).catch(tryLater)
+      await sql.begin(async (tx) => {
+        await tx`insert into t ${tx({ n: 2 })}`
+        await tx.savepoint((inner) => inner`insert into t values (${2})`).catch(tryLater)
+      })
+      seen.push(...(await sql`select n from t`))
+      await sql.end()
+    })
+    expect(seen).toEqual([{ held: true }, { held: false }, { n: 2 }])
+  })
+
+  it("cannot swallow what is not simulated", async () => {
+    const use = () => postgresJs[version]({ host, user: "app" })`select nextval(${"token"})`.catch(tryLater)
+    await expect(play("postgres", use)).rejects.toThrow("not simulated: function nextval")
+  })
+})
+
+it("a batch of postgres.js is refused, because it would not be atomic", async () => {
+  async function use(): Promise<void> {
+    const sql = postgresJs[4]({ host, user: "app" })
+    await sql.batch([sql`select 1`, sql`select 2`])
+  }
+  await expect(play("postgres", use)).rejects.toThrow("not simulated: a batch")
 })

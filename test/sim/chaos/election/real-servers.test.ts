@@ -15,7 +15,7 @@ import fc from "fast-check"
 import { Redis } from "ioredis"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { assertElection, type ElectionSpec, sometimes } from "../../../../sim/chaos/index.ts"
-import { pg, tryLater } from "../../../../testbed/elections.ts"
+import { pg, postgresJs, tryLater } from "../../../../testbed/elections.ts"
 import { eventually } from "../../../support/eventually.ts"
 
 const host = "127.0.0.1"
@@ -230,6 +230,18 @@ describe("a node that uses a client of the test ends the test, and the client st
       expect(received()).toContain("by the test")
       expect(received()).not.toContain("by a node")
     })
+  })
+
+  it.each([3, 4] as const)("postgres.js %d that is connected sends nothing", async (version) => {
+    const server = net.createServer()
+    const received = record(server, answerPostgres)
+    const sql = postgresJs[version]({ host, port: await listen(server), user: "app", max: 1, fetch_types: false })
+    await sql.unsafe("by the test")
+    await expect(play(() => sql.unsafe("by a node"), { store: "postgres" })).rejects.toThrow(
+      /no node opened|wall clock/,
+    )
+    await sql.end({ timeout: 0 })
+    expect(received()).not.toContain("by a node")
   })
 
   it("a query that a node has left waiting in a pool gets no connection of the test", async () => {

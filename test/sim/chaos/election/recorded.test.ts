@@ -1,4 +1,4 @@
-// Each file in recorded/ is one conversation with a real server: Redis 8.8 and PostgreSQL 15. A line that starts with
+// Each text file in recorded/ is one conversation with a real server: Redis 8.8 and PostgreSQL 15. A line that starts with
 // "a" or "b" is a request of that client, and the next line is the answer. After "b&" the conversation goes on while the
 // request waits for a lock, and "b ..." collects its answer.
 //
@@ -8,21 +8,46 @@ import fc from "fast-check"
 import { Redis } from "ioredis"
 import { expect, it } from "vitest"
 import { assertElection } from "../../../../sim/chaos/index.ts"
-import { pg } from "../../../../testbed/elections.ts"
+import { pg, postgresJs } from "../../../../testbed/elections.ts"
 
 interface Client {
   ask(request: string): Promise<unknown>
   close(): unknown
 }
 
+/** JSON, a bigint such as 7n, or a time after "@". postgres.js declares the types of some of these. */
+function parseValue(text: string) {
+  if (text.startsWith("@")) return new Date(text.slice(1))
+  return /^\d+n$/.test(text) ? BigInt(text.slice(0, -1)) : JSON.parse(text)
+}
+
+async function connectPostgresJs(version: 3 | 4, url: string): Promise<Client> {
+  const sql = postgresJs[version](url, { max: 1, onnotice() {} })
+  const extended = { prepare: true, simple: false }
+  return {
+    ask(request) {
+      const [text = "", ...values] = request.split(" ## ")
+      return sql.unsafe(text, values.map(parseValue), extended).then(
+        (rows) => ({ count: rows.count, rows }),
+        ({ code }) => ({ error: code }),
+      )
+    },
+    close: () => sql.end(),
+  }
+}
+
 const clients = {
+  "postgres.js 3": (url: string) => connectPostgresJs(3, url),
+  "postgres.js 4": (url: string) => connectPostgresJs(4, url),
   async redis(url: string): Promise<Client> {
     const redis = new Redis(url)
     return {
       ask(request) {
         const [name = "", ...args] = request.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', "")) ?? []
-        // Redis appends the hash and the line of a script to its errors.
-        return redis.call(name, ...args).catch(({ message }) => ({ error: message.replace(/ script: \w{40}.*/, "") }))
+        // Redis appends the hash and the line of a script to its errors. The words of syntax errors differ.
+        return redis
+          .call(name, ...args)
+          .catch(({ message }) => ({ error: message.replace(/ script: \w{40}.*|(?<=compiling script.*:\d+):.*/, "") }))
       },
       close: () => redis.quit(),
     }
@@ -60,21 +85,23 @@ async function converse(connect: () => Promise<Client>, recording: string): Prom
   return text
 }
 
-it.each(["redis", "postgres"] as const)(
-  "the store %s gives a real client the answers of the real server",
-  async (store) => {
-    const path = new URL(`recorded/${store}.txt`, import.meta.url)
-    const ask = (url: string) => converse(() => clients[store](url), readFileSync(path, "utf8"))
-    const realUrl = process.env[`DRYDOCK_RECORD_${store.toUpperCase()}`]
-    if (realUrl) writeFileSync(path, await ask(realUrl))
+it.each([
+  ["redis", "redis", "redis"],
+  ["postgres", "postgres", "postgres"],
+  ["postgres", "postgres.js 3", "postgres-js"],
+  ["postgres", "postgres.js 4", "postgres-js"],
+] as const)("the store %s gives a real client (%s) the answers of the real server", async (store, client, file) => {
+  const path = new URL(`recorded/${file}.txt`, import.meta.url)
+  const ask = (url: string) => converse(() => clients[client](url), readFileSync(path, "utf8"))
+  const realUrl = process.env[`DRYDOCK_RECORD_${store.toUpperCase()}`]
+  if (realUrl) writeFileSync(path, await ask(realUrl))
 
-    let answers = ""
-    async function start() {
-      answers = await ask(`${store}://app@store.invalid`)
-      return () => ({ leads: true })
-    }
-    const schedule = { seed: 1, size: 1, latency_ms: 1, drift: 0, steps: [] }
-    await assertElection(fc, { timeout_ms: 10_000, store, checks: ["recovery"], start }, { schedule })
-    expect(answers).toBe(readFileSync(path, "utf8"))
-  },
-)
+  let answers = ""
+  async function start() {
+    answers = await ask(`${store}://app@store.invalid`)
+    return () => ({ leads: true })
+  }
+  const schedule = { seed: 1, size: 1, latency_ms: 1, drift: 0, steps: [] }
+  await assertElection(fc, { timeout_ms: 10_000, store, checks: ["recovery"], start }, { schedule })
+  expect(answers).toBe(readFileSync(path, "utf8"))
+})
