@@ -243,7 +243,13 @@ export const shippedFiles = ({ kind }: ProjectPath, image: string): ShippedFiles
 })
 
 async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boolean): Promise<ReadonlyArray<string>> {
-  const plan = await submitStack(deadline, specs, { prune, rotate: true, resolveImage: "never", preview: "steps" })
+  const plan = await submitStack(deadline, specs, {
+    prune,
+    rotate: true,
+    resolveImage: "never",
+    preview: "steps",
+    isManagerChecked: true,
+  })
   const refusals = plan.Refusals.map(({ Message }) => Message)
   // Its volumes have the same names, so two databases could write to one folder.
   const own = await projectContainers(deadline.cli, specs.namespace)
@@ -256,6 +262,7 @@ async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boo
 export const submitOptions = ({ held, after }: Deployment): SubmitOptions => ({
   rotate: true,
   resolveImage: "always",
+  isManagerChecked: true,
   held,
   registryAuth: true,
   // A slow build must not replace a release that was committed meanwhile.

@@ -90,7 +90,7 @@ class StackWatch {
   async look(): Promise<void> {
     const { Release: number = 0, Services } = this.#deployed
     const { stack, failsFast = false } = this.#options
-    const query = { verdicts: number, waiter: this.#waiter, failsFast }
+    const query = { from: number, verdicts: number, waiter: this.#waiter, failsFast }
     const history = number > 0 ? await api.listReleases(this.#cli.engine, stack, { query }) : undefined
     const look = await this.#view.refresh(Services, history?.Index)
     this.release = history && supervisedRelease(history, number)

@@ -25,6 +25,8 @@ export interface SubmitOptions
   extends Pick<PlanOptions, "prune" | "rotate" | "rerunJobs">,
     Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations"> {
   readonly resolveImage: ResolveImage
+  /** The caller knows that its engine is a manager. */
+  readonly isManagerChecked?: boolean
   /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
   readonly held?: ReadonlyMap<string, ServiceSpec>
   /** Sends the client's logins for the registries along. */
@@ -39,8 +41,8 @@ export interface SubmitOptions
  */
 export async function submitStack(deadline: Deadline, specs: StackSpecs, options: SubmitOptions): Promise<Deployed> {
   const { cli } = deadline
-  const { resolveImage, registryAuth, held, showPlan, ...rest } = options
-  await checkManager(cli)
+  const { resolveImage, registryAuth, held, showPlan, isManagerChecked, ...rest } = options
+  if (!isManagerChecked) await checkManager(cli)
   const after = options.after ?? (await lastRelease(cli, specs.namespace))
   const logins = registryAuth ? loginsFor(cli, wantedStack(specs)) : {}
   const stack = await resolveImages(deadline, wantedStack(specs), resolveImage, logins, held)

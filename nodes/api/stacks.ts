@@ -7,7 +7,7 @@ import { NetworkCreate } from "../../core/model/network.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { namespaceLabel, stackNameOf } from "../../core/model/stack.ts"
-import type { PlanOptions, ReleaseOptions, WantedStack } from "../protocol/release.ts"
+import type { PlanOptions, ReleaseOptions, StackHistory, WantedStack } from "../protocol/release.ts"
 import type { Gateway } from "./backend.ts"
 import { actorOf, ask } from "./control-request.ts"
 import { parseCount } from "./history.ts"
@@ -21,15 +21,17 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/stacks/:name/releases", (call) =>
     Effect.gen(function* () {
       const [undone, verdicts, waiter] = ["undone", "verdicts", "waiter"].map((name) => call.query(name))
-      const history = yield* ask(gateway, {
+      const history = (yield* ask(gateway, {
         op: "stack.history",
         name: call.param("name"),
         ...(undone !== undefined && { undone: yield* fromAnswer(parseCount("undone", undone)) }),
         ...(verdicts !== undefined && { verdicts: yield* fromAnswer(parseCount("verdicts", verdicts)) }),
         ...(waiter !== undefined && { waiter: yield* fromAnswer(parseCount("waiter", waiter)) }),
         ...(call.flag("failsFast") && { failsFast: true }),
-      })
-      return json(history)
+      })) as StackHistory
+      // A deploy polls for its own release, and needs no earlier ones.
+      const first = yield* fromAnswer(parseCount("from", call.query("from") ?? "1"))
+      return json({ ...history, Releases: history.Releases.filter((release) => release.Number >= first) })
     }),
   ),
   route("POST", "/drydock/stacks/:name/releases", (call) =>

@@ -150,35 +150,41 @@ async function buildWithBake(
   const buildxModes: Readonly<Record<string, string>> = { json: "rawjson", tty: "auto" }
   const mode = options.quiet ? "quiet" : (buildxModes[progress.mode] ?? "plain")
   progress.leave()
-  await runBuildx(caller, {
-    args: [
-      ...["bake", "--file", "-", "--progress", mode],
-      ...(await permissionsFor(caller, targets, options)),
-      ...(options.builder ? [`--builder=${options.builder}`] : []),
-    ],
-    // On standard input, build arguments are not there for every user of the host to read.
-    input: bakeFile(whole, targets, options),
-    env: {
-      ...Object.fromEntries(secrets),
-      // An attestation has the time of its build, and would make an unchanged image another one.
-      ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
-    },
-    isDrawn: mode === "auto",
-  })
+  const isDrawn = mode === "auto"
+  const bake = (permissions: ReadonlyArray<string>) =>
+    runBuildx(caller, {
+      args: [
+        ...["bake", "--file", "-", "--progress", mode],
+        ...permissions,
+        ...(options.builder ? [`--builder=${options.builder}`] : []),
+      ],
+      // On standard input, build arguments are not there for every user of the host to read.
+      input: bakeFile(whole, targets, options),
+      env: {
+        ...Object.fromEntries(secrets),
+        // An attestation has the time of its build, and would make an unchanged image another one.
+        ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
+      },
+      isDrawn,
+    })
+
+  // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
+  const allowed = new Set(["fs=*", "ssh", ...targets.flatMap(({ build }) => entitlementsOf(build))])
+  // An old buildx refuses --allow before it builds. Asking for its version would delay every build, so that is done
+  // first only where the refusal would reach the terminal.
+  if (!isDrawn || !(await hasOldBuildx(caller))) {
+    try {
+      return await bake([...allowed].map((name) => `--allow=${name}`))
+    } catch (error) {
+      if (!(error instanceof CliError && error.message.startsWith("unknown flag: --allow"))) throw error
+    }
+  }
+  checkForOldBuildx(targets, options)
+  await bake([])
 }
 
-/** Bake's --allow flags. An old buildx has none, and would silently ignore some keys, so those are refused. */
-async function permissionsFor(
-  caller: Caller,
-  targets: ReadonlyArray<BuildTarget>,
-  { check }: BuildOptions,
-): Promise<ReadonlyArray<string>> {
-  if (!(await hasOldBuildx(caller))) {
-    // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
-    const names = new Set(["fs=*", "ssh", ...targets.flatMap(({ build }) => entitlementsOf(build))])
-    return [...names].map((name) => `--allow=${name}`)
-  }
-
+/** An old buildx would silently ignore some keys, so those are refused. */
+function checkForOldBuildx(targets: ReadonlyArray<BuildTarget>, { check }: BuildOptions): void {
   if (check) throw new CliError("--check needs a newer buildx: upgrade it")
   for (const { key, build } of targets) {
     const refusal = (name: string, other = ""): CliError =>
@@ -188,7 +194,6 @@ async function permissionsFor(
     if (build.network && build.network !== "default") throw refusal("network", ", or set DOCKER_BUILDKIT=0")
     if (build.extra_hosts?.length) throw refusal("extra_hosts", ", or set DOCKER_BUILDKIT=0")
   }
-  return []
 }
 
 /** Each after those that it depends on, or is built from. */
