@@ -32,6 +32,8 @@ const announce_ms = 1_000
 /** Timeout of a clean shutdown. Acknowledged writes are already on disk. */
 const shutdown_ms = 10_000
 
+const importProgram = new URL("./importer.js", import.meta.url)
+
 /** Runs the daemon until it is stopped by a signal or fails. */
 export async function runDaemon(config: DaemonConfig): Promise<void> {
   // Files are private unless they are created with another mode.
@@ -67,7 +69,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   process.on("unhandledRejection", failed)
   const program = Effect.scoped(
     Effect.gen(function* () {
-      const daemon = yield* startDaemon({ config, log, failed, openSimulated })
+      const daemon = yield* startDaemon({ config, log, failed, openSimulated, importProgram })
       notifySystemd(log)
       const signal = yield* terminationSignal
       const isLeader = daemon.node.isLeader

@@ -8,6 +8,8 @@ import type { Shipments } from "../../client/deploy/adapt.ts"
 import { ContextCopies } from "../../client/deploy/context-copies.ts"
 import { CliError, ifAnswered, interrupted } from "../../client/errors.ts"
 import { interruptible } from "../../client/interruptible.ts"
+import { allowHeapToGrow } from "../../client/shipping/heap.ts"
+import { importImage } from "../../client/shipping/import.ts"
 import { removeOldBuilds } from "../../client/shipping/old-builds.ts"
 import { inspectForPlatform } from "../../client/shipping/platform.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
@@ -71,8 +73,7 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
   const ownTags = new Map(built.map((key) => [nameOf(key), `drydock-build:${crypto.randomUUID()}`]))
   // On other systems, the engine behind a local socket is in a virtual machine.
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
-  // A simulated cluster builds on its manager.
-  const usesThreads = images.builder !== undefined
+  if (images.builder) allowHeapToGrow()
   const upload = uploader(cli, namespace, options)
   const shipped = {
     images: new Map<string, { name: string; hasHealthCheck: boolean }>(),
@@ -105,7 +106,9 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
       const sent =
         earlier?.sent ??
         (await upload(titleOf(deployment, key), name, (how) =>
-          shipImage(builder.engine, reference, { ...how, isLocal, usesThreads, platform }),
+          images.builder
+            ? shipImage(builder.engine, reference, { ...how, isLocal, usesThreads: true, platform })
+            : importImage(reference, { ...how, platform }),
         ))
       if (!earlier) uploads.push({ id, name, sent })
 

@@ -30,6 +30,7 @@ export interface ReadOptions {
   readonly spool?: Spool | undefined
   /** Tried before the source. Returns the config if it has found all layers that were lacking. */
   readonly readNew?: ((sink: LayerSink) => Promise<Buffer | undefined>) | undefined
+  readonly onSpooled?: (hash: string) => void
   readonly onRead?: (bytes: number) => void
 }
 
@@ -38,7 +39,7 @@ export async function readImage(
   source: ImageSource,
   repository: string,
   known: ReadonlyArray<ShippedLayer>,
-  { spool, readNew, onRead }: ReadOptions = {},
+  { spool, readNew, onRead, onSpooled }: ReadOptions = {},
 ): Promise<LocalImage> {
   const layers = new Map(known.map((layer) => [layer.Digest, layer]))
   const knownChunks = new Set(known.flatMap(({ Chunks }) => Chunks))
@@ -46,7 +47,7 @@ export async function readImage(
   const keep: OnChunk = (hash, content) => {
     if (knownChunks.has(hash)) return
     bytes += content.length
-    spool?.add(hash, content)
+    if (spool?.add(hash, content)) onSpooled?.(hash)
     onRead?.(bytes)
   }
   const sink: LayerSink = {

@@ -10,6 +10,7 @@ import { ContentStore } from "./content-store.ts"
 import type { ImageConfig } from "./describe.ts"
 import { readPushedLayers } from "./pushed-layers.ts"
 import type { LayerSink } from "./source.ts"
+import { unzstdStream } from "./zstd.ts"
 
 export interface EngineImage {
   readonly engine: Engine
@@ -64,11 +65,15 @@ async function fromContainerd(from: EngineImage, sink: LayerSink, signal: AbortS
 
   for (const [index, { digest, size, mediaType }] of found?.layers.entries() ?? []) {
     if (!sink.lacks(image.RootFS?.Layers?.[index] ?? "")) continue
-    if (!/(tar|gzip)$/.test(mediaType)) return undefined
-    const blob = store.read(digest)
-    await sink.add(mediaType.endsWith("gzip") ? gunzipStream(blob) : blob, blobPath({ Digest: digest, Size: size }))
+    if (!/(tar|gzip|zstd)$/.test(mediaType)) return undefined
+    await sink.add(uncompressed(store.read(digest), mediaType), blobPath({ Digest: digest, Size: size }))
   }
   return found?.config
+}
+
+function uncompressed(blob: AsyncIterable<Uint8Array>, mediaType: string): AsyncIterable<Uint8Array> {
+  if (mediaType.endsWith("zstd")) return unzstdStream(blob)
+  return mediaType.endsWith("gzip") ? gunzipStream(blob) : blob
 }
 
 interface Descriptor {

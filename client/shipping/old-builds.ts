@@ -15,7 +15,7 @@ export async function removeOldBuilds(builder: Engine, manager: Engine, shipped:
   if (nameless.length === 0) return
 
   for (const Repository of new Set(shipped.map(repositoryOf))) {
-    const { Images } = await findShippedImages(manager, { body: { Repository, Layers: [] } })
+    const { Images } = await findShippedImages(manager, { body: { Repository, Layers: [] }, query: { brief: true } })
     const old = nameless.filter(({ Id }) => Images.some(({ Config }) => Config.Digest === Id))
     // The engine refuses with 409 if a container or another image needs it. A parent may be an image of the user's.
     for (const { Id } of old)

@@ -7,6 +7,8 @@ import type * as api from "../api/index.ts"
 import { findShippedImages } from "../api/shipping.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
+import { ChunkSender } from "./chunk-sender.ts"
+import { EarlyUpload } from "./early-upload.ts"
 import { listFiles } from "./listing.ts"
 import { knownImage, type LocalImage, readImage } from "./local-image.ts"
 import { type EngineImage, readNewLayers } from "./new-layers.ts"
@@ -47,7 +49,7 @@ export async function shipImage(
   options: ShipOptions & { readonly platform?: Platform },
 ): Promise<Shipped> {
   // By its ID, because another build may move the tag between two readings.
-  const inspected = await inspectForPlatform(source, reference, options.platform)
+  const inspected = await inspectForPlatform(source, reference, options.platform, options.signal)
   return ship(() => savedImage(source, inspected.Id, options.signal, inspected.selector), options, {
     engine: source,
     image: inspected,
@@ -74,27 +76,38 @@ async function ship(
   const known = await findKnown(options, repository, inspected?.RootFS?.Layers ?? [])
   const onRead = (bytes: number): void => options.onProgress?.({ phase: "save", bytes, total: 0 })
   onRead(0)
+  const sender = new ChunkSender(options)
 
   // In the classic image store, an image's ID is the digest of its config, which covers all layers.
   const same = known.Images.find(({ Config }) => Config.Digest === inspected?.Id)
-  if (inspected && same) return uploadImage(knownImage(source, same, imagePlatform(inspected)), known, options)
+  if (inspected && same) return uploadImage(knownImage(source, same, imagePlatform(inspected)), known, sender, options)
 
   // Project files are in memory already.
   const spool = origin && !dryRun ? new Spool() : undefined
+  // A kept image may turn out to differ only in its times, and then nothing is to be sent.
+  const mayBeKept = known.Images.some(({ Layers }) => Layers.length === inspected?.RootFS?.Layers?.length)
+  const early = spool && !mayBeKept ? new EarlyUpload({ ...options, repository, spool, sender }) : undefined
+  const onSpooled = (hash: string) => early?.add(hash)
   const readNew =
     origin && ((sink: LayerSink) => readNewLayers({ ...origin, known: known.Layers, isLocal, signal }, sink))
   try {
-    const local = await readImage(source, repository, known.Layers, { spool, readNew, onRead })
+    const reading = readImage(source, repository, known.Layers, { spool, readNew, onRead, onSpooled })
+    const local = await reading.finally(() => early?.stop())
     const image = { ...local.image, ...(options.listing && { Files: options.listing }) }
-    return await uploadImage({ ...local, image }, known, options)
+    return await uploadImage({ ...local, image }, known, sender, options)
   } finally {
     spool?.close()
   }
 }
 
-async function uploadImage(local: LocalImage, known: KnownImages, options: ShipOptions): Promise<Shipped> {
+async function uploadImage(
+  local: LocalImage,
+  known: KnownImages,
+  sender: ChunkSender,
+  options: ShipOptions,
+): Promise<Shipped> {
   const { image, platform } = local
-  const upload = new Upload(local, options)
+  const upload = new Upload(local, sender, options)
   for (const kept of known.Images) {
     if (kept.Fingerprint === image.Fingerprint && (await upload.complete(kept)))
       return { image: kept.Name, platform, bytesSent: upload.bytesSent, isUnchanged: true }

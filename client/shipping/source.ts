@@ -2,9 +2,9 @@ import { gunzipStream } from "../../core/platform/zlib.ts"
 import { block } from "../../core/tar/tar-reader.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { at, type Engine, type Query } from "../engine-client.ts"
-import { CliError } from "../errors.ts"
 import type { ImageConfig } from "./describe.ts"
 import { type Bytes, joined, prepended, tarEntries } from "./tar-stream.ts"
+import { isZstd, unzstdStream } from "./zstd.ts"
 
 export type SourcePart =
   /** `savedAs`: a path that is derived from its content. A layer need not be read. */
@@ -64,9 +64,8 @@ export async function* savedImage(
       const content = prepended(start, read())
       const magic = start.toString("hex", 0, 4)
       const path = name.startsWith("blobs/") && { savedAs: name }
-      if (magic === "28b52ffd")
-        throw new CliError(`${reference} has a layer that is compressed with zstd, which cannot be shipped`)
-      if (magic.startsWith("1f8b08")) yield { type: "layer", content: gunzipStream(content), ...path }
+      if (isZstd(start)) yield { type: "layer", content: unzstdStream(content), ...path }
+      else if (magic.startsWith("1f8b08")) yield { type: "layer", content: gunzipStream(content), ...path }
       else if (size === 0 || start.includes(0)) yield { type: "layer", content, ...path }
       else if (size <= json_bytes_max) texts.set(name, await joined(content))
     }

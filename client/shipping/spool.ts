@@ -18,24 +18,28 @@ export class Spool {
   #file: number | undefined
   #isFull = false
 
-  add(hash: string, content: Uint8Array): void {
-    if (this.#isFull || this.#inMemory.has(hash) || this.#inFile.has(hash)) return
+  /** Returns whether the chunk is new, and was kept. */
+  add(hash: string, content: Uint8Array): boolean {
+    if (this.#isFull || this.#inMemory.has(hash) || this.#inFile.has(hash)) return false
     if (this.#memory_bytes + content.length <= memory_bytes_max) {
       this.#inMemory.set(hash, Buffer.from(content))
       this.#memory_bytes += content.length
-      return
+      return true
     }
 
     try {
       const { bavail, bsize, blocks } = statfsSync(tmpdir())
-      if (bavail * bsize < Math.min(free_bytes_min, (blocks * bsize) / 4)) return
+      // On a manager, the uploaded chunks need room on the same disk.
+      if (bavail * bsize - this.#file_bytes < Math.min(free_bytes_min, (blocks * bsize) / 4)) return false
       this.#file ??= openUnnamedFile()
       writeFileSync(this.#file, content)
       this.#inFile.set(hash, { position: this.#file_bytes, length: content.length })
       this.#file_bytes += content.length
+      return true
     } catch (error) {
       this.#isFull = true
       reportUnless("cannot keep layers in a temporary file", error, "ENOSPC", "EDQUOT", "EROFS", ...unreadable)
+      return false
     }
   }
 

@@ -1,11 +1,13 @@
-import { promisify } from "node:util"
-import { gzip, gzipSync } from "node:zlib"
+import { repositoryOf } from "../../core/image-name.ts"
 import { limits } from "../../core/limits.ts"
 import { chunksOf, type ShippedImage } from "../../core/model/shipped-image.ts"
 import type { UploadStatus } from "../../nodes/protocol/shipping.ts"
+import { batchChunks, batchOf } from "../../nodes/shipping/batch.ts"
 import { getUploadStatus } from "../api/shipping.ts"
-import type { Engine, RequestOptions } from "../engine-client.ts"
+import type { RequestOptions } from "../engine-client.ts"
 import { CliError, isTemporary, ResponseError } from "../errors.ts"
+import type { ChunkSender, SenderOptions } from "./chunk-sender.ts"
+import type { OnChunk } from "./describe.ts"
 import type { LocalImage } from "./local-image.ts"
 
 /** Bytes are counted before compression. A total of 0 is unknown. */
@@ -15,17 +17,12 @@ export interface ShipProgress {
   readonly total: number
 }
 
-export interface UploadOptions {
-  readonly manager: Engine
+export interface UploadOptions extends SenderOptions {
   /** Only counts the bytes. The cluster is not changed. */
   readonly dryRun?: boolean
-  /** Compresses chunks in other threads. They end in any order, so a simulation would not repeat. */
-  readonly usesThreads?: boolean
-  readonly signal?: AbortSignal
   readonly onProgress?: (progress: ShipProgress) => void
 }
 
-const parallel_max = 3
 const attempts_max = 8
 const retry_ms = 500
 /** The upload is announced again after so many chunks or polls, so that a slow one is not cleaned up. */
@@ -49,20 +46,27 @@ export async function retrying<A>(signal: AbortSignal | undefined, act: () => Pr
 
 /** Brings images onto a majority of the managers, with the chunks of one local image. */
 export class Upload {
-  bytesSent = 0
+  readonly #sender: ChunkSender
   readonly #local: LocalImage
   readonly #options: UploadOptions
   readonly #request: RequestOptions
   /** The size of each local chunk. */
   readonly #sizes = new Map<string, number>()
+  #plannedBytes = 0
 
-  constructor(local: LocalImage, options: UploadOptions) {
+  constructor(local: LocalImage, sender: ChunkSender, options: UploadOptions) {
+    this.#sender = sender
     this.#local = local
     this.#options = options
     this.#request = options.signal ? { signal: options.signal } : {}
     for (const { Chunks, Size } of [local.image.Config, ...local.image.Layers])
       for (const [at, hash] of Chunks.entries())
         this.#sizes.set(hash, Math.min(limits.chunkBytes, Size - at * limits.chunkBytes))
+  }
+
+  /** In a dry run, what would be sent. */
+  get bytesSent(): number {
+    return this.#options.dryRun ? this.#plannedBytes : this.#sender.bytesSent
   }
 
   /** False: the image lacks chunks that the local one does not have. */
@@ -74,66 +78,39 @@ export class Upload {
     const { manager, dryRun = false, onProgress } = this.#options
     const body = { Name: image.Name, Chunks: [...new Set(chunksOf(image))] }
     for (let polls = 0; ; polls++) {
-      if (!dryRun && polls % announceEvery === 0) await this.#announce(image)
+      if (!dryRun && polls % announceEvery === 0) await this.#sender.announce(image)
       const status = await getUploadStatus(manager, { ...this.#request, body, query: { wait: !dryRun } })
       if (status.IsHeld) return true
       if (!status.Missing.every((hash) => this.#sizes.has(hash))) return false
       const total = status.Missing.reduce((sum, hash) => sum + (this.#sizes.get(hash) ?? 0), this.bytesSent)
       if (dryRun) {
-        this.bytesSent = total
+        this.#plannedBytes = total
         return true
       }
       const isHopeless = status.Managers.filter(({ Problem }) => Problem).length >= status.Managers.length / 2
       if (isHopeless || polls > polls_min + 2 * body.Chunks.length) throw noMajority(image, status)
-      await this.#send(image, status.Missing, total)
+      await this.#send(image, status, total)
       onProgress?.({ phase: "replicate", bytes: total, total })
     }
   }
 
-  #announce(image: ShippedImage): Promise<void> {
-    return this.#options.manager.post("/drydock/images/announce", { ...this.#request, body: image })
-  }
-
-  async #send(image: ShippedImage, hashes: ReadonlyArray<string>, total: number): Promise<void> {
-    const { manager, onProgress, usesThreads = false } = this.#options
-    const sending: Array<Promise<void>> = []
-    const failures: Array<unknown> = []
+  async #send(image: ShippedImage, { Missing, Managers }: UploadStatus, total: number): Promise<void> {
+    const sender = this.#sender
     let count = 0
+    let batch: Array<string> = []
+    const read = (send: OnChunk): Promise<void> =>
+      this.#local.read(Missing, async (hash, content) => {
+        await send(hash, content)
+        if (++count % announceEvery === 0) await sender.announce(image)
 
-    const put = async (hash: string, content: Uint8Array): Promise<void> => {
-      const body = await packChunk(content, usesThreads)
-      await manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image: image.Name }, body })
-      this.bytesSent += this.#sizes.get(hash) ?? 0
-      onProgress?.({ phase: "upload", bytes: this.bytesSent, total })
-    }
-
-    try {
-      await this.#local.read(hashes, async (hash, content) => {
-        const sent = put(hash, content).catch((error: unknown) => void failures.push(error))
-        if (sending.push(sent) === parallel_max) await sending.shift()
-        if (failures.length > 0) throw failures[0]
-        if (++count % announceEvery === 0) await this.#announce(image)
+        // The other managers copy these while the next ones are uploaded.
+        if (Managers.length === 1 || batch.push(hash) < batchChunks) return
+        await sender.announce(batchOf(repositoryOf(image.Name), batch))
+        batch = []
       })
-    } finally {
-      await Promise.all(sending)
-    }
-    if (failures.length > 0) throw failures[0]
+    const onSent = () => this.#options.onProgress?.({ phase: "upload", bytes: sender.bytesSent, total })
+    await sender.send(image.Name, read, onSent)
   }
-}
-
-const sample_bytes = 4_096
-
-/** Data that is compressed already is the slowest to deflate, and gains nothing. Samples from all over the chunk tell. */
-function packChunk(content: Uint8Array, usesThreads: boolean): Uint8Array | Promise<Uint8Array> {
-  const starts = Array.from({ length: 8 }, (_, at) => (at * limits.chunkBytes) / 8)
-  const sample = Buffer.concat(starts.map((start) => content.subarray(start, start + sample_bytes)))
-  const level = gzipSync(sample, { level: 1 }).length < sample.length ? 1 : 0
-  // One output buffer has room for all of it, so nothing is copied.
-  const options = { level, chunkSize: limits.packedChunkBytes }
-  if (level === 0 || !usesThreads) return gzipSync(content, options)
-
-  // Deflating is the slowest step of a large upload, so other cores do it. The caller reuses its buffer meanwhile.
-  return promisify(gzip)(Buffer.from(content), options)
 }
 
 function noMajority({ Name }: ShippedImage, { Managers }: UploadStatus): CliError {

@@ -9,6 +9,9 @@ export const shippedPrefix = "drydock.invalid/"
 
 export const isShipped = (image: string): boolean => image.startsWith(shippedPrefix)
 
+/** Whether a record is drydock.invalid/STACK/NAME/batch:HASH, which only keeps chunks during an upload. */
+export const isBatch = ({ ID }: ImageRecord): boolean => ID.split("/")[3]?.startsWith("batch:") === true
+
 /** An image's config, or the tar archive of a layer. */
 export interface ImagePart {
   /** "sha256:..." of the uncompressed bytes. For a layer, that is its diff ID. */

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
-import { chunksOf, type ImageRecord } from "../../core/model/shipped-image.ts"
+import { chunksOf, type ImageRecord, isBatch } from "../../core/model/shipped-image.ts"
 import { encodeHeader } from "../node/backup/format.ts"
 import type { Uploads } from "./backend.ts"
 
@@ -11,7 +11,7 @@ export function layersOf(
   uploads: Pick<Uploads, "get">,
 ): Stream.Stream<Uint8Array, ApiError> {
   const imagesByChunk = new Map<string, Set<string>>()
-  for (const { ID, Image } of records)
+  for (const { ID, Image } of records.filter((record) => !isBatch(record)))
     for (const hash of chunksOf(Image)) imagesByChunk.set(hash, (imagesByChunk.get(hash) ?? new Set<string>()).add(ID))
 
   const lacking = new Set<string>()

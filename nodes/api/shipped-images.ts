@@ -5,6 +5,7 @@ import { limits } from "../../core/limits.ts"
 import { digest_chars } from "../../core/model/file-times.ts"
 import { type ImagePart, isChunkHash, isShipped, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
+import type { KnownImages } from "../protocol/shipping.ts"
 import type { Gateway, Uploads } from "./backend.ts"
 import { ask, noManager } from "./control-request.ts"
 import { json, nothing } from "./reply.ts"
@@ -28,7 +29,10 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/drydock/images/find", (call) =>
     Effect.gen(function* () {
       const { Repository, Layers } = (yield* call.read(Search)).value
-      return json(yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers }))
+      const known = (yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })) as KnownImages
+      if (!call.flag("brief")) return json(known)
+      // The hashes of an image's layers take 64 kB for each gigabyte.
+      return json({ ...known, Images: known.Images.map((image) => ({ ...image, Layers: [] })) })
     }),
   ),
   route("POST", "/drydock/images/announce", (call) =>
@@ -58,7 +62,7 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
-function uploadsOf({ uploads, local }: Gateway): Effect.Effect<Uploads, ApiError> {
+export function uploadsOf({ uploads, local }: Gateway): Effect.Effect<Uploads, ApiError> {
   const error = noManager(local())
   if (uploads && !error) return Effect.succeed(uploads)
   return Effect.fail(error ?? apiError(501, "this host cannot store images"))

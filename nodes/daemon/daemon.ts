@@ -52,6 +52,7 @@ import { LinkedNodes } from "./remote/linked-nodes.ts"
 import { requestType } from "./remote/requests.ts"
 import { ChunkFolder } from "./shipping/chunk-folder.ts"
 import { liveShipping } from "./shipping/host.ts"
+import { importRoutes } from "./shipping/import-route.ts"
 import { storageProgram } from "./storage/thread.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
@@ -65,6 +66,8 @@ export interface DaemonOptions {
   readonly openSimulated: OpenEngine
   /** The program of the storage thread, if this module does not run from the build. */
   readonly storageProgram?: URL
+  /** The program that ships an image of the engine. Without it, clients download and upload such an image. */
+  readonly importProgram?: URL
   readonly config: DaemonConfig
   readonly log: Log
   /** Something is broken that must not be gone on with: the process is to end, and to be started again. */
@@ -308,7 +311,11 @@ export const startDaemon: (
       warn: (message) => log.warn(message),
       gateway,
       engine,
-      routes: [...doctorRoutes(node, doctor), ...migrationRoutes({ config, nodeName, runner, ingress, description })],
+      routes: [
+        ...doctorRoutes(node, doctor),
+        ...migrationRoutes({ config, nodeName, runner, ingress, description }),
+        ...importRoutes({ gateway, config, taskSocket, program: options.importProgram }),
+      ],
       taskSocket,
       taskExec: nodes.taskExec(gateway),
       ...(runner.holdNetwork && {

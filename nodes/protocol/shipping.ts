@@ -1,3 +1,4 @@
+import type { Platform } from "../../core/model/node.ts"
 import type { ShippedImage, ShippedLayer } from "../../core/model/shipped-image.ts"
 
 /** A node asks a manager for a chunk of a shipped image, or without `chunk` for the image's description. */
@@ -36,6 +37,16 @@ export interface KnownImages {
   /** Those of one repository. The ones that services use come first, then the newest. */
   readonly Images: ReadonlyArray<ShippedImage>
   readonly Layers: ReadonlyArray<ShippedLayer>
+}
+
+/** Asks a manager to ship an image of its own engine, as drydock.invalid/STACK/NAME. */
+export interface ImportRequest {
+  readonly Image: string
+  readonly Stack: string
+  readonly Name: string
+  /** Selects one of an image's platforms. */
+  readonly Platform?: Platform
+  readonly DryRun: boolean
 }
 
 /** Which managers have an image. */

@@ -12,6 +12,13 @@ export function* unpackChunk(host: ShippingHost, hash: string, packed: Uint8Arra
   return Result.isSuccess(content) && hashOf(content.success) === hash ? content.success : undefined
 }
 
+/** Whether a gzipped chunk has this hash. */
+export function* isIntact(host: ShippingHost, hash: string, packed: Uint8Array): Routine<boolean> {
+  const content = yield* unpackChunk(host, hash, packed)
+  if (content) host.free?.(content)
+  return content !== undefined
+}
+
 /** A manager's chunks, with an index of those that are durable. */
 export class ChunkStore {
   readonly #host: ShippingHost
@@ -50,7 +57,7 @@ export class ChunkStore {
   *read(hash: string, verify: boolean): Routine<Uint8Array | undefined> {
     if (!this.#held.has(hash) && !this.#unreadable.has(hash)) return undefined
     const read = yield* attempt(call<Uint8Array>((done) => this.#host.disk.read(hash, done)))
-    if (Result.isSuccess(read) && (!verify || (yield* unpackChunk(this.#host, hash, read.success)))) {
+    if (Result.isSuccess(read) && (!verify || (yield* isIntact(this.#host, hash, read.success)))) {
       if (this.#unreadable.delete(hash)) this.#held.add(hash)
       return read.success
     }

@@ -17,7 +17,7 @@ export interface ChunkDisk {
 
 /** The archive of a `docker load` that is in progress. */
 export interface ImageLoad {
-  /** Done when the engine can take more. */
+  /** Done when the bytes are sent, so that the host may free them. */
   readonly write: (bytes: Uint8Array, done: Done<unknown>) => void
   readonly end: (done: Done<unknown>) => void
   readonly abort: () => void
@@ -59,6 +59,8 @@ export interface ShippingHost {
   readonly warn?: (what: string, reason: string) => void
   /** Fails if the result would be larger than a chunk. */
   readonly gunzip: (packed: Uint8Array, done: Done<Uint8Array>) => void
+  /** Takes back a result of `gunzip` that nothing uses any more. */
+  readonly free?: (content: Uint8Array) => void
 }
 
 /** The same with the node's clock and links. */

@@ -14,6 +14,7 @@ const remembered_max = 1_000
 export class ImageLoader {
   readonly fetcher: Fetcher
   readonly #images: EngineImages
+  readonly #free: ShippingContext["free"]
   readonly #routines: Routines
   readonly #sources: Sources
   /** Who waits for each pull in progress. */
@@ -26,6 +27,7 @@ export class ImageLoader {
 
   constructor(context: ShippingContext, managers: Sources["managers"]) {
     this.#images = context.images
+    this.#free = context.free
     this.#routines = new Routines(context)
     this.fetcher = new Fetcher(context, this.#routines)
     this.#sources = { managers, retry_ms }
@@ -104,10 +106,15 @@ export class ImageLoader {
     for (const chunk of part.Chunks) {
       requested.push(this.#routines.fork(this.fetcher.fetch({ image, chunk }, this.#sources)))
       const oldest = requested.length === fetchWindow && requested.shift()
-      if (oldest) yield* write(load, (yield* oldest).content)
+      if (oldest) yield* this.#writeChunk(load, yield* oldest)
     }
-    for (const rest of requested) yield* write(load, (yield* rest).content)
+    for (const rest of requested) yield* this.#writeChunk(load, yield* rest)
     yield* write(load, padding(part.Size))
+  }
+
+  *#writeChunk(load: ImageLoad, { content }: Chunk): Routine<void> {
+    yield* write(load, content)
+    this.#free?.(content)
   }
 }
 

@@ -7,7 +7,7 @@ import { replicationOf } from "../manager/controlapi/images.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { Fetch, Fetched, UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import { needsImage } from "./access.ts"
-import { unpackChunk } from "./chunk-store.ts"
+import { isIntact } from "./chunk-store.ts"
 import type { Done, ShippingContext } from "./host.ts"
 import { type LocalManager, Replica } from "./replica.ts"
 import { reviewImages } from "./review.ts"
@@ -104,7 +104,7 @@ export class ImageServer {
     const record = this.#manager.store().get("images", image)
     if (record === undefined || !chunksOf(record.Image).includes(hash))
       throw new Failure(apiError(404, `no upload of ${image} with this chunk has been announced`))
-    if ((yield* unpackChunk(this.#context, hash, packed)) === undefined)
+    if (!(yield* isIntact(this.#context, hash, packed)))
       throw new Failure(apiError(400, `the body is not the gzipped chunk ${hash}`))
     yield* this.replica.chunks.write(hash, packed)
     this.replica.wake()

@@ -222,7 +222,8 @@ export class Replica {
   /** Each new attempt waits longer, in case the link is slow. It must not keep other images waiting for long. */
   *#copy(image: string, chunk: string, delay_ms: Millis): Routine<void> {
     const sources = { managers: () => this.#holdersOf(image), retry_ms: delay_ms / 4 }
-    const { packed } = yield* this.fetcher.fetch({ image, chunk }, sources)
+    const { packed, content } = yield* this.fetcher.fetch({ image, chunk }, sources)
+    this.#context.free?.(content)
     yield* this.chunks.write(chunk, packed)
   }
 

@@ -21,6 +21,8 @@ describe.skipIf(missingDockerd() !== undefined || !hasSshd())("builds with the u
   let sshd: Sshd
   let secured: Server
   let tlsHost: string
+  /** In place of the laptop's engine. */
+  let behindTls: string | undefined
   let manager: string
   let home: string
 
@@ -45,7 +47,7 @@ describe.skipIf(missingDockerd() !== undefined || !hasSshd())("builds with the u
       -addext subjectAltName=IP:127.0.0.1 -keyout key -out cert`)
     const [key, cert] = [readFileSync(join(home, "key")), readFileSync(join(home, "cert"))]
     secured = createServer({ key, cert, ca: cert, requestCert: true }, (client) => {
-      const engine = connect(laptop.socketPath).on("error", () => client.destroy())
+      const engine = connect(behindTls ?? laptop.socketPath).on("error", () => client.destroy())
       client.on("error", () => engine.destroy())
       client.pipe(engine).pipe(client)
     })
@@ -71,6 +73,15 @@ describe.skipIf(missingDockerd() !== undefined || !hasSshd())("builds with the u
     expect(await sh(`drydock -H ${manager} deploy -p new --dry-run --build-on secured`)).toContain(tlsHost)
     const flags = "--tlsverify --tlscacert cert --tlscert cert --tlskey key"
     expect(await sh(`drydock -H ${tlsHost} ${flags} compose build`)).toContain("exporting to image")
+  })
+
+  it("the manager reads the image that it has built for a client with TLS", async () => {
+    behindTls = fleet.cluster.managers[0]?.socketPath
+    onTestFinished(() => {
+      behindTls = undefined
+    })
+    const change = "echo 'COPY Dockerfile /tls' >>app/Dockerfile"
+    expect(await sh(`${change}; drydock -c secured deploy -p tls --build-on manager`)).toContain("uploaded")
   })
 
   it("the local engine builds without the manager's TLS settings", async () => {

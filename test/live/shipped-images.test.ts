@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
 import { randomBytes } from "node:crypto"
 import { once } from "node:events"
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
@@ -7,15 +7,19 @@ import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
+import type { Engine } from "../../client/engine-client.ts"
+import { ConnectionError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
+import { importImage } from "../../client/shipping/import.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
-import type { Shipped } from "../../client/shipping/ship.ts"
+import { type Shipped, shipImage } from "../../client/shipping/ship.ts"
 import { filesImage } from "../../client/shipping/source.ts"
 import { file } from "../../core/files/entry.ts"
 import { type ImagePart, isChunkHash } from "../../core/model/shipped-image.ts"
 import { filePieces, pack } from "../../core/tar/tar.ts"
 import { EngineLoad, layersOf, removeUnused, shippedNames } from "../../nodes/daemon/shipping/engine-images.ts"
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
+import { startCountingProxy } from "../../testbed/counting-proxy.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockIn } from "../../testbed/guestbook.ts"
@@ -71,7 +75,7 @@ describe.skipIf(missingDockerd() !== undefined)(
     }
 
     /** Runs the image on both nodes, reads the page in its containers, and removes them. */
-    async function pagesOf({ image: Image }: Shipped): Promise<ReadonlyArray<string>> {
+    async function pagesOf({ image: Image }: Pick<Shipped, "image">): Promise<ReadonlyArray<string>> {
       const Name = `web${++services}`
       const TaskTemplate = { ContainerSpec: { Image, StopSignal: "SIGKILL" }, RestartPolicy: { Condition: "none" } }
       await manager().post("/services/create", { body: { Name, Mode: { Global: {} }, TaskTemplate } })
@@ -106,6 +110,82 @@ describe.skipIf(missingDockerd() !== undefined)(
         expect(await engineWith(store).docker("images")).not.toContain("127.0.0.1")
       },
     )
+
+    it.each([true, false])("zstd layers run on both stores (with BuildKit's API: %s)", async (hasGrpc) => {
+      const page = `zstd ${hasGrpc}`
+      const flags = ["--output", "type=image,compression=zstd,force-compression=true,oci-mediatypes=true"]
+      const shipped = await ship("containerd", page, { hasGrpc, flags })
+      const { folder, docker } = engineWith("containerd")
+      await docker("save", "-o", join(folder, "saved"), "web")
+      expect(readFileSync(join(folder, "saved")).includes("tar+zstd")).toBe(true)
+      expect(shipped.exports).toBe(hasGrpc ? 0 : 1)
+      expect(await pagesOf(shipped)).toEqual([page, page])
+    })
+
+    it("an image that the manager builds does not cross the client's link", async () => {
+      const { folder, docker } = engineWith("classic")
+      const link = await startCountingProxy(join(folder, "link.sock"), fleet.cluster.nodes[0]?.socketPath ?? "")
+      onTestFinished(link.close)
+      const web = { build: "web", deploy: { replicas: 0 } }
+      writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ name: "remote", services: { web } }))
+      await ship("classic", "base")
+      writeFileSync(join(folder, "web/page"), "remote")
+
+      const drydock = (...args: Array<string>) =>
+        drydockIn(folder, { DOCKER_HOST: `unix://${link.socketPath}` }, ...args)
+      expect((await drydock("deploy", "--build-on", "manager")).text).toContain("uploaded")
+      expect(link.bytes()).toBeLessThan(Number(await docker("inspect", "-f", "{{.Size}}", "web")) / 5)
+      const format = "{{.Spec.TaskTemplate.ContainerSpec.Image}}"
+      const { text } = await drydock("service", "inspect", "--format", format, "remote_web")
+      expect(await pagesOf({ image: text.trim() })).toEqual(["remote", "remote"])
+      expect(await docker("images")).not.toMatch(/127.0.0.1|drydock-build/)
+    })
+
+    it("an import is refused where an upload is, and reports bad input", async () => {
+      const options = { manager: manager(), stack: "shop", name: "web" }
+      const worker = httpEngine(`unix://${fleet.cluster.nodes[1]?.socketPath}`, "test")
+      await expect(importImage("busybox", { ...options, manager: worker })).rejects.toThrow("not a swarm manager")
+      const fromPage = { headers: { Origin: "https://example.com" } }
+      await expect(manager().post("/drydock/images/import", fromPage)).rejects.toMatchObject({ status: 403 })
+      await expect(importImage("", options)).rejects.toThrow("needs an Image")
+      await expect(importImage("absent", options)).rejects.toThrow("No such image")
+    })
+
+    it("an import ends when its client leaves, also while the engine hangs", async () => {
+      const [daemon, engine] = [fleet.cluster.nodes[0]?.pid, engineWith("classic").pid]
+      if (engine === undefined) throw new Error("the engine does not run")
+      const isImporting = () => spawnSync("pgrep", ["-P", String(daemon), "-f", "importer.js"]).status === 0
+      process.kill(engine, "SIGSTOP")
+      onTestFinished(() => void process.kill(engine, "SIGCONT"))
+
+      const left = new AbortController()
+      const imported = importImage("busybox", { manager: manager(), stack: "shop", name: "left", signal: left.signal })
+      await eventually("the import begins", isImporting)
+      left.abort()
+      await expect(imported).rejects.toThrow("aborted")
+      await eventually("the import ends", () => !isImporting())
+    })
+
+    it("a first upload begins before the image is read to its end, and survives a failure there", async () => {
+      const { docker, socketPath } = engineWith("classic")
+      const fill = "head -c 36000000 /dev/urandom >/data; echo early >/page"
+      await docker("run", "--name", "early", "--network", "none", "busybox", "sh", "-c", fill)
+      await docker("commit", "--change", 'CMD ["sleep", "1d"]', "early", "early")
+      await docker("rm", "early")
+
+      let puts = 0
+      const put: Engine["put"] = (path, options) =>
+        ++puts === 5 ? Promise.reject(new ConnectionError("lost")) : manager().put(path, options)
+      const engine = httpEngine(`unix://${socketPath}`, "test")
+      const stream: Engine["stream"] = async function* (path, options) {
+        yield* engine.stream(path, options)
+        await eventually("chunks are uploaded", () => puts >= 5)
+      }
+      const options = { manager: { ...manager(), put }, stack: "shop", name: "early", usesThreads: true }
+      const shipped = await shipImage({ ...engine, stream }, "early", options)
+      expect(shipped.bytesSent).toBeLessThan(39e6)
+      expect(await pagesOf(shipped)).toEqual(["early", "early"])
+    })
 
     it.each(["SIGINT", "SIGTERM"] as const)(
       "a deploy that gets %s while it reads layers leaves no tag",

@@ -1,9 +1,9 @@
-import { PassThrough } from "node:stream"
+import { type ClientRequest, type IncomingMessage, request } from "node:http"
 import { text } from "node:stream/consumers"
 import { repositoryOf } from "../../../core/image-name.ts"
 import { isShipped, shippedPrefix } from "../../../core/model/shipped-image.ts"
 import { reporting } from "../../../core/unexpected.ts"
-import { open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
+import { accepted, connection, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { type StreamFailure, streamError } from "../../engine/client/stream-error.ts"
 
 /** Each image that is compared costs a request. */
@@ -65,13 +65,14 @@ export async function removeUnused(engine: UnixAddress, image: string): Promise<
 
 /** A `docker load` whose archive is written piece by piece. */
 export class EngineLoad {
-  readonly #archive = new PassThrough()
-  readonly #aborted = new AbortController()
+  readonly #request: ClientRequest
   readonly #loaded: Promise<void>
   #ended: Error | undefined
   #failWrite: ((error: Error) => void) | undefined
 
   constructor(engine: UnixAddress, image: string) {
+    const headers = { Host: "localhost", "Content-Type": "application/x-tar" }
+    this.#request = request({ ...connection(engine), method: "POST", path: "/images/load?quiet=1", headers })
     this.#loaded = this.#load(engine, image)
     const end = (error: Error): void => {
       this.#ended = error
@@ -80,32 +81,28 @@ export class EngineLoad {
     this.#loaded.then(() => end(new Error("the engine stopped reading the image")), end)
   }
 
+  /** Resolves once the socket is done with the bytes. If the write fails, the response or its absence says why. */
   write(bytes: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#failWrite = reject
       if (this.#ended) reject(this.#ended)
-      else this.#archive.write(bytes, () => resolve())
+      else this.#request.write(bytes, (error) => error || resolve())
     })
   }
 
   end(): Promise<void> {
-    this.#archive.end()
+    this.#request.end()
     return this.#loaded
   }
 
   abort(): void {
-    this.#aborted.abort()
+    this.#request.destroy()
   }
 
   async #load(engine: UnixAddress, image: string): Promise<void> {
-    const { signal } = this.#aborted
-    const response = await open(engine, {
-      method: "POST",
-      path: "/images/load",
-      query: { quiet: 1 },
-      body: this.#archive,
-      signal,
-    })
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      this.#request.on("response", resolve).on("error", reject)
+    }).then(accepted)
     const error = loadError(await text(response))
     if (error === undefined) return
     // Containerd's store lists an image that it could not unpack, which the next pull would take for a good one.

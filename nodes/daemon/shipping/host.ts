@@ -3,6 +3,7 @@ import { gunzip } from "node:zlib"
 import * as Result from "effect/Result"
 import { refuse } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
+import { freeBuffer } from "../../../core/platform/buffers.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { Done, ShippingHost } from "../../shipping/host.ts"
@@ -35,6 +36,7 @@ export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShipp
   }
   return {
     gunzip: (packed, done) => settle(promisify(gunzip)(packed, gunzipOptions), done),
+    free: freeBuffer,
     disk: {
       list: (done) => settle(folder.list(), done),
       read: (hash, done) => settle(logged(folder.read(hash)), done),

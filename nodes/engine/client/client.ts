@@ -147,7 +147,8 @@ async function begin(address: Address, { method = "GET", path, body, ...options 
 
 const ignore = (): void => {}
 
-async function accepted(message: IncomingMessage): Promise<IncomingMessage> {
+/** Throws StatusError for a status of 400 and more. */
+export async function accepted(message: IncomingMessage): Promise<IncomingMessage> {
   if ((message.statusCode ?? 0) >= 400) throw new StatusError(await read(message))
   return message
 }

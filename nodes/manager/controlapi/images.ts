@@ -6,6 +6,7 @@ import { type Node, type NodeSpec, nodeName } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {
   type ImageRecord,
+  isBatch,
   type ShippedImage,
   type ShippedLayer,
   shippedImagesOf,
@@ -108,7 +109,7 @@ export function onlyCopyError(reader: Reader, nodeId: string, reachable?: Readon
   if (node === undefined || others.length === 0) return undefined
   for (const record of reader.all("images")) {
     const holders = others.filter((other) => isHolder(record, other)).length
-    if (!isHolder(record, node) || holders > 1) continue
+    if (isBatch(record) || !isHolder(record, node) || holders > 1) continue
 
     const isCopying = (other: Node) => reachable?.has(other.ID) && !isHolder(record, other)
     const copier = record.Problems.length === 0 ? others.find(isCopying) : undefined

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
+import { isBatch } from "../../../core/model/shipped-image.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
@@ -19,7 +20,7 @@ export function* createBackup(store: ClusterStore | undefined, now: Instant): Wo
     const advice = "stop a manager and copy its data directory instead"
     return refuse(400, `a swarm whose root key is at an external CA cannot be backed up this way: ${advice}`)
   }
-  const Images = store.count("images")
+  const Images = [...store.all("images")].filter((record) => !isBatch(record)).length
   const contents = {
     ClusterID: cluster.ID,
     Nodes: store.count("nodes"),

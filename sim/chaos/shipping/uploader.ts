@@ -1,11 +1,14 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
+import { repositoryOf } from "../../../core/image-name.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { chunksOf } from "../../../core/model/shipped-image.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import type { UploadStatus } from "../../../nodes/protocol/shipping.ts"
+import { batchOf } from "../../../nodes/shipping/batch.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Input } from "../../cluster/input.ts"
 import { type Build, buildVersion } from "./builds.ts"
@@ -93,12 +96,19 @@ export class Uploader {
   }
 }
 
+/** As in a first deploy, some chunks go ahead in a batch, whose record expires while the image still needs them. */
 function* upload(host: string, { image, chunks }: Build, chunks_max: number): ReturnType<Script> {
-  yield { type: "request", host, request: { op: "image.announce", image } }
-  const query = { image: image.Name, chunks: [...chunks.keys()], wait: false }
-  const { Missing } = (yield { type: "upload-status", host, query }) as UploadStatus
-  for (const hash of Missing.slice(0, chunks_max))
-    yield { type: "upload", host, image: image.Name, hash, data: chunks.get(hash)?.toString("base64") ?? "" }
+  const batch = batchOf(repositoryOf(image.Name), [...chunks.keys()].slice(-3, -1))
+  let left = chunks_max
+  for (const record of [batch, image]) {
+    yield { type: "request", host, request: { op: "image.announce", image: record } }
+    const query = { image: record.Name, chunks: [...new Set(chunksOf(record))], wait: false }
+    const { Missing } = (yield { type: "upload-status", host, query }) as UploadStatus
+    for (const hash of Missing) {
+      if (left-- === 0) return
+      yield { type: "upload", host, image: record.Name, hash, data: chunks.get(hash)?.toString("base64") ?? "" }
+    }
+  }
 }
 
 function release({ image }: Build): ControlRequest {

@@ -1,9 +1,14 @@
 import { gzipSync } from "node:zlib"
 import { describe, expect, it, vi } from "vitest"
+import { CliError } from "../../../client/errors.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { failoverEngine } from "../../../client/managers/failover.ts"
 import { Managers } from "../../../client/managers/managers.ts"
+import { importImage } from "../../../client/shipping/import.ts"
 import { shipImage } from "../../../client/shipping/ship.ts"
+import { complete } from "../../../core/files/work.ts"
+import { createBackup } from "../../../nodes/node/backup/create.ts"
+import { batchChunks } from "../../../nodes/shipping/batch.ts"
 import { filler, Shop, webSpec } from "./shop.ts"
 
 const managers = ["manager1", "manager2", "manager3"]
@@ -69,6 +74,33 @@ describe("an upload", () => {
     expect(counts(shop).slice(1)).toEqual([11, 11])
     cluster.start("manager1")
     await cluster.until(() => counts(shop)[0] === 11)
+  })
+
+  it("is copied to the other managers before it ends, in batches that a backup omits and that expire", async () => {
+    const shop = new Shop()
+    const { cluster } = shop
+    const client = shop.client("manager1")
+    let puts = 0
+    const put: typeof client.put = (path, options) =>
+      ++puts > batchChunks + 1 ? Promise.reject(new CliError("interrupted")) : client.put(path, options)
+    const text = filler(batchChunks + 2)
+    await expect(shop.shipFiles(text, { manager: { ...client, put } })).rejects.toThrow("interrupted")
+    await cluster.run("5s")
+    expect(counts(shop)).toEqual([batchChunks + 1, batchChunks, batchChunks])
+
+    const backup = complete(createBackup(shop.host("manager1").manager?.store, 0))
+    expect(backup).toMatchObject({ success: { header: { Images: 1 } } })
+    await cluster.run("65m")
+    expect(counts(shop)).toEqual([0, 0, 0])
+  })
+
+  it("takes the place of an import that the manager does not offer", async () => {
+    const shop = new Shop(1)
+    shop.release(webSpec("nginx:alpine", "manager1"))
+    await shop.cluster.untilConverged()
+    const options = { manager: shop.client("manager1"), stack: "shop", name: "web" }
+    const { image } = await shop.cluster.call(() => importImage("nginx:alpine", options))
+    expect(shop.release(webSpec(image)).Refusals).toEqual([])
   })
 
   it("gets a valid name of its own for any stack and name", async () => {
