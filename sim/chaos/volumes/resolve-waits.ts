@@ -6,6 +6,7 @@ import type { RunUntil } from "../property/target.ts"
 import { findHolders, noWrite, readLatest, type Write } from "./copies.ts"
 import type { Operator } from "./operator.ts"
 
+/** The operator pastes what a task prints, so this is the one thing that is read from a message. */
 const printedCommand = /'drydock volume use (?<empty>--empty )?(?<volume>\S+) (?<node>\S+)'/
 
 /** What `docker service ps` shows for tasks that ask for `volume use`, by the volume's name. */
@@ -19,9 +20,10 @@ function readQuestions(world: World): ReadonlyMap<string, string> {
   return questions
 }
 
-/** Whether the message calls a volume missing although its host has all writes, or the operator gave no cause. */
-function isFalseAlarm(world: World, { ledger, recoveries, hosts }: Operator, volume: string, message: string): boolean {
-  const host = world.host(/ on (\S+) \(missing\)/.exec(message)?.[1] ?? "")
+/** Whether the managers call a volume missing although its host has all writes, or the operator gave no cause. */
+function isFalseAlarm(world: World, { ledger, recoveries, hosts }: Operator, volume: string): boolean {
+  const { Missing, Unconfirmed, Home = "" } = world.bestStore()?.get("volumes", volume) ?? {}
+  const host = Missing && !Unconfirmed && world.bestStore()?.get("nodes", Home) ? world.host(Home) : undefined
   const protection = ledger.intent.protections.get(volume)
   if (host === undefined || protection === undefined || protection.required === noWrite) return false
   // The disk is older, and no node can know that nothing was written since its snapshot.
@@ -52,8 +54,7 @@ export function resolveWaits(world: World, operator: Operator, runUntil: RunUnti
     if (question === undefined) return undefined
     const [volume, message] = question
     if (decided.has(volume)) return `a task still waits after 'volume use': ${message}`
-    if (isFalseAlarm(world, operator, volume, message))
-      return `a task waits although its data was not deleted: ${message}`
+    if (isFalseAlarm(world, operator, volume)) return `a task waits although its data was not deleted: ${message}`
     decided.add(volume)
 
     const { node = "", empty } = printedCommand.exec(message)?.groups ?? {}

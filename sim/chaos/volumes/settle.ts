@@ -1,6 +1,10 @@
 import type { Task } from "../../../core/model/task.ts"
+import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { specOf } from "../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import { boundVolumes } from "../../../scheduler/volumes/binding.ts"
+import { reasonOfSurplus } from "../../../scheduler/volumes/waiting.ts"
 import { isWanted } from "../cluster/checkers/tasks.ts"
 
 export const hasVolumes = (store: ClusterStore, task: Task): boolean =>
@@ -10,9 +14,17 @@ export const hasVolumes = (store: ClusterStore, task: Task): boolean =>
 export const isAtSourceOfMove = (store: ClusterStore, task: Task): boolean =>
   hasVolumes(store, task) && store.find("volumes", "state", "moving").some(({ Move }) => Move?.From === task.NodeID)
 
-/** What only a user can resolve. */
-const lastingWaits =
-  /on a removed node|\(missing\)|excluded by constraints|to be on one node|for a home of|another task/
+/** Whether the task's volumes are in a state that only a user can resolve. */
+function waitsForUser(store: ClusterStore, task: Task): boolean {
+  const volumes = boundVolumes(store, task)
+  const hasUsableHome = ({ Fixed, Home = "", Unconfirmed, Missing }: VolumeRecord): boolean => {
+    const node = store.get("nodes", Home)
+    if (!Fixed || Unconfirmed || Missing || node === undefined) return false
+    return (task.NodeID ?? Home) === Home && nodeMatches(constraintsOf(specOf(store, task) ?? {}), node)
+  }
+  const areApart = new Set(volumes.map(({ Home }) => Home)).size > 1
+  return areApart || !volumes.every(hasUsableHome) || reasonOfSurplus(store, task) !== undefined
+}
 
 /** With all nodes up and active: a move that has not ended, or a task that waits for its volume without a reason. */
 export function unsettledVolume(store: ClusterStore): string | undefined {
@@ -22,7 +34,7 @@ export function unsettledVolume(store: ClusterStore): string | undefined {
       return `the move of volume ${ID} is ${Move?.State} (${Move?.ReportedError ?? Move?.Error ?? "no error"})`
   }
   for (const task of store.all("tasks"))
-    if (task.WaitsFor && isWanted(task) && !lastingWaits.test(task.Status.Err ?? ""))
+    if (task.WaitsFor && isWanted(task) && !(task.Status.Err && waitsForUser(store, task)))
       return `task ${task.ID} waits for its volume (${task.Status.Err ?? "no reason"})`
   return undefined
 }
