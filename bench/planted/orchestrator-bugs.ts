@@ -167,6 +167,79 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
     right: "return step > 0",
     wrong: "return true",
   },
+  // Requests and releases
+  {
+    name: "a removed service keeps its tasks",
+    file: "scheduler/orchestrator/orchestrator.ts",
+    right: "if (before) agenda.removed.add(before.ID)",
+    wrong: "",
+  },
+  {
+    name: "a repeated request is executed again",
+    file: "nodes/manager/requests.ts",
+    right: "if (record) return Result.succeed(record.Body)",
+    wrong: "",
+  },
+  {
+    name: "a forwarded write leaves no record",
+    file: "nodes/manager/requests.ts",
+    right: 'tx.create("requests", { ID: id, Body: result.success })',
+    wrong: "",
+  },
+  {
+    name: "a punctual node counts as overdue",
+    file: "nodes/manager/dispatcher/liveness.ts",
+    right: "overduePeriods = 1.5",
+    wrong: "overduePeriods = 0.5",
+  },
+  {
+    name: "a rollback returns to the oldest release",
+    file: "nodes/manager/stacks/rollback.ts",
+    right: "earlier.filter(isGood).toReversed()",
+    wrong: "earlier.filter(isGood)",
+  },
+  {
+    name: "a rollback returns to a release that is not good",
+    file: "nodes/manager/stacks/rollback.ts",
+    right: "earlier.filter(isGood).toReversed()",
+    wrong: "earlier.toReversed()",
+  },
+  {
+    name: "a rollback keeps services that came later",
+    file: "nodes/manager/stacks/release.ts",
+    right: "{ prune: true, rerunJobs",
+    wrong: "{ prune: false, rerunJobs",
+  },
+  {
+    name: "a release skips its last step",
+    file: "nodes/manager/stacks/carry-out.ts",
+    right: "for (const step of steps) {",
+    wrong: 'for (const step of steps.at(-1)?.Action === "update" ? steps.slice(0, -1) : steps) {',
+  },
+  {
+    name: "a release is good before it runs",
+    file: "nodes/manager/stacks/outcomes.ts",
+    right: "failures.length + undecided.length === 0",
+    wrong: "failures.length === 0",
+  },
+  {
+    name: "a failed release is never undone",
+    file: "nodes/manager/stacks/supervisor.ts",
+    right: "yield* undoRelease(context, record)",
+    wrong: "",
+  },
+  {
+    name: "a new leader does not watch releases",
+    file: "nodes/manager/stacks/supervisor.ts",
+    right: "if (!this.#hasBegun) yield*",
+    wrong: "if (false) yield*",
+  },
+  {
+    name: "a second rollback needs no target",
+    file: "nodes/manager/stacks/rollback.ts",
+    right: "if (Restores !== undefined)",
+    wrong: "if (false)",
+  },
   // Agent
   {
     name: "an unhealthy container is left running",

@@ -29,7 +29,21 @@ const all = [...readme, chaos.linearizable()]
 /** As in examples/testing/operations.test.ts. */
 const operations = chaos.clusterSchedules(fc, {
   workers: 2,
-  faults: ["crash", "partition", "link", "transfer", "drain", "pause", "scale", "update", "rollback", "kill"],
+  faults: [
+    "crash",
+    "partition",
+    "link",
+    "transfer",
+    "drain",
+    "pause",
+    "scale",
+    "update",
+    "rollback",
+    "kill",
+    "remove",
+    "deploy",
+    "rollback-stack",
+  ],
 })
 const shop: chaos.RunOptions = {
   strict: true,
@@ -45,7 +59,7 @@ const properties: Readonly<
   raft: [chaos.raftSchedules(fc), all],
   cluster: [chaos.clusterSchedules(fc), all],
   workers: [chaos.clusterSchedules(fc, { workers: 2 }), all],
-  stack: [operations, [chaos.invariants()], shop],
+  stack: [operations, [chaos.invariants(), chaos.linearizable()], shop],
   readme: [chaos.raftSchedules(fc), readme],
 }
 

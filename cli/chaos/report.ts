@@ -42,7 +42,7 @@ function histogram(times_ms: ReadonlyArray<number>, columns: number): ReadonlyAr
 }
 
 export function reportLines(account: Account, { done, elapsed_ms }: Progress, columns: number): ReadonlyArray<string> {
-  const { steps, properties, elections_ms, virtual_ms, remarks } = account
+  const { steps, properties, untested, elections_ms, virtual_ms, remarks } = account
   const width = Math.min(columns, 100)
   const time = `${number(Math.round(virtual_ms / 60_000))} min of virtual time in ${Math.round(elapsed_ms / 1_000)} s`
   return [
@@ -51,6 +51,10 @@ export function reportLines(account: Account, { done, elapsed_ms }: Progress, co
     "",
     "Properties that held",
     ...wrapped(properties, width),
+    ...(untested.length > 0
+      ? ["", `No step has tested the other ${untested.length}. Run more seeds to reach them.`]
+      : []),
+    "docs/reliability.md explains each step and property.",
     "",
     `Elections (${number(elections_ms.length)}), by how long the winner had no leader`,
     ...histogram(elections_ms, width),

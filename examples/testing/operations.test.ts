@@ -1,13 +1,12 @@
-import { assertProperty, clusterSchedules, invariants } from "drydock/chaos"
+import { assertProperty, clusterSchedules, invariants, linearizable } from "drydock/chaos"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 
 it("runs the shop's replicas, whatever hosts and operators do", () => {
-  const schedules = clusterSchedules(fc, {
-    workers: 2,
-    faults: ["crash", "partition", "link", "transfer", "drain", "pause", "scale", "update", "rollback", "kill"],
-  })
-  const { coverage } = assertProperty(fc, schedules, [invariants()], {
+  const hosts = ["crash", "partition", "link", "transfer", "drain", "pause"] as const
+  const services = ["scale", "update", "rollback", "kill", "remove", "deploy", "rollback-stack"] as const
+  const schedules = clusterSchedules(fc, { workers: 2, faults: [...hosts, ...services] })
+  const { coverage } = assertProperty(fc, schedules, [invariants(), linearizable()], {
     strict: true,
     setup(cluster) {
       cluster.deploy({ path: "shop.yml" }, "shop")

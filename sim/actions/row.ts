@@ -15,7 +15,17 @@ export const faultKinds = [
 ] as const
 
 /** These change what the user has deployed, so a cluster's schedules have them only if `faults` lists them. */
-export const operatorKinds = ["drain", "pause", "scale", "update", "rollback", "kill"] as const
+export const operatorKinds = [
+  "drain",
+  "pause",
+  "scale",
+  "update",
+  "rollback",
+  "kill",
+  "remove",
+  "deploy",
+  "rollback-stack",
+] as const
 
 /**
  * `partition`: isolated hosts, and cut links in one or both directions. `link`: latency and loss. `disk`: slow, full, torn.

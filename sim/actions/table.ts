@@ -8,9 +8,17 @@ import { type LinkActions, linkRows } from "./links.ts"
 import { type MembershipActions, membershipRows } from "./membership.ts"
 import { type OperatorActions, operatorRows } from "./operator.ts"
 import type { Tagged } from "./row.ts"
+import { type StackActions, stackRows } from "./stacks.ts"
 import { type VolumeActions, volumeRows } from "./volumes.ts"
 
-interface Actions extends EngineActions, HostActions, LinkActions, OperatorActions, MembershipActions, VolumeActions {}
+interface Actions
+  extends EngineActions,
+    HostActions,
+    LinkActions,
+    OperatorActions,
+    StackActions,
+    MembershipActions,
+    VolumeActions {}
 
 /** A fault of a cluster or an action of its operator, as plain JSON. */
 export type Action = Tagged<"do", Actions>
@@ -24,6 +32,7 @@ export const clusterRows: ClusterRows<Actions> = {
   ...hostRows,
   ...linkRows,
   ...operatorRows,
+  ...stackRows,
   ...membershipRows,
   ...volumeRows,
 }

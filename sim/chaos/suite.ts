@@ -22,10 +22,22 @@ export interface Account {
   readonly virtual_ms: number
   /** The kind of every step that was carried out. */
   readonly steps: ReadonlyArray<string>
+  /** Those that at least one run has put to the test. */
   readonly properties: ReadonlyArray<string>
+  readonly untested: ReadonlyArray<string>
   readonly elections_ms: ReadonlyArray<number>
   /** What was not tested, in sentences. */
   readonly remarks: ReadonlyArray<string>
+}
+
+export function splitByTested(
+  names: ReadonlyArray<string>,
+  tested: ReadonlyArray<string>,
+): Pick<Account, "properties" | "untested"> {
+  return {
+    properties: names.filter((name) => tested.includes(name)),
+    untested: names.filter((name) => !tested.includes(name)),
+  }
 }
 
 /** What chaos is played on: Raft groups, or whole clusters. */

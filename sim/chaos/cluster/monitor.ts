@@ -3,6 +3,7 @@ import type { Applied, Change } from "../../../core/store/change.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { tableNames } from "../../../core/store/tables.ts"
 import type { ManagerOutput } from "../../../nodes/manager/io.ts"
+import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import type { MemberId } from "../../../raft/index.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
@@ -23,6 +24,8 @@ export class Monitor {
   /** Entries seen. */
   entries = 0
   leaderships = 0
+  /** Whether replicas had to return while their hosts stayed dead. */
+  hasTestedFailover = false
   readonly #world: World
   readonly #stopObserving: () => void
   #checkers: ReadonlyArray<Checker>
@@ -50,6 +53,8 @@ export class Monitor {
 
       const member = host.manager?.raftId
       if (member !== undefined) this.#lastHeard.set(member, world.now)
+      this.#overdue.listen(host, output)
+      if (output.type === "send" && output.envelope.kind !== "raft") this.#observeMessage(host, output.envelope)
       if (output.type === "save" && host.node?.isLeader) this.#overdue.observe(host, output.entries)
       this.#observe(output)
       // A leader that makes itself a minority does not lead for long.
@@ -127,6 +132,11 @@ export class Monitor {
       this.#overdue.observe(leader)
     }
     if (this.#violation) throw this.#violation
+  }
+
+  #observeMessage(host: Host, envelope: Envelope): void {
+    const message = { at: this.#world.now, envelope, isFromLeader: this.#world.leader() === host }
+    for (const checker of this.#checkers) this.#report(checker, checker.sent?.(message))
   }
 
   #observeRaftGroup(host: Host | undefined): void {

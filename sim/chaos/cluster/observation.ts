@@ -2,6 +2,7 @@ import type { Instant } from "../../../core/instant.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
+import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import type { MemberId } from "../../../raft/index.ts"
 
 /** One entry of the cluster's log, seen when the first manager has applied it. */
@@ -48,12 +49,24 @@ export interface ObservedRaftGroup {
   readonly lastHeard: ReadonlyMap<MemberId, Instant>
 }
 
+/** A message as it leaves a manager. It need not arrive. */
+export interface SentMessage {
+  readonly at: Instant
+  readonly envelope: Envelope
+  /** Whether its sender leads in the highest term. */
+  readonly isFromLeader: boolean
+}
+
 /**
  * A property that must hold at all times. Each instance remembers one run. What is wrong is told in words; undefined:
  * all is well.
  */
 export interface Checker {
   readonly name: string
+  /** Whether the run has had a case in which the property could have failed. */
+  readonly isTested?: boolean
+  /** Every message but those of Raft. */
+  sent?(message: SentMessage): string | undefined
   committed?(entry: CommittedEntry): string | undefined
   engines?(engines: ObservedEngines): string | undefined
   group?(group: ObservedRaftGroup): string | undefined

@@ -1,13 +1,26 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
+import { heartbeatPeriodOf } from "../../../nodes/manager/dispatcher/desired-node.ts"
+import type { ManagerOutput } from "../../../nodes/manager/io.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 
 /** Within this time the rest of a cycle is committed, or another leader has begun. */
 export const cycle_ms_max = seconds(5)
 
-/** Remembers which nodes were overdue when each entry was decided. The store does not show that. */
+/** Agents vary their heartbeat period by a tenth. After this many periods, a leader has a reason to avoid the node. */
+const silentPeriods = 1.25
+
+/** What one leader has heard since its election. */
+interface Leadership {
+  readonly since: Instant
+  /** By node ID. */
+  readonly heard: Map<string, { readonly session: string; readonly at: Instant }>
+}
+
+/** Remembers which nodes were overdue when each entry was decided. It times their heartbeats itself, by the replies. */
 export class OverdueNodes {
   readonly #world: World
+  readonly #leaderships = new Map<Host, Leadership>()
   readonly #lastSeen = new Map<string, Instant>()
   readonly #byIndex = new Map<number, ReadonlyArray<string>>()
 
@@ -15,11 +28,34 @@ export class OverdueNodes {
     this.#world = world
   }
 
+  listen(host: Host, output: ManagerOutput): void {
+    const { now } = this.#world
+    if (output.type === "role" && output.role === "leader")
+      this.#leaderships.set(host, { since: now, heard: new Map() })
+    if (output.type !== "send" || output.envelope.kind !== "dispatch") return
+
+    const { message } = output.envelope
+    const heard = this.#leaderships.get(host)?.heard
+    // A session is also sent again without a word from its node.
+    if (
+      message.type === "heartbeat-ack" ||
+      (message.type === "session" && heard?.get(output.to)?.session !== message.session)
+    )
+      heard?.set(output.to, { session: message.session, at: now })
+  }
+
+  #silentNodes(leader: Host): ReadonlyArray<string> {
+    const store = leader.manager?.store
+    if (store === undefined) return []
+    const { since = 0, heard } = this.#leaderships.get(leader) ?? {}
+    const limit = this.#world.now - silentPeriods * heartbeatPeriodOf(store)
+    return Array.from(store.all("nodes"), ({ ID }) => ID).filter((id) => (heard?.get(id)?.at ?? since) < limit)
+  }
+
   /** `proposed`: the entries that the leader saves now. */
   observe(leader: Host | undefined, proposed: ReadonlyArray<{ readonly index: number }> = []): void {
     const { now } = this.#world
-    const manager = leader?.manager
-    for (const { ID } of manager?.store.all("nodes") ?? []) if (manager?.isOverdue(ID)) this.#lastSeen.set(ID, now)
+    for (const nodeId of leader ? this.#silentNodes(leader) : []) this.#lastSeen.set(nodeId, now)
     for (const [nodeId, at] of this.#lastSeen) if (now - at > cycle_ms_max) this.#lastSeen.delete(nodeId)
 
     // Two leaders may propose entries with one index.

@@ -2,7 +2,7 @@ import { drawGroups } from "../../actions/cluster-row.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { timeElections } from "../election-times.ts"
 import { type Check, type ClusterRun, type ClusterSchedule, type ClusterStep, runSchedule } from "../index.ts"
-import type { ChaosSuite, Run } from "../suite.ts"
+import { type ChaosSuite, type Run, splitByTested } from "../suite.ts"
 import { allCheckers } from "./checkers/all.ts"
 import { applyLoad, describeLongStep } from "./load.ts"
 import { Monitor } from "./monitor.ts"
@@ -21,8 +21,13 @@ export interface Figures {
   readonly kinds: ReadonlyArray<string>
   /** Of the steps that were possible at their moment. */
   readonly performed: ReadonlyArray<string>
+  /** The properties that it has put to the test. */
+  readonly tested: ReadonlyArray<string>
   readonly elections_ms: ReadonlyArray<number>
 }
+
+const failover = "failover while hosts stay dead"
+const convergence = "convergence"
 
 export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
   script: "chaos:cluster",
@@ -38,13 +43,16 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
     return {
       virtual_ms: runs.reduce((sum, run) => sum + run.virtual_ms, 0),
       steps,
-      properties: [...allCheckers().map(({ name }) => name), "failover while hosts stay dead", "convergence"],
+      ...splitByTested(
+        [...allCheckers().map(({ name }) => name), failover, convergence],
+        runs.flatMap(({ tested }) => tested),
+      ),
       elections_ms: runs.flatMap(({ elections_ms }) => elections_ms),
       remarks: skipped > 0 ? [`Steps that were skipped, because they had nothing to act on: ${skipped}`] : [],
     }
   },
   summarize: (runs) => {
-    const sum = (name: Exclude<keyof Figures, "kinds" | "performed" | "elections_ms">): number =>
+    const sum = (name: Exclude<keyof Figures, "kinds" | "performed" | "tested" | "elections_ms">): number =>
       runs.reduce((all, run) => all + run[name], 0)
     const drawn = runs.flatMap(({ kinds }) => kinds)
     const count = (...kinds: ReadonlyArray<string>): number => drawn.filter((kind) => kinds.includes(kind)).length
@@ -123,6 +131,11 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
       leaderships: monitor?.leaderships ?? 0,
       steps: plan.steps.length,
       performed: run.performed,
+      tested: [
+        ...checkers.filter(({ isTested }) => isTested).map(({ name }) => name),
+        ...(monitor?.hasTestedFailover ? [failover] : []),
+        ...(run.performed.length > 0 ? [convergence] : []),
+      ],
       elections_ms,
       kinds: plan.steps.map(({ act }) => act.kind),
     },

@@ -11,6 +11,7 @@ import { keyOf } from "../../../nodes/network/record.ts"
 import { nth } from "../../actions/cluster-row.ts"
 import { undoFaults } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
+import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import { bearableLosses, checkFailover, type Loss } from "../liveness/failover.ts"
 import type { RunUntil } from "../property/target.ts"
 import { isAtSourceOfMove, unsettledVolume } from "../volumes/settle.ts"
@@ -47,8 +48,12 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
     cluster.world,
     dead.map(({ name }): Loss => ({ type: "crash", host: name })),
   )
+  const hasLostTasks = losses.some(({ host }) =>
+    watch.store.find("tasks", "node", cluster.world.host(host)?.nodeId ?? "").some(isWanted),
+  )
   const missing = losses.length > 0 ? checkFailover(cluster, losses, runUntil) : undefined
   if (missing) return missing
+  watch.hasTestedFailover = hasLostTasks && quorumProblem(cluster.world) === undefined
 
   heal(cluster)
   if (

@@ -14,10 +14,12 @@ import { taskLabel } from "../../cluster/convergence/tasks.ts"
 import type { World } from "../../cluster/world.ts"
 import { isAlive, isWanted } from "../cluster/checkers/tasks.ts"
 import type { Monitor } from "../cluster/monitor.ts"
+import type { OperatorRequest } from "../cluster/operator-requests.ts"
 import { checkAtRest, unsettled } from "../cluster/settle.ts"
 import { describeMembership, isMembershipSettled } from "../cluster/settle-membership.ts"
 import type { RunUntil } from "../property/target.ts"
 import { isHeldByData, judgedServices, missingReplica } from "./missing.ts"
+import { mixedVersions, unfinishedRelease } from "./releases.ts"
 import { awaitScene, endedByItself, hasLongDelays, type Scene } from "./scene.ts"
 
 /** Longer than a heartbeat's timeout. */
@@ -29,6 +31,7 @@ export function checkRecovery(
   monitor: Monitor,
   runUntil: RunUntil,
   atRest: boolean,
+  requests: ReadonlyArray<OperatorRequest>,
 ): string | undefined {
   const { world } = cluster
   const { store } = monitor
@@ -36,7 +39,10 @@ export function checkRecovery(
   let calmSince = world.now + quiet_ms
   const problem = awaitScene(world, runUntil, [], (scene) => {
     const found = isMembershipSettled(cluster)
-      ? (missingReplica(scene) ?? unfinishedWork(world, scene) ?? leftover(world, scene))
+      ? (missingReplica(scene) ??
+        unfinishedWork(world, scene) ??
+        leftover(world, scene) ??
+        unfinishedRelease(world, scene, requests))
       : `a node has not come back: ${describeMembership(cluster)}`
     if (!atRest) return found
     if (found) calmSince = Math.max(calmSince, world.now)
@@ -79,7 +85,7 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
       const problem = unfinishedTask(world, scene, service, task)
       if (problem) return `${taskLabel(store, task)} on ${hostOf(store, task.NodeID)} ${problem}`
     }
-    const problem = unfinishedChange(scene, service, tasks.filter(isWanted))
+    const problem = unfinishedChange(world, scene, service, tasks.filter(isWanted))
     if (problem) return `${service.Spec.Name} ${problem}`
   }
   return undefined
@@ -93,8 +99,10 @@ function leftover(world: World, { store, alive }: Scene): string | undefined {
   for (const nodeId of [...alive].filter((id) => store.get("nodes", id)?.Status.State === "ready")) {
     for (const { Name, Request } of world.host(nodeId)?.engine.containers() ?? []) {
       const { "com.docker.swarm.task.id": taskId, "com.docker.swarm.node.id": owner } = Request.labels
-      if (taskId && owner === nodeId && !store.get("tasks", taskId))
-        return `${hostOf(store, nodeId)} keeps the container ${Name} of a deleted task`
+      if (!taskId || owner !== nodeId) continue
+      if (!store.get("services", Request.labels["com.docker.swarm.service.id"] ?? ""))
+        return `${hostOf(store, nodeId)} keeps the container ${Name} of a removed service`
+      if (!store.get("tasks", taskId)) return `${hostOf(store, nodeId)} keeps the container ${Name} of a deleted task`
     }
   }
   return undefined
@@ -124,10 +132,13 @@ function unfinishedTask(world: World, { store, running }: Scene, service: Servic
 }
 
 function unfinishedChange(
-  { store }: Scene,
-  { Spec, UpdateStatus }: Service,
+  world: World,
+  scene: Scene,
+  service: Service,
   wanted: ReadonlyArray<Task>,
 ): string | undefined {
+  const { store } = scene
+  const { Spec, UpdateStatus } = service
   const slots = new Set(wanted.map(slotKey)).size
   if (Spec.Mode?.Replicated && slots > replicasOf(Spec)) return `has ${slots} replicas instead of ${replicasOf(Spec)}`
 
@@ -140,5 +151,7 @@ function unfinishedChange(
   // A global service is not updated on a paused node.
   const isOld = (task: Task): boolean =>
     (specOf(store, task)?.ForceUpdate ?? 0) !== (Spec.TaskTemplate.ForceUpdate ?? 0)
-  return Spec.Mode?.Replicated && wanted.some(isOld) ? "has tasks from before its last update" : undefined
+  return Spec.Mode?.Replicated && wanted.some(isOld)
+    ? "has tasks from before its last update"
+    : mixedVersions(world, scene, service)
 }

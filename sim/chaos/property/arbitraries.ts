@@ -12,7 +12,7 @@ export type FastCheck = Pick<
 export type { FaultKind }
 
 export interface ScheduleOptions {
-  /** The kinds of faults to draw. Default: all but drain, pause, scale, update, rollback and kill. */
+  /** The kinds of faults to draw. Default: all but those that change what you have deployed, such as drain and deploy. */
   readonly faults?: ReadonlyArray<FaultKind>
   /** Default: 12 for a cluster, and 30 for a Raft group. */
   readonly maxSteps?: number

@@ -3,7 +3,7 @@ import { allCheckers as allRaftCheckers } from "../../raft/checkers/all.ts"
 import { CommittedIsDurable } from "../../raft/checkers/durability.ts"
 import { ruleCheckers } from "../../raft/checkers/rules.ts"
 import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
-import { allCheckers as allClusterCheckers } from "../cluster/checkers/all.ts"
+import { allCheckers as allClusterCheckers, operatorCheckers } from "../cluster/checkers/all.ts"
 import type { LogHistory } from "../cluster/log-history.ts"
 import { Monitor } from "../cluster/monitor.ts"
 import { checkRecovery } from "../liveness/recovery.ts"
@@ -96,7 +96,12 @@ export const invariants = (): Check => ({
   raftCheckers: () => [...allRaftCheckers(), ...ruleCheckers()],
   watch(_, target) {
     const monitor =
-      target instanceof ClusterTarget ? new Monitor(target.cluster.world, allClusterCheckers()) : undefined
+      target instanceof ClusterTarget
+        ? new Monitor(target.cluster.world, [
+            ...allClusterCheckers(),
+            ...operatorCheckers(target.cluster.world, target.requests),
+          ])
+        : undefined
     if (target instanceof ClusterTarget) monitor?.followNewLogs(() => target.logHistory, allClusterCheckers)
     const early = (): string | undefined => {
       monitor?.check()
@@ -107,7 +112,7 @@ export const invariants = (): Check => ({
       finish: (runUntil) => target.stall ?? target.catchUp?.(runUntil),
       last: (runUntil) =>
         monitor && target instanceof ClusterTarget && target.hasOrchestration
-          ? checkRecovery(target.cluster, monitor, runUntil, target.checksAtRest)
+          ? checkRecovery(target.cluster, monitor, runUntil, target.checksAtRest, target.requests)
           : undefined,
     }
   },

@@ -7,7 +7,8 @@ import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
-import { operatorDraws } from "./operator-steps.ts"
+import { withLostAnswers } from "./lost-answers.ts"
+import { operatorDraws, withTimeForDeploys } from "./operator-steps.ts"
 import type { ClusterAction, ClusterSchedule, ClusterStep } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 
@@ -97,5 +98,7 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     atRest: operatorKinds.some((kind) => options.faults?.includes(kind)) || seed % 8 === 0,
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
-  return { settings, steps }
+
+  const paced = withTimeForDeploys(random, steps, maxWait_ms, maxSteps)
+  return { settings, steps: withLostAnswers(random, paced, source, managers, maxSteps) }
 }

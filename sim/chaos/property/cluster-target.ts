@@ -6,12 +6,14 @@ import { defaultTiming, type MemberId } from "../../../raft/index.ts"
 import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
+import type { Input } from "../../cluster/input.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
 import type { LogHistory } from "../cluster/log-history.ts"
 import { type Operations, pickActions } from "../cluster/operation.ts"
+import { type OperatorRequest, outcomeOf, releaseRefusal } from "../cluster/operator-requests.ts"
 import { bearableLosses, checkFailover } from "../liveness/failover.ts"
 import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
@@ -53,6 +55,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly steps: Array<string> = []
   /** The kind of each step that was not skipped. */
   readonly performed: Array<string> = []
+  /** What the steps have asked of the managers. */
+  readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
   stall: string | undefined
   readonly #schedule: ClusterSchedule
@@ -384,20 +388,31 @@ export class ClusterTarget implements Target, ClusterRun {
       default: {
         const named = withNames(cluster.world, action)
         const words = describeAction(cluster.world, named)
-        const answer = (given: Answer<unknown>): void => this.#noteRefusal(action.do, given)
-        if (perform({ world: cluster.world, apply: (input) => cluster.apply(input, { answer }) }, named))
-          this.#actions++
+        if (perform({ world: cluster.world, apply: (input) => this.#apply(action.do, input) }, named)) this.#actions++
         return words
       }
     }
   }
 
-  /** A request without a definite answer, as during an election, may still take effect. */
-  #noteRefusal(step: string, answer: Answer<unknown>): void {
-    if (Result.isSuccess(answer)) return
-    // Docker gives this definite refusal the status 503.
-    if (answer.failure.status >= 500 && answer.failure !== alreadyPart) return
-    this.#skippedSteps++
-    this.#note(`(${step} is refused: ${answer.failure.message})`)
+  #apply(step: string, input: Input): void {
+    const sent: OperatorRequest | undefined =
+      input.type === "request" ? { request: input.request, outcome: "unknown" } : undefined
+    if (sent) this.requests.push(sent)
+
+    const answer = (given: Answer<unknown>): void => {
+      if (sent) sent.outcome = outcomeOf(sent.request.op, given)
+      const refusal = definiteError(given) ?? (sent && releaseRefusal(sent.request.op, given))
+      if (refusal === undefined) return
+      this.#skippedSteps++
+      this.#note(`(${step} is refused: ${refusal})`)
+    }
+    this.cluster.apply(input, { answer })
   }
+}
+
+/** A request without a definite answer, as during an election, may still take effect. */
+function definiteError(answer: Answer<unknown>): string | undefined {
+  if (Result.isSuccess(answer)) return undefined
+  // Docker gives this definite refusal the status 503.
+  return answer.failure.status < 500 || answer.failure === alreadyPart ? answer.failure.message : undefined
 }

@@ -1,13 +1,17 @@
 // Steps that change what the user has deployed. They are drawn before the setup runs, so they select by number.
+import type { Millis } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Random } from "../../../core/random.ts"
 import { nth } from "../../actions/cluster-row.ts"
 import type { FaultKind } from "../../actions/row.ts"
+import { baseRelease } from "../../actions/stacks.ts"
 import type { Action } from "../../actions/table.ts"
 import type { World } from "../../cluster/world.ts"
 import { choose } from "./draw-steps.ts"
+import type { Step } from "./player.ts"
+import type { ClusterAction } from "./schedule.ts"
 
-/** Whether a service or container is given as "#0", "#1" and so on. */
+/** Whether a stack, service or container is given as "#0", "#1" and so on. */
 export const isNumbered = (name: string | undefined): name is `#${number}` => /^#\d+$/.test(name ?? "")
 
 /** Ways to draw the operator's steps of one run. Most hit one service, so that they meet each other. */
@@ -36,20 +40,90 @@ export function operatorDraws(
     scale: () => ({ do: "scale", service: service(), replicas: random.int(7) }),
     update: () => ({ do: "force-update", service: service() }),
     rollback: () => ({ do: "rollback", service: service() }),
+    remove: () => ({ do: "remove-service", service: service() }),
+    ...releaseDraws(random, faults),
     kill: () => ({ do: choose(random, ["exit", "exit", "oom", "unhealthy"]), container: `#${random.int(60)}` }),
   }
   const allowed = faults.flatMap((kind) => draws[kind] ?? [])
-  return allowed.length === 0 ? [] : Array.from({ length: random.range(3, 12) }, () => choose(random, allowed))
+  if (allowed.length === 0) return []
+
+  // A rollback has a choice only after several releases, so some runs have little else.
+  const releases = faults
+    .filter((kind) => kind === "deploy" || kind === "rollback-stack")
+    .flatMap((kind) => draws[kind] ?? [])
+  if (releases.length > 0 && random.chance(0.25))
+    return [choose(random, allowed), ...Array.from({ length: 12 }, () => choose(random, releases))]
+  return Array.from({ length: random.range(3, 12) }, () => choose(random, allowed))
 }
+
+/** All releases of a run are of one stack, and each deploy has a version of its own. */
+function releaseDraws(
+  random: Random,
+  faults: ReadonlyArray<FaultKind>,
+): Record<"deploy" | "rollback-stack", () => Action> {
+  const pick = (): string => `#${random.int(60)}`
+  let stack: string | undefined
+  let version = 0
+  let isLastDeploy = false
+
+  const deploy = (): Action => {
+    stack ??= pick()
+    isLastDeploy = true
+    const change = choose(random, [{}, {}, { broken: pick() }, { without: pick() }])
+    return { do: "deploy-stack", stack, version: ++version, ...change, ...(random.chance(0.6) && { undo: true }) }
+  }
+
+  const rollBack = (): Action => {
+    if (faults.includes("deploy") && !isLastDeploy && random.chance(0.7)) return deploy()
+    stack ??= pick()
+    isLastDeploy = false
+    return { do: "rollback-stack", stack, ...(random.chance(0.25) && { to: random.range(1, version + 1) }) }
+  }
+  return { deploy, "rollback-stack": rollBack }
+}
+
+/** Gives some deploys the time to finish. Otherwise each would be replaced before it is good. */
+export function withTimeForDeploys(
+  random: Random,
+  steps: ReadonlyArray<Step<ClusterAction>>,
+  maxWait_ms: Millis,
+  maxSteps: number,
+): ReadonlyArray<Step<ClusterAction>> {
+  let room = maxSteps - steps.length
+  return steps.flatMap((step) => {
+    if (step.action.do !== "deploy-stack" || step === steps.at(-1) || !random.chance(0.4)) return step
+    const slow = { ...step, wait_ms: maxWait_ms }
+    // No single wait may be longer, so a harmless step adds a second one.
+    return room-- > 0 ? [slow, { action: { do: "read", host: "leader" }, wait_ms: maxWait_ms }] : slow
+  })
+}
+
+const select = (names: ReadonlyArray<string>, name: string): string =>
+  isNumbered(name) ? (nth(names.toSorted(), Number(name.slice(1))) ?? name) : name
 
 /** Puts a name in place of a number. It counts round and round through those to which the step can apply. */
 export function withNames(world: World, action: Action): Action {
+  const store = world.bestStore()
+  if ("stack" in action && store) {
+    const stack = select([...new Set(Array.from(store.all("releases"), ({ Stack }) => Stack))], action.stack)
+    if (action.do === "rollback-stack") return { ...action, stack }
+
+    const names = baseRelease(store, stack)?.Services.map(({ Name }) => Name) ?? []
+    const { broken, without } = action
+    return {
+      ...action,
+      stack,
+      ...(broken && { broken: select(names, broken) }),
+      ...(without && { without: select(names, without) }),
+    }
+  }
+
   if ("service" in action && isNumbered(action.service)) {
     const suits = ({ Spec, PreviousSpec }: Service): boolean =>
       (action.do !== "scale" || Spec.Mode?.Replicated !== undefined) &&
       (action.do !== "rollback" || PreviousSpec !== undefined)
-    const names = [...(world.bestStore()?.all("services") ?? [])].filter(suits).map(({ Spec }) => Spec.Name)
-    return { ...action, service: nth(names.sort(), Number(action.service.slice(1))) ?? action.service }
+    const names = [...(store?.all("services") ?? [])].filter(suits).map(({ Spec }) => Spec.Name)
+    return { ...action, service: select(names, action.service) }
   }
 
   if ("container" in action && isNumbered(action.container)) {
@@ -57,7 +131,7 @@ export function withNames(world: World, action: Action): Action {
       .flatMap(({ engine }) => engine.containers())
       .filter(({ State, Request }) => State.Status === "running" && Request.labels["com.docker.swarm.task.id"])
       .map(({ Name }) => Name)
-    return { ...action, container: nth(names.sort(), Number(action.container.slice(1))) ?? action.container }
+    return { ...action, container: select(names, action.container) }
   }
   return action
 }

@@ -1,4 +1,5 @@
 import type { Service } from "../../../core/model/service.ts"
+import { stackNameOf } from "../../../core/model/stack.ts"
 import type { World } from "../../cluster/world.ts"
 import { CheckMisuse } from "./check.ts"
 import { isNumbered } from "./operator-steps.ts"
@@ -27,15 +28,18 @@ export class StepNames {
       // These may create any service or manager.
       if (step.do === "operation" || step.do === "request" || step.do === "restore") return
       if (step.do === "create-service") services.push(step.spec.Name)
-      if (
-        "service" in step &&
-        step.service !== undefined &&
-        !isNumbered(step.service) &&
-        !services.includes(step.service)
+      const service = servicesIn(step).find(
+        (name) => name !== undefined && !isNumbered(name) && !services.includes(name),
       )
-        throw new CheckMisuse(
-          `step ${i + 1} names the service ${step.service}, which neither the setup nor a step creates`,
-        )
+      if (service !== undefined)
+        throw new CheckMisuse(`step ${i + 1} names the service ${service}, which neither the setup nor a step creates`)
+      if (
+        "stack" in step &&
+        !isNumbered(step.stack) &&
+        !this.#services.some(({ Spec }) => stackNameOf(Spec) === step.stack)
+      )
+        throw new CheckMisuse(`step ${i + 1} names the stack ${step.stack}, which the setup does not deploy`)
+
       const asked = askedIn(step)
       if (asked !== undefined && !managers.includes(asked))
         throw new CheckMisuse(`step ${i + 1} sends a request to ${asked}, which is not a manager`)
@@ -72,6 +76,11 @@ export class StepNames {
 
 const containerIn = (action: ClusterAction): string | undefined =>
   "container" in action && !isNumbered(action.container) ? action.container : undefined
+
+function servicesIn(action: ClusterAction): ReadonlyArray<string | undefined> {
+  if (action.do === "deploy-stack") return [action.broken, action.without]
+  return "service" in action ? [action.service] : []
+}
 
 function askedIn(action: ClusterAction): string | undefined {
   if (action.do === "read" || action.do === "write") return action.host

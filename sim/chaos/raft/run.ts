@@ -4,12 +4,13 @@ import { Trace } from "../../trace.ts"
 import { timeElections } from "../election-times.ts"
 import { type Check, type RaftSchedule, runSchedule } from "../index.ts"
 import { RaftTarget } from "../property/raft-target.ts"
-import type { ChaosSuite, Run } from "../suite.ts"
+import { type ChaosSuite, type Run, splitByTested } from "../suite.ts"
 import type { Operation } from "./history.ts"
 import { checkLiveness } from "./liveness.ts"
 import { describePlan } from "./log.ts"
 import { drawPlan, type RaftPlan } from "./plan.ts"
 import { describeStatistics, Statistics } from "./statistics.ts"
+import { testedProperties } from "./tested.ts"
 import type { WorldOptions } from "./world.ts"
 
 export interface RaftRun extends Run<Statistics> {
@@ -26,7 +27,10 @@ export const raftSuite: ChaosSuite<RaftPlan, Statistics> = {
     return {
       virtual_ms: runs.reduce((sum, run) => sum + run.virtual_ms, 0),
       steps: runs.flatMap(({ kinds }) => kinds),
-      properties: [...allCheckers(), liveness, linearizability].map(({ name }) => name),
+      ...splitByTested(
+        [...allCheckers(), liveness, linearizability].map(({ name }) => name),
+        runs.flatMap(testedProperties),
+      ),
       elections_ms: runs.flatMap(({ elections_ms }) => elections_ms),
       remarks:
         undecided > 0 ? [`Histories with too many overlapping calls to judge their linearizability: ${undecided}`] : [],

@@ -21,12 +21,16 @@ export class Statistics {
   /** Of one run: the kind of each fault, and the time of each election. */
   readonly kinds: Array<string> = []
   readonly elections_ms: Array<number> = []
+  /** Of one run: whether a read was answered, and whether a member was removed. */
+  hasRead = false
+  hasRemoval = false
   #committed = 0
 
   see(event: Observation): void {
     if (event.type === "crashed") this.crashes++
     if (event.type !== "stepped") return
     const { status, outputs } = event
+    this.hasRemoval ||= status.configuration.removed.length > 0
     if (status.commit > this.#committed) {
       this.entries += status.commit - this.#committed
       this.#committed = status.commit
@@ -34,6 +38,7 @@ export class Statistics {
     for (const { type } of outputs) {
       if (type === "role" && status.role === "leader") this.elections++
       else if (type === "snapshot-due") this.snapshots++
+      else if (type === "read") this.hasRead = true
       else if (type === "restore") this.restores++
       else if (type === "configuration" && status.role === "leader") this.configurations++
     }

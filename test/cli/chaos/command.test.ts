@@ -1,4 +1,7 @@
+import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
+import { clusterSuite } from "../../../sim/chaos/cluster/run.ts"
+import { raftSuite } from "../../../sim/chaos/raft/run.ts"
 import { drydock } from "../helper.ts"
 
 describe("drydock chaos", () => {
@@ -21,6 +24,26 @@ describe("drydock chaos", () => {
     const elections = bars.reduce((sum, count) => sum + count)
     const forScripts = await drydock(["chaos", "--seeds", "2", ...flags])
     expect(forScripts.stdout).toMatch(new RegExp(`(elections|leaders) ${elections}\\b`))
+  })
+
+  it.each([
+    [[], "removed stays removed"],
+    [["--cluster"], "update pace"],
+  ])("%j does not list a property that no step has tested", async (flags, property) => {
+    const { stdout } = await drydock(["chaos", "--seed", "7", "--steps", "0", ...flags], {}, { isTerminal: true })
+    expect(stdout).toContain("No step has tested the other")
+    expect(stdout).not.toContain(property)
+  })
+
+  it("names only steps and properties that the manual explains", () => {
+    const seeds = Array.from({ length: 300 }, (_, i) => i + 1)
+    const names = new Set([
+      ...seeds.flatMap((seed) => raftSuite.draw(seed).steps.map(({ fault }) => fault.type)),
+      ...seeds.flatMap((seed) => clusterSuite.draw(seed).steps.map(({ act }) => act.kind)),
+      ...[raftSuite, clusterSuite].flatMap((suite) => suite.account?.([]).untested ?? []),
+    ])
+    const manual = readFileSync("docs/reliability.md", "utf8")
+    expect([...names].filter((name) => !manual.includes(`\`${name}\``))).toEqual([])
   })
 
   it("plays the one seed that is named, event by event when that is wanted", async () => {

@@ -13,6 +13,11 @@ export class AllocatedOnce implements Checker {
   readonly name: string = "allocated once"
   readonly #holders = new Map<string, string>()
   readonly #held = new Map<string, ReadonlyArray<string>>()
+  #hasAllocatedForService = false
+
+  get isTested(): boolean {
+    return this.#hasAllocatedForService
+  }
 
   committed({ changes }: CommittedEntry): string | undefined {
     // What is given back in an entry may be given out again in it.
@@ -36,6 +41,7 @@ export class AllocatedOnce implements Checker {
         if (other !== undefined && other !== id) return `${thing} is held by ${other} and by ${id}`
         this.#holders.set(thing, id)
       }
+      this.#hasAllocatedForService ||= table === "services" && things.length > 0
       if (things.length > 0) this.#held.set(id, things)
     }
     return undefined
@@ -76,6 +82,13 @@ const timeout_ms = seconds(30)
 export class AddressesFollowed extends AllocatedOnce {
   override readonly name = "addresses followed"
   readonly #since = new Map<string, Instant>()
+  /** The first task to which a node has sent at each address. */
+  readonly #firstTasks = new Map<string, string>()
+  #hasSeenReuse = false
+
+  override get isTested(): boolean {
+    return this.#hasSeenReuse
+  }
 
   engines({ quorumTime: at, views, store }: ObservedEngines): string | undefined {
     const stale = new Set<string>()
@@ -97,6 +110,11 @@ export class AddressesFollowed extends AllocatedOnce {
 
   #otherHolder(record: NetworkRecord, [config]: ReadonlyArray<{ readonly Subnet?: string }> = []): string | undefined {
     if (record.kind !== "endpoint" || !record.isActive || record.address === "") return undefined
+
+    const key = `${record.address} ${record.networkId}`
+    if (!this.#firstTasks.has(key)) this.#firstTasks.set(key, record.taskId)
+    this.#hasSeenReuse ||= this.#firstTasks.get(key) !== record.taskId
+
     const holder = this.holderOf(`${record.address}/${config?.Subnet?.split("/")[1]}`, record.networkId)
     return holder === record.taskId ? undefined : holder
   }

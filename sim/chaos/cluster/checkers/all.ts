@@ -1,9 +1,14 @@
+import type { World } from "../../../cluster/world.ts"
 import type { Checker } from "../observation.ts"
+import type { OperatorRequest } from "../operator-requests.ts"
 import { AddressesFollowed, AllocatedOnce } from "./addresses.ts"
 import { CausesRecorded } from "./causes.ts"
 import { DrainStartsFirst } from "./drains.ts"
+import { GoodReleasesRan } from "./good-releases.ts"
 import { MembershipKept } from "./membership.ts"
 import { EligibleNode, EngineKnownAway, PlacedForGood, WithinCapacity } from "./placement.ts"
+import { ReleasesAsRequested } from "./releases.ts"
+import { ExecutedOnce, RequestsTakeEffect } from "./requests.ts"
 import { RestartPolicyKept } from "./restart-policy.ts"
 import { ContainersPerSlot, ForwardOnly, LeftAlone, OnePerSlot } from "./slots.ts"
 import { ReplicasSpread } from "./spread.ts"
@@ -31,4 +36,12 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new UpdateStatusOnce(),
   new MembershipKept(),
   new CausesRecorded(),
+  new ExecutedOnce(),
+]
+
+/** For a run in which `requests` has everything that is asked of the managers after the setup. */
+export const operatorCheckers = (world: World, requests: ReadonlyArray<OperatorRequest>): ReadonlyArray<Checker> => [
+  new RequestsTakeEffect(requests),
+  new ReleasesAsRequested(requests),
+  new GoodReleasesRan(world),
 ]

@@ -15,6 +15,7 @@ const handover_ms = minutes(5) - seconds(1)
 /** A drain stops a running task of a start-first service only when another runs in its slot, or after five minutes. */
 export class DrainStartsFirst implements Checker {
   readonly name = "drain starts first"
+  isTested = false
   /** By node ID. */
   readonly #drainedAt = new Map<string, Written>()
 
@@ -26,6 +27,7 @@ export class DrainStartsFirst implements Checker {
       if (table !== "tasks" || !before || !task || !isWanted(before) || !isStoppedByDrain(task)) continue
       const drained = this.#drainedAt.get(task.NodeID ?? "")
       const waited = drained ? timeBetween(drained, writtenAt(task, at)) : Number.POSITIVE_INFINITY
+      this.isTested ||= startsFirst(store, task)
       if (waited >= handover_ms || !startsFirst(store, task) || hasRunningSuccessor(store, task)) continue
       return `task ${task.ID} was stopped ${waited} ms after its node was drained, and nothing runs in its place${describeSlot(store, task)}`
     }

@@ -14,6 +14,7 @@ const lately_ms = seconds(4)
  */
 export class MembershipKept implements Checker {
   readonly name = "membership"
+  isTested = false
   readonly #gone = new Set<string>()
   readonly #nodeOf = new Map<MemberId, string>()
   readonly #former = new Set<MemberId>()
@@ -26,6 +27,9 @@ export class MembershipKept implements Checker {
     for (const change of changes) {
       if (change.table !== "nodes") continue
       concerns = true
+      this.isTested ||= change.before
+        ? change.before.Spec.Role !== change.after?.Spec.Role
+        : change.after?.JoinID !== undefined
       const wrong = this.#judge(change.id, change.before, change.after)
       if (wrong) return `node ${change.id} ${wrong}`
     }

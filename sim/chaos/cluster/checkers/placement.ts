@@ -15,6 +15,7 @@ import { isAlive, isAssignment, isWanted } from "./tasks.ts"
  */
 export class PlacedForGood implements Checker {
   readonly name = "placed for good"
+  isTested = false
   readonly #gone = new Set<string>()
 
   committed({ changes, after }: CommittedEntry): string | undefined {
@@ -25,6 +26,7 @@ export class PlacedForGood implements Checker {
         continue
       }
       if (this.#gone.has(change.id)) return `the ID ${change.id} of a deleted task is used again`
+      this.isTested ||= change.before?.NodeID !== undefined
       const wrong = placementError(change.before, change.after, after)
       if (wrong) return `task ${change.id} ${wrong}`
     }
@@ -51,10 +53,12 @@ function placementError(before: Task | undefined, task: Task, store: ClusterStor
  */
 export class EligibleNode implements Checker {
   readonly name = "eligible node"
+  isTested = false
 
   committed({ changes, after }: CommittedEntry): string | undefined {
     for (const change of changes) {
       if (!isAssignment(change)) continue
+      this.isTested ||= [...after.all("nodes")].some((other) => ineligibility(after, other, change.after))
       const node = after.get("nodes", change.after.NodeID ?? "")
       const wrong = node ? ineligibility(after, node, change.after) : "that is not there"
       if (wrong) return `task ${change.id} was assigned to node ${change.after.NodeID} ${wrong}`
@@ -92,6 +96,7 @@ const timeout_ms = seconds(15)
  */
 export class EngineKnownAway implements Checker {
   readonly name = "engine known away"
+  isTested = false
   /** By node and manager. */
   readonly #since = new Map<string, Instant>()
 
@@ -101,6 +106,7 @@ export class EngineKnownAway implements Checker {
     for (const [key, nodeId] of present) {
       const since = this.#since.get(key) ?? at
       this.#since.set(key, since)
+      this.isTested ||= at - since > timeout_ms || store.get("nodes", nodeId)?.Status.State === "disconnected"
       if (at - since > timeout_ms && store.get("nodes", nodeId)?.Status.State === "ready")
         return `node ${nodeId} is ready, though its engine has not answered for ${at - since} ms`
     }
@@ -114,10 +120,12 @@ export class EngineKnownAway implements Checker {
  */
 export class WithinCapacity implements Checker {
   readonly name = "within capacity"
+  isTested = false
 
   committed({ changes, after }: CommittedEntry): string | undefined {
     const fresh = new Set(changes.filter(isAssignment).map((change) => change.id))
     const nodes = new Set(changes.filter(isAssignment).map((change) => change.after.NodeID ?? ""))
+    this.isTested ||= changes.filter(isAssignment).some((change) => takesCapacity(after, change.after))
     for (const id of nodes) {
       const node = after.get("nodes", id)
       const wrong = node && overbooking(after, node, fresh)
@@ -125,6 +133,13 @@ export class WithinCapacity implements Checker {
     }
     return undefined
   }
+}
+
+function takesCapacity(store: ClusterStore, task: Task): boolean {
+  const { Spec, EndpointSpec } = specRecordOf(store, task) ?? {}
+  const { NanoCPUs, MemoryBytes } = Spec?.Resources?.Reservations ?? {}
+  const hasHostPort = EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host")
+  return Boolean(NanoCPUs || MemoryBytes || Spec?.Placement?.MaxReplicas || hasHostPort)
 }
 
 function overbooking(store: ClusterStore, node: Node, fresh: ReadonlySet<string>): string | undefined {

@@ -24,6 +24,7 @@ const byItself: ReadonlySet<TaskState> = new Set(["complete", "failed", "rejecte
  */
 export class RestartPolicyKept implements Checker {
   readonly name = "restart policy"
+  isTested = false
   /** When a task that was still wanted was seen to have ended. */
   readonly #endedAt = new Map<string, Written>()
   readonly #waiting = new Map<string, Restart>()
@@ -84,6 +85,7 @@ export class RestartPolicyKept implements Checker {
     // A rollback fills every slot again, and an update each that it has in its list.
     if (service.UpdateStatus?.State === "rollback_started" || service.UpdateStatus?.State === "updating")
       return undefined
+    this.isTested = true
     const policy = specOf(store, old)?.RestartPolicy
     if (policy?.Condition === "none") return `task ${task.ID} replaces ${old.ID}, whose policy is none`
     if (policy?.Condition === "on-failure" && old.Status.State === "complete")

@@ -18,10 +18,12 @@ import { describeSlot, isKept, isWanted } from "./tasks.ts"
  */
 export class ForwardOnly implements Checker {
   readonly name = "forward only"
+  isTested = false
 
   committed({ changes }: CommittedEntry): string | undefined {
     for (const change of changes) {
       if (change.table !== "tasks" || !change.before || !change.after) continue
+      this.isTested ||= change.before.Status.State !== change.after.Status.State
       const wrong = judge(change.before, change.after)
       if (wrong)
         return `task ${change.id} went from ${change.before.Status.State} to ${change.after.Status.State}: ${wrong}`
@@ -46,6 +48,7 @@ const withoutNode: ReadonlySet<TaskState> = new Set(["shutdown", "rejected", "or
 /** At most one task stands for a slot; two while an update starts the new one first. */
 export class OnePerSlot implements Checker {
   readonly name = "one per slot"
+  isTested = false
   /** Services of which some spec was to start first: what such an update began, the next one finds. */
   readonly #overlapping = new Set<string>()
 
@@ -57,6 +60,7 @@ export class OnePerSlot implements Checker {
     )
     for (const slot of slots) {
       const standing = after.find("tasks", "slot", slot).filter(standsForIt)
+      this.isTested ||= after.find("tasks", "slot", slot).length > 1
       const service = after.get("services", standing[0]?.ServiceID ?? "")
       // A migration's earlier run is left to finish, while the task of the next one waits.
       const mayFinish = service && (isRunOnce(service.Spec) || service.After)
@@ -87,6 +91,7 @@ const timeout_ms = seconds(120)
  */
 export class ContainersPerSlot implements Checker {
   readonly name = "containers per slot"
+  isTested = false
   readonly #since = new Map<string, Instant>()
 
   engines({ quorumTime: at, running, store }: ObservedEngines): string | undefined {
@@ -100,6 +105,7 @@ export class ContainersPerSlot implements Checker {
     const believed = (task: Task) => store.get("nodes", task.NodeID ?? "")?.Status.State === "ready"
     for (const key of this.#since.keys()) if ((slots.get(key)?.length ?? 0) < 2) this.#since.delete(key)
     for (const [key, tasks] of slots) {
+      this.isTested ||= tasks.length > 1
       // Two that are both wanted are an update's that starts the new one first.
       if (tasks.length < 2 || tasks.every(isWanted)) {
         this.#since.delete(key)
@@ -124,6 +130,7 @@ export class ContainersPerSlot implements Checker {
  */
 export class LeftAlone implements Checker {
   readonly name = "left alone"
+  isTested = false
 
   committed({ changes, after }: CommittedEntry): string | undefined {
     const made = new Set(changes.flatMap((change) => (change.table === "tasks" && !change.before ? change.id : [])))
@@ -131,6 +138,7 @@ export class LeftAlone implements Checker {
       if (change.table !== "tasks" || !change.before || !change.after) continue
       if (!isWanted(change.before) || change.after.DesiredState !== "shutdown") continue
       const service = after.get("services", change.after.ServiceID)
+      this.isTested = true
       if (!service || !wasRight(after, service, change.after, made)) continue
       const { State } = change.after.Status
       return `task ${change.id} of ${service.Spec.Name} was told to stop while it was ${State} and all that its service (spec ${service.SpecVersion.Index}, ${service.UpdateStatus?.State}) asks for${describeSlot(after, change.after)}`

@@ -12,6 +12,7 @@ import { isAlive, isAssignment, isWanted } from "./tasks.ts"
 /** A replica does not join another while a node without any could take it. */
 export class ReplicasSpread implements Checker {
   readonly name = "replicas spread"
+  isTested = false
   /** As "service node". The scheduler may avoid a node on which the service has failed. */
   readonly #failed = new Set<string>()
   /** A cycle may be split, and a later entry may create the task that gets the empty node. */
@@ -42,6 +43,7 @@ export class ReplicasSpread implements Checker {
     const placed = new Map(changes.filter(isAssignment).map(({ after }) => [after.ServiceID, after]))
     for (const task of placed.values()) {
       const { NodeID = "", ...unplaced } = task
+      this.isTested ||= (task.Slot ?? 0) > 1 && mayRunAnywhere(store, task)
       if (!joinsAnother(store, task) || !mayRunAnywhere(store, task)) continue
 
       const empty = [...store.all("nodes")]

@@ -6,6 +6,7 @@ import { describeSlot, isKept, isWanted } from "./tasks.ts"
 /** In the entry in which an update stops a running task, its replacement either waits or already runs, as was asked. */
 export class UpdateOrder implements Checker {
   readonly name = "update order"
+  isTested = false
 
   committed({ changes, after: store }: CommittedEntry): string | undefined {
     for (const { table, before, after: old } of changes) {
@@ -23,6 +24,7 @@ export class UpdateOrder implements Checker {
         old.Status.Volumes ||
         [service.Spec, service.PreviousSpec].some((spec) => spec?.TaskTemplate.ContainerSpec?.Mounts?.length)
       const order = orderOf(service)
+      this.isTested ||= order !== undefined
       if (order === "start-first" && !mayHaveData)
         return `task ${old.ID} of ${service.Spec.Name} was stopped before its replacement ran${describeSlot(store, old)}`
       if (order === "stop-first" && created.DesiredState === "running")

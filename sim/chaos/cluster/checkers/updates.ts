@@ -24,6 +24,7 @@ interface Rollout {
  */
 export class UpdatePace implements Checker {
   readonly name = "update pace"
+  isTested = false
   readonly #rollouts = new Map<string, Rollout>()
 
   committed(entry: CommittedEntry): string | undefined {
@@ -105,6 +106,7 @@ export class UpdatePace implements Checker {
     for (const [key, { finished }] of rollout.busy)
       if (finished && timeBetween(finished, writtenAt(task, at)) >= delay_ms) rollout.busy.delete(key)
     rollout.busy.set(slot, { taskId: task.ID, finished: undefined })
+    this.isTested ||= config.Parallelism > 0
     if (config.Parallelism === 0 || rollout.busy.size <= config.Parallelism) return undefined
     return `the update of ${service.Spec.Name} is replacing ${rollout.busy.size} slots, ${config.Parallelism} are allowed: ${[...rollout.busy.keys()].join(", ")}`
   }
@@ -132,6 +134,7 @@ const timeout_ms = minutes(1)
  */
 export class StopFirst implements Checker {
   readonly name = "stop first"
+  isTested = false
   readonly #toldAt = new Map<string, Written>()
 
   committed({ at, changes, after }: CommittedEntry): string | undefined {
@@ -150,6 +153,7 @@ export class StopFirst implements Checker {
         continue
       const now = writtenAt(change.after, at)
       for (const other of after.find("tasks", "slot", slotKey(change.after))) {
+        this.isTested ||= other.ID !== change.id
         if (other.ID === change.id || isWanted(other) || !isAlive(other)) continue
         const node = after.get("nodes", other.NodeID ?? "")
         const told = this.#toldAt.get(other.ID) ?? now
@@ -176,6 +180,7 @@ const goesTo: { readonly [From in UpdateState]: ReadonlyArray<UpdateState> } = {
 /** An update acts on its failures once, in the way that its failure action names, and stays as it ended. */
 export class UpdateStatusOnce implements Checker {
   readonly name = "update status"
+  isTested = false
   /** Services and images, where a node could not pull the image ahead. Its old task stays, so that update cannot complete. */
   readonly #unpulled = new Set<string>()
 
@@ -186,6 +191,7 @@ export class UpdateStatusOnce implements Checker {
     for (const change of changes) {
       if (change.table !== "services" || !change.before || !change.after) continue
       const lacksImage = this.#unpulled.has(`${change.id} ${change.after.Spec.TaskTemplate.ContainerSpec?.Image}`)
+      this.isTested ||= change.before.UpdateStatus !== undefined
       const wrong = judge(change.before, change.after, lacksImage)
       if (wrong) return `the update of ${change.after.Spec.Name} ${wrong}`
     }

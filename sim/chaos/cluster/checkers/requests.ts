@@ -1,0 +1,107 @@
+import type { Instant } from "../../../../core/instant.ts"
+import { limits } from "../../../../core/limits.ts"
+import type { ServiceSpec } from "../../../../core/model/service.ts"
+import type { Reader } from "../../../../core/store/reader.ts"
+import type { ControlRequest } from "../../../../nodes/manager/controlapi/request.ts"
+import { versionOf } from "../../../actions/stacks.ts"
+import type { Checker, CommittedEntry, ObservedEngines, SentMessage } from "../observation.ts"
+import { type OperatorRequest, outcomeOf } from "../operator-requests.ts"
+
+/** A second execution of these is refused, because the name or the version has changed. */
+const unrepeatable: ReadonlySet<ControlRequest["op"]> = new Set([
+  "service.create",
+  "service.update",
+  "service.remove",
+  "node.update",
+  "config.update",
+  "network.create",
+  "network.remove",
+] as const)
+
+/** A forwarded write that has succeeded gets the same answer when it is sent again, also from the next leader. */
+export class ExecutedOnce implements Checker {
+  readonly name = "executed once"
+  isTested = false
+  readonly #writes = new Map<
+    string,
+    { readonly op: ControlRequest["op"]; readonly sentAt: Instant; hasSucceeded: boolean }
+  >()
+
+  sent({ at, envelope, isFromLeader }: SentMessage): string | undefined {
+    if (envelope.kind === "forward" && unrepeatable.has(envelope.request.op) && !this.#writes.has(envelope.id))
+      this.#writes.set(envelope.id, { op: envelope.request.op, sentAt: at, hasSucceeded: false })
+    if (envelope.kind !== "forwarded" || envelope.outcome.type !== "answered") return undefined
+
+    // After the timeout nobody waits for an answer, so the leader need not remember it.
+    const write = this.#writes.get(envelope.id)
+    if (write === undefined || at - write.sentAt > limits.requestTimeout_ms) return undefined
+
+    const outcome = outcomeOf(write.op, envelope.outcome.answer)
+    const isRepeated = write.hasSucceeded && isFromLeader
+    write.hasSucceeded ||= outcome === "acknowledged"
+    this.isTested ||= isRepeated
+    return isRepeated && outcome === "refused"
+      ? `a forwarded ${write.op} succeeded, and was refused when it arrived again`
+      : undefined
+  }
+}
+
+/** What the operator was told has happened is in some committed state. The other checkers take it from there. */
+export class RequestsTakeEffect implements Checker {
+  readonly name = "requests take effect"
+  readonly #requests: ReadonlyArray<OperatorRequest>
+  readonly #settled = new Set<OperatorRequest>()
+
+  constructor(requests: ReadonlyArray<OperatorRequest>) {
+    this.#requests = requests
+  }
+
+  committed({ after }: CommittedEntry): undefined {
+    const open = this.#requests.filter(({ outcome }) => outcome === "unknown")
+    // In one entry, a request can overwrite another before any state shows it.
+    for (const sent of open) if (open.length > 1 || showsEffect(after, sent.request)) this.#settled.add(sent)
+  }
+
+  engines({ store }: ObservedEngines): string | undefined {
+    for (const sent of this.#requests) {
+      if (sent.outcome !== "acknowledged" || this.#settled.has(sent)) continue
+      if (!showsEffect(store, sent.request)) return `a ${sent.request.op} was acknowledged, but has not taken effect`
+      this.#settled.add(sent)
+    }
+    return undefined
+  }
+}
+
+/** True also for a request whose effect is not known here. */
+function showsEffect(store: Reader, request: ControlRequest): boolean {
+  const specNamed = (name: string) => store.find("services", "name", name)[0]?.Spec
+
+  switch (request.op) {
+    case "service.remove":
+      return specNamed(request.name) === undefined && store.get("services", request.name) === undefined
+    case "node.update": {
+      const node = store.get("nodes", request.name)
+      return node === undefined || node.Spec.Availability === request.spec.Availability
+    }
+    case "service.update": {
+      const service = store.get("services", request.name)
+      if (service === undefined || hasAskedValues(service.Spec, request.spec)) return true
+      // A rollback ignores the spec that comes with it, and an update may fail in the entry that begins it.
+      return service.UpdateStatus?.State.startsWith("rollback") ?? request.rollback
+    }
+    case "stack.deploy":
+      return request.stack.Services.every(
+        (spec) => !versionOf(spec) || versionOf(specNamed(spec.Name)) === versionOf(spec),
+      )
+    default:
+      return true
+  }
+}
+
+function hasAskedValues(stored: ServiceSpec, asked: ServiceSpec): boolean {
+  const replicas = stored.Mode?.Replicated?.Replicas
+  return (
+    (asked.Mode?.Replicated?.Replicas ?? replicas) === replicas &&
+    (asked.TaskTemplate.ForceUpdate ?? 0) === (stored.TaskTemplate.ForceUpdate ?? 0)
+  )
+}
