@@ -6,6 +6,7 @@ import type { ControlRequest } from "../../../../nodes/manager/controlapi/reques
 import { versionOf } from "../../../actions/stacks.ts"
 import type { Checker, CommittedEntry, ObservedEngines, SentMessage } from "../observation.ts"
 import { type OperatorRequest, outcomeOf } from "../operator-requests.ts"
+import { cycle_ms_max } from "../overdue-nodes.ts"
 
 /** A second execution of these is refused, because the name or the version has changed. */
 const unrepeatable: ReadonlySet<ControlRequest["op"]> = new Set([
@@ -50,6 +51,7 @@ export class ExecutedOnce implements Checker {
 export class RequestsTakeEffect implements Checker {
   readonly name = "requests take effect"
   readonly #requests: ReadonlyArray<OperatorRequest>
+  readonly #acknowledgedAt = new Map<OperatorRequest, Instant>()
   readonly #settled = new Set<OperatorRequest>()
 
   constructor(requests: ReadonlyArray<OperatorRequest>) {
@@ -57,16 +59,24 @@ export class RequestsTakeEffect implements Checker {
   }
 
   committed({ after }: CommittedEntry): undefined {
-    const open = this.#requests.filter(({ outcome }) => outcome === "unknown")
     // In one entry, a request can overwrite another before any state shows it.
-    for (const sent of open) if (open.length > 1 || showsEffect(after, sent.request)) this.#settled.add(sent)
+    const open = this.#requests.filter(({ outcome }) => outcome === "unknown")
+    if (open.length > 1) for (const sent of open) this.#settled.add(sent)
+
+    for (const sent of this.#requests)
+      if (!this.#settled.has(sent) && showsEffect(after, sent.request)) this.#settled.add(sent)
   }
 
-  engines({ store }: ObservedEngines): string | undefined {
+  engines({ store, quorumTime }: ObservedEngines): string | undefined {
     for (const sent of this.#requests) {
       if (sent.outcome !== "acknowledged" || this.#settled.has(sent)) continue
-      if (!showsEffect(store, sent.request)) return `a ${sent.request.op} was acknowledged, but has not taken effect`
-      this.#settled.add(sent)
+      const since = this.#acknowledgedAt.get(sent) ?? quorumTime
+      this.#acknowledgedAt.set(sent, since)
+
+      // With slow disks, an answer can come before any manager has applied its entry.
+      if (showsEffect(store, sent.request)) this.#settled.add(sent)
+      else if (quorumTime - since > cycle_ms_max)
+        return `a ${sent.request.op} was acknowledged, but has not taken effect`
     }
     return undefined
   }
