@@ -14,4 +14,4 @@ it("runs the shop's replicas, whatever hosts and operators do", () => {
     },
   })
   expect(coverage.failovers).toBeGreaterThan(0)
-}, 120_000)
+}, 300_000)

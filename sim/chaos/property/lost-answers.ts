@@ -30,10 +30,11 @@ export function withLostAnswers(
     const at = choose(random, managers)
     const cut = { action: { do: "cut", host: "leader", other: at, oneWay: true }, for_ms: 2 * timeout_ms } as const
     const wait_ms = random.chance(0.5) ? step.wait_ms : Math.min(maxWait_ms, Math.max(step.wait_ms, cut.for_ms))
+    const forwarded = { ...action, at }
     if (isRequest)
       return [
         { ...cut, wait_ms: 0 },
-        { ...step, action: { ...action, ...{ at } }, wait_ms },
+        { ...step, action: forwarded, wait_ms },
       ]
 
     // A writer reads first, and that answer has to arrive.

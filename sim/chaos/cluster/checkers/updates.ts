@@ -2,8 +2,10 @@ import { type Instant, minutes, nanosToMillis } from "../../../../core/instant.t
 import { modeOf } from "../../../../core/model/defaults.ts"
 import { isForVolume } from "../../../../core/model/history.ts"
 import type { Service, UpdateState } from "../../../../core/model/service.ts"
+import { stackNameOf } from "../../../../core/model/stack.ts"
 import { isTerminal, stateRank, type Task } from "../../../../core/model/task.ts"
 import type { Applied } from "../../../../core/store/change.ts"
+import type { Reader } from "../../../../core/store/reader.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isAlive, isKept, isLostTo, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
@@ -184,7 +186,7 @@ export class UpdateStatusOnce implements Checker {
   /** Services and images, where a node could not pull the image ahead. Its old task stays, so that update cannot complete. */
   readonly #unpulled = new Set<string>()
 
-  committed({ changes }: CommittedEntry): string | undefined {
+  committed({ changes, after: store }: CommittedEntry): string | undefined {
     for (const { table, after } of changes)
       if (table === "tasks" && after?.Status.Prefetched?.Failure)
         this.#unpulled.add(`${after.ServiceID} ${after.Prefetch?.Image}`)
@@ -192,11 +194,20 @@ export class UpdateStatusOnce implements Checker {
       if (change.table !== "services" || !change.before || !change.after) continue
       const lacksImage = this.#unpulled.has(`${change.id} ${change.after.Spec.TaskTemplate.ContainerSpec?.Image}`)
       this.isTested ||= change.before.UpdateStatus !== undefined
+      if (mayBeResumed(store, change.before, change.after)) continue
       const wrong = judge(change.before, change.after, lacksImage)
       if (wrong) return `the update of ${change.after.Spec.Name} ${wrong}`
     }
     return undefined
   }
+}
+
+/** A user resumes a paused update by sending its spec again, which makes that the previous one too, or with a release. */
+function mayBeResumed(store: Reader, before: Service, { Spec, PreviousSpec }: Service): boolean {
+  if (!before.UpdateStatus?.State.endsWith("paused")) return false
+  const releases = store.find("releases", "stack", stackNameOf(Spec) ?? "")
+  const isReleasing = releases.some(({ Release }) => Release.Outcome?.State === "deploying")
+  return isReleasing || JSON.stringify(PreviousSpec) === JSON.stringify(Spec)
 }
 
 function judge(before: Service, after: Service, lacksImage: boolean): string | undefined {

@@ -50,6 +50,11 @@ it("a broken version is undone", () => {
   )
 })
 
+it("an operator may resume a paused update with the same spec", () => {
+  const again = { do: "scale", service: "shop_api", replicas: 2, wait_ms: 1_000 } as const
+  expect(play({ ...deploy(1), broken: "shop_api" }, again).failure).toBeUndefined()
+})
+
 it("a refused rollback is listed with its reason", () => {
   expect(play(rollBack).steps.join("\n")).toContain("rollback-stack is refused: stack shop has no earlier release")
 })
