@@ -9,7 +9,6 @@ import * as rollback from "../../../../nodes/manager/stacks/rollback.ts"
 import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.ts"
 import * as steps from "../../../../nodes/manager/stacks/take-step.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
-import * as binding from "../../../../scheduler/volumes/binding.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
 import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
 
@@ -89,8 +88,12 @@ describe("crashes at every entry find", () => {
     expect(search("release")).toThrow("the engines run shop_db 2, shop_web 1")
   })
 
-  it("a database that fails over without its volume", () => {
-    vi.spyOn(binding, "boundVolumes").mockReturnValue([])
+  it("a database that loses its volume in the release", () => {
+    const { takeStep } = steps
+    vi.spyOn(steps, "takeStep").mockImplementation((context, step) => {
+      const renamed: typeof step = JSON.parse(JSON.stringify(step).replaceAll("shop_data", "shop_other"))
+      return takeStep(context, step.Action === "update" ? renamed : step)
+    })
     expect(search("release")).toThrow("confirmed rows are lost")
   })
 
