@@ -2,8 +2,10 @@ import { type Instant, minutes, nanosToMillis } from "../../../../core/instant.t
 import { modeOf } from "../../../../core/model/defaults.ts"
 import { isForVolume } from "../../../../core/model/history.ts"
 import type { Service, UpdateState } from "../../../../core/model/service.ts"
+import { stackNameOf } from "../../../../core/model/stack.ts"
 import { isTerminal, stateRank, type Task } from "../../../../core/model/task.ts"
 import type { Applied } from "../../../../core/store/change.ts"
+import type { Reader } from "../../../../core/store/reader.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
 import { describeSlot, isAlive, isKept, isLostTo, isWanted, timeBetween, type Written, writtenAt } from "./tasks.ts"
@@ -24,6 +26,7 @@ interface Rollout {
  */
 export class UpdatePace implements Checker {
   readonly name = "update pace"
+  isTested = false
   readonly #rollouts = new Map<string, Rollout>()
 
   committed(entry: CommittedEntry): string | undefined {
@@ -105,6 +108,7 @@ export class UpdatePace implements Checker {
     for (const [key, { finished }] of rollout.busy)
       if (finished && timeBetween(finished, writtenAt(task, at)) >= delay_ms) rollout.busy.delete(key)
     rollout.busy.set(slot, { taskId: task.ID, finished: undefined })
+    this.isTested ||= config.Parallelism > 0
     if (config.Parallelism === 0 || rollout.busy.size <= config.Parallelism) return undefined
     return `the update of ${service.Spec.Name} is replacing ${rollout.busy.size} slots, ${config.Parallelism} are allowed: ${[...rollout.busy.keys()].join(", ")}`
   }
@@ -132,6 +136,7 @@ const timeout_ms = minutes(1)
  */
 export class StopFirst implements Checker {
   readonly name = "stop first"
+  isTested = false
   readonly #toldAt = new Map<string, Written>()
 
   committed({ at, changes, after }: CommittedEntry): string | undefined {
@@ -150,6 +155,7 @@ export class StopFirst implements Checker {
         continue
       const now = writtenAt(change.after, at)
       for (const other of after.find("tasks", "slot", slotKey(change.after))) {
+        this.isTested ||= other.ID !== change.id
         if (other.ID === change.id || isWanted(other) || !isAlive(other)) continue
         const node = after.get("nodes", other.NodeID ?? "")
         const told = this.#toldAt.get(other.ID) ?? now
@@ -176,21 +182,32 @@ const goesTo: { readonly [From in UpdateState]: ReadonlyArray<UpdateState> } = {
 /** An update acts on its failures once, in the way that its failure action names, and stays as it ended. */
 export class UpdateStatusOnce implements Checker {
   readonly name = "update status"
+  isTested = false
   /** Services and images, where a node could not pull the image ahead. Its old task stays, so that update cannot complete. */
   readonly #unpulled = new Set<string>()
 
-  committed({ changes }: CommittedEntry): string | undefined {
+  committed({ changes, after: store }: CommittedEntry): string | undefined {
     for (const { table, after } of changes)
       if (table === "tasks" && after?.Status.Prefetched?.Failure)
         this.#unpulled.add(`${after.ServiceID} ${after.Prefetch?.Image}`)
     for (const change of changes) {
       if (change.table !== "services" || !change.before || !change.after) continue
       const lacksImage = this.#unpulled.has(`${change.id} ${change.after.Spec.TaskTemplate.ContainerSpec?.Image}`)
+      this.isTested ||= change.before.UpdateStatus !== undefined
+      if (mayBeResumed(store, change.before, change.after)) continue
       const wrong = judge(change.before, change.after, lacksImage)
       if (wrong) return `the update of ${change.after.Spec.Name} ${wrong}`
     }
     return undefined
   }
+}
+
+/** A user resumes a paused update by sending its spec again, which makes that the previous one too, or with a release. */
+function mayBeResumed(store: Reader, before: Service, { Spec, PreviousSpec }: Service): boolean {
+  if (!before.UpdateStatus?.State.endsWith("paused")) return false
+  const releases = store.find("releases", "stack", stackNameOf(Spec) ?? "")
+  const isReleasing = releases.some(({ Release }) => Release.Outcome?.State === "deploying")
+  return isReleasing || JSON.stringify(PreviousSpec) === JSON.stringify(Spec)
 }
 
 function judge(before: Service, after: Service, lacksImage: boolean): string | undefined {
