@@ -40,6 +40,8 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   process.umask(0o077)
   // By default, V8 lets a busy heap grow to four times its live size, and cannot always give that back.
   setFlagsFromString("--heap-growing-percent=100")
+  // Node 20 optimizes functions so early that the compiler costs more than it saves. Later versions lack this flag.
+  if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=1000000")
   const log = makeLog({
     level: config.logLevel,
     format: config.logFormat,
