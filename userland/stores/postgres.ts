@@ -12,6 +12,10 @@ const harmless = /^not simulated: (privileges|the type (json|char|real)|the coll
 
 const systemColumn = /^column .*\b([xc]min|[xc]max|ctid|tableoid)"? does not exist/
 
+/** These have only some of their real columns here. */
+const systemTable = /\b(?:from|join)\s+(?:"?pg_catalog"?\.)?"?(pg_\w+|information_schema)/i
+const undefinedColumn = "42703"
+
 /** Reports what the simulated Postgres only approximates. An election that relied on it would get a wrong verdict. */
 class Strictness implements PostgresObserver {
   readonly #host: LockStoreHost
@@ -36,6 +40,8 @@ class Strictness implements PostgresObserver {
     for (const warning of warnings) if (!harmless.test(warning)) this.refused(warning)
     const [, column] = systemColumn.exec(error?.message ?? "") ?? []
     if (column) this.refused(`the system column ${column}`)
+    const table = error?.code === undefinedColumn && systemTable.exec(sql)?.[1]
+    if (table) this.refused(`some columns of ${table} (${error.message})`)
     if (/\bset_config\s*\((?!\s*'(application_name|search_path|\w+\.\w+)')/i.test(sql)) this.refused("set_config")
 
     // Statements take no time, so a timeout matters only while one waits or a transaction is open.

@@ -3,6 +3,7 @@ import { checkOptionNames } from "../../cluster/arguments.ts"
 import type { FastCheck } from "../property/arbitraries.ts"
 import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
 import { ChaosError, describeShrinking, Search } from "../property/search.ts"
+import type { Failure } from "../suite.ts"
 import { explainElection } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
 import { electionSchedules } from "./schedules.ts"
@@ -47,6 +48,11 @@ const notRepeatable =
   "The failure did not repeat when its schedule was run again. Keep a node's state inside start(), and import " +
   "drydock/sim/async before modules that keep a reference to Date.now or Math.random."
 
+async function failsAgain(spec: ElectionSpec, schedule: ElectionSchedule, known: Failure): Promise<boolean> {
+  const { failure } = await runElection(spec, schedule)
+  return failure?.kind === known.kind && failure.at_ms === known.at_ms
+}
+
 /**
  * Runs your own leader election through many schedules of faults, in virtual time. If a check fails, it shrinks the
  * schedule and rejects with ChaosError. Its first call wraps Node's timers and clocks, as `drydock/sim/async` does.
@@ -78,8 +84,9 @@ export async function assertElection<Message>(
   )
   let counts = noCounts
   let waitsLong = true
+  let mayShrink = true
   const passes = async (schedule: ElectionSchedule): Promise<boolean> => {
-    if (search.isAborted) return true
+    if (search.isAborted || !mayShrink) return true
     try {
       // Shrinking does not wait for a failure that comes much later than the known one.
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
@@ -87,6 +94,11 @@ export async function assertElection<Message>(
       counts = withRun(counts, schedule, outcome)
       // Nodes that never elect anyone would make every run as long as this one.
       if (schedule.origin === "leader") waitsLong = counts.elections > 0 || outcome.failure !== undefined
+
+      // If a module remembers earlier runs, shrinking would end at a failure that only those have caused.
+      if (outcome.failure && search.failed === undefined && !spec.allow?.length) {
+        mayShrink = await failsAgain(spec, schedule, outcome.failure)
+      }
       return search.record(outcome)
     } catch (error) {
       return search.abort(error)
@@ -107,10 +119,9 @@ export async function assertElection<Message>(
   const [schedule] = details.counterexample ?? []
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
-    const heading = describeShrinking(schedule.steps.length, details)
+    const heading = mayShrink ? describeShrinking(schedule.steps.length, details) : `not shrunk (run ${details.numRuns} of fast-check's seed ${details.seed})`
     const report = explainElection(failed.failure, failed, schedule, heading, trace)
-    const { failure } = await runElection(spec, schedule)
-    const repeats = failure?.kind === failed.failure.kind && failure.at_ms === failed.failure.at_ms
+    const repeats = mayShrink && (await failsAgain(spec, schedule, failed.failure))
     throw createError(repeats ? report : `${report}\n\n${notRepeatable}`, schedule, failed)
   }
   const reached = search.conclude(details)

@@ -5,9 +5,9 @@ import net from "node:net"
 import os from "node:os"
 import { socketError } from "../../async/errors.ts"
 import { refuse } from "../../async/sockets.ts"
-import { currentZone } from "../../async/zone.ts"
-import { type Call, NodeProcess, wrapInNodes } from "./process.ts"
+import { type Call, currentNode, type NodeProcess, wrapInNodes } from "./process.ts"
 import { guardRealClients } from "./real-clients.ts"
+import { guardPostgresJs } from "./real-postgres-js.ts"
 import { guardRealSockets, noteOwner } from "./real-sockets.ts"
 import { attachSocket, keepsProcessAlive, setIdleTimeout, storeAddress } from "./socket.ts"
 
@@ -22,8 +22,8 @@ function wrapProperty<Name extends "pid" | "env">(
   Object.defineProperty(process, name, {
     configurable: true,
     get() {
-      const clock = currentZone()?.clock
-      return clock instanceof NodeProcess ? inNode(clock, real) : real
+      const node = currentNode()
+      return node ? inNode(node, real) : real
     },
     set(value) {
       real = value
@@ -54,6 +54,7 @@ function wrapProcess(): void {
     "removeListener",
     "removeAllListeners",
     "listeners",
+    "rawListeners",
     "listenerCount",
   ] as const) {
     wrapInNodes(process, name, ({ node, self, original }, event: string, listener: () => void) => {
@@ -62,13 +63,18 @@ function wrapProcess(): void {
       return result === node.events ? self : result
     })
   }
+  wrapInNodes(process, "emit", ({ node, original }, event: string, ...args: Array<unknown>) =>
+    Object.hasOwn(os.constants.signals, event) ? node.emit(event, ...args) : original(),
+  )
   wrapInNodes(process, "abort", ({ node }) => node.exit("aborts"))
   wrapInNodes(process, "kill", ({ node }, pid: number, signal: string | number = "SIGTERM") => {
     // A module may have read the real ID when it was imported.
     if (pid !== node.pid && pid !== realPid) throw socketError("kill", "ESRCH")
     if (signal === 0) return true
-    if (node.events.listenerCount(String(signal)) === 0) node.exit(`kills itself with ${signal}`)
-    node.enter(() => node.events.emit(String(signal), signal))
+
+    const name = Object.entries(os.constants.signals).find(([, number]) => number === signal)?.[0] ?? String(signal)
+    if (node.events.listenerCount(name) === 0) node.exit(`kills itself with ${name}`)
+    node.enter(() => node.emit(name, name))
     return true
   })
 }
@@ -143,6 +149,7 @@ export function isolateNodes(): void {
     wrapProcess()
     wrapNetwork()
     guardRealSockets()
+    guardPostgresJs()
   }
   syncBuiltinESMExports()
 }

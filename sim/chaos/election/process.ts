@@ -4,10 +4,11 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
 import type { Timeline } from "../../async/timeline.ts"
-import { type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
+import { currentZone, type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
+import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
 import type { Segment, Transmit } from "./socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
@@ -92,7 +93,7 @@ export class NodeProcess implements ZoneClock {
   readonly #held: Array<{ readonly fire: () => void; readonly isTimer: boolean }> = []
   /** Its timers, sockets and writes. Each tells whether it keeps the event loop running. */
   readonly #handles = new Set<{ readonly hasRef: () => boolean }>()
-  #hasGotSigterm = false
+  #isShuttingDown = false
   #isFrozen = false
 
   constructor(host: Host, world: Surroundings, pid: number) {
@@ -128,9 +129,14 @@ export class NodeProcess implements ZoneClock {
     return this.#host.process === this
   }
 
-  /** After SIGTERM, it has nothing left to wait for. Node exits then, without a call of `process.exit`. */
+  /** It shuts down, and has nothing left to wait for. Node exits then, without a call of `process.exit`. */
   get hasDrained(): boolean {
-    return this.#hasGotSigterm && this.#replies.size === 0 && ![...this.#handles].some(({ hasRef }) => hasRef())
+    return this.#isShuttingDown && this.#replies.size === 0 && ![...this.#handles].some(({ hasRef }) => hasRef())
+  }
+
+  /** Until then it runs even without a timer or socket, as it may wait for messages. */
+  exitWhenIdle(): void {
+    this.#isShuttingDown = true
   }
 
   /** Returns a function that ends it. */
@@ -165,9 +171,18 @@ export class NodeProcess implements ZoneClock {
   /** Runs code of the node that has no caller to catch its errors. */
   attempt(act: () => void): void {
     try {
-      this.zone.run(act)
+      this.#run(act)
     } catch (error) {
       this.threw(error)
+    }
+  }
+
+  #run(act: () => void): void {
+    saveExitCode()
+    try {
+      this.zone.run(act)
+    } finally {
+      restoreExitCode(this)
     }
   }
 
@@ -175,7 +190,7 @@ export class NodeProcess implements ZoneClock {
     if (!this.#admitError("uncaughtException", thrown)) return void this.fail(thrown)
     const error = origin === "unhandledRejection" ? asError(thrown) : thrown
     try {
-      this.zone.run(() => {
+      this.#run(() => {
         this.events.emit("uncaughtExceptionMonitor", error, origin)
         this.events.emit("uncaughtException", error, origin)
       })
@@ -209,9 +224,14 @@ export class NodeProcess implements ZoneClock {
   /** Sends SIGTERM. A frozen process gets it when it wakes up. */
   terminate(): void {
     this.enter(() => {
-      this.#hasGotSigterm = true
-      if (!this.events.emit("SIGTERM", "SIGTERM", 15)) this.exit("exits, as it has no listener for SIGTERM")
+      if (!this.emit("SIGTERM", "SIGTERM", 15)) this.exit("exits, as it has no listener for SIGTERM")
     })
+  }
+
+  /** Its `process.emit`. A node may also start its own shutdown with it. */
+  emit(event: string, ...args: Array<unknown>): boolean {
+    if (event === "SIGTERM" || event === "SIGINT") this.exitWhenIdle()
+    return this.events.emit(event, ...args)
   }
 
   /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
@@ -329,6 +349,12 @@ export class NodeProcess implements ZoneClock {
       },
     }
   }
+}
+
+/** The node whose code is running. */
+export function currentNode(): NodeProcess | undefined {
+  const clock = currentZone()?.clock
+  return clock instanceof NodeProcess ? clock : undefined
 }
 
 export interface Call {

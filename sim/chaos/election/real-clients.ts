@@ -1,8 +1,7 @@
 // A client that is connecting or busy queues a node's command, and writes it later from a callback of its own. No socket
 // can tell that write from those of the test, so the clients of the simulated stores are stopped before their queues.
 import { createRequire } from "node:module"
-import { currentZone } from "../../async/zone.ts"
-import { type Call, NodeProcess, wrapInNodes } from "./process.ts"
+import { type Call, currentNode, type NodeProcess, wrapInNodes } from "./process.ts"
 import { isOwnedByNode, noteOwner, refuseUse } from "./real-sockets.ts"
 
 interface ClientClass {
@@ -52,7 +51,7 @@ function guardClass(exported: { default?: unknown }, { name, methods }: ClientCl
   exported.default = new Proxy(Client, {
     construct(...args) {
       const instance = Reflect.construct(...args)
-      if (currentZone()?.clock instanceof NodeProcess) noteOwner(instance)
+      if (currentNode()) noteOwner(instance)
       return instance
     },
   })

@@ -5,8 +5,10 @@ import { unwatchResources, watchResources } from "../../async/resources.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { EventChecks, steady_timeouts } from "./checks.ts"
+import { watchExitCode } from "./exit-code.ts"
 import { isolateNodes } from "./globals.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
+import { currentNode } from "./process.ts"
 import type { ElectionSpec } from "./spec.ts"
 import type { ElectionSchedule, ElectionStep } from "./steps.ts"
 import type { Exchange } from "./traffic.ts"
@@ -77,6 +79,7 @@ class Runner {
     const world = this.#world
     let hasMetLeader: boolean
     watchResources(world.timeline)
+    const unwatchExitCode = watchExitCode(currentNode)
     try {
       // Slow links do not wait for the origin: the first election is the most contested one.
       const others = steps.filter((step) => step.do !== "slow")
@@ -99,6 +102,7 @@ class Runner {
     } finally {
       world.close()
       unwatchResources(world.timeline)
+      unwatchExitCode()
     }
     const { failure, cause, log } = world
     if (cause instanceof CheckMisuse) throw cause

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { always, assertElection, type ElectionSpec, type ElectionStep } from "../../../../sim/chaos/index.ts"
-import { ioredisLease, postgresJsLease, rowLease } from "../../../../testbed/elections.ts"
+import { ioredisLease, pg, postgresJsLease, rowLease, tryLater } from "../../../../testbed/elections.ts"
 
 const schedule = { seed: 1, size: 2, latency_ms: 1, drift: 0, steps: [] }
 
@@ -55,6 +55,19 @@ describe("the report of a failure", () => {
     expect(await report(lease(), { do: "mute", ...fault })).not.toMatch(/shared|^passed/)
   })
 
+  it("is not shrunk to a failure that a module's memory of earlier runs has caused", async () => {
+    const usedIds = new Set<string>()
+    const start: ElectionSpec["start"] = (node) => {
+      const id = crypto.randomUUID()
+      const name = usedIds.has(id) ? "shared" : id
+      usedIds.add(id)
+      return lease(() => name).start(node)
+    }
+    await expect(assertElection(fc, { ...lease(), start, faults: ["mute"] }, { seed: 1 })).rejects.toThrow(
+      /not shrunk.*cannot send.*did not repeat/s,
+    )
+  })
+
   it.each([
     ["mute", "sent +0.902s, never received"],
     ["deafen", "sent +0.902s, received +0.903s, reply never read"],
@@ -83,6 +96,14 @@ describe("the report of a failure", () => {
       expect(message).not.toContain("secret")
     })
   })
+})
+
+it("a column that only real system tables have is not simulated, and is no failure of the election", async () => {
+  const start: ElectionSpec["start"] = () => {
+    new pg.Pool({ host: "db.invalid", user: "app" }).query("select oid from pg_database").catch(tryLater)
+    return () => ({ leads: false })
+  }
+  expect(await report({ ...rowLease(), start })).toMatch(/^not simulated: some columns of pg_database/)
 })
 
 describe("the check stability", () => {

@@ -232,16 +232,48 @@ describe("a node that uses a client of the test ends the test, and the client st
     })
   })
 
-  it.each([3, 4] as const)("postgres.js %d that is connected sends nothing", async (version) => {
-    const server = net.createServer()
-    const received = record(server, answerPostgres)
-    const sql = postgresJs[version]({ host, port: await listen(server), user: "app", max: 1, fetch_types: false })
-    await sql.unsafe("by the test")
-    await expect(play(() => sql.unsafe("by a node"), { store: "postgres" })).rejects.toThrow(
-      /no node opened|wall clock/,
-    )
-    await sql.end({ timeout: 0 })
-    expect(received()).not.toContain("by a node")
+  describe.each([3, 4] as const)("postgres.js %d", (version) => {
+    async function create(isPaused: boolean) {
+      const server = net.createServer({ pauseOnConnect: isPaused })
+      const accepted = once(server, "connection")
+      const received = record(server, answerPostgres)
+      const sql = postgresJs[version]({ host, port: await listen(server), user: "app", max: 1, fetch_types: false })
+      onTestFinished(() => sql.end({ timeout: 0 }))
+      return { sql, received, resume: () => void accepted.then(([socket]) => socket.resume()) }
+    }
+
+    it.each(["is connected", "is busy", "waits for its handshake", "has not connected yet"])("that %s", async (state) => {
+      const { sql, received, resume } = await create(state === "waits for its handshake")
+      const first = state === "has not connected yet" ? undefined : sql.unsafe("first").execute()
+      if (state === "is connected" || state === "is busy") await first
+      const reserved = state === "is busy" ? await sql.reserve() : undefined
+
+      await expect(play(() => sql.unsafe("by a node"), { store: "postgres" })).rejects.toThrow(refusal)
+      resume()
+      reserved?.release()
+      await first
+      await sql.unsafe("by the test")
+      expect(received()).toContain("by the test")
+      expect(received()).not.toContain("by a node")
+    })
+
+    it.each(["begin", "reserve"])("that gets a node's %s while it waits for its handshake", async (how) => {
+      const { sql, received, resume } = await create(true)
+      const first = sql.unsafe("first").execute()
+      let hasConnection = false
+      const main = async () => {
+        if (how === "begin") return sql.begin((inside) => inside.unsafe("by a node"))
+        const reserved = await sql.reserve()
+        hasConnection = true
+        return reserved.unsafe("by a node")
+      }
+      await play(main, { store: "postgres" }).catch(tryLater)
+      resume()
+      await first
+      if (how === "reserve") await eventually("the node gets its connection", () => hasConnection)
+      await sql.end({ timeout: 0.05 })
+      expect(received()).not.toMatch(/begin|by a node/)
+    })
   })
 
   it("a query that a node has left waiting in a pool gets no connection of the test", async () => {

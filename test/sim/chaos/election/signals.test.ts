@@ -42,11 +42,34 @@ describe("a node that is stopped", () => {
     ["when its listener sends the signal again", onSigterm(() => [connect(), process.kill(process.pid)]), 10],
     ["after its last timer", onSigterm(() => Promise.resolve().then(() => setTimeout(ignore, 40))), 50],
     ["after its last write", onSigterm(({ disk }) => disk.set("key", 1)), 11],
+    ["after a timer that follows setImmediate", onSigterm(() => setImmediate(() => setTimeout(ignore, 40))), 50],
     ["despite what it has unreferenced", onSigterm(() => [setInterval(ignore, 50).unref(), connect().unref()]), 10],
     ["by force if a timer goes on", onSigterm(() => setInterval(ignore, 50)), 210],
     ["by force if a socket stays open", onSigterm(connect), 210],
   ])("ends %s, and starts again", async (_, main, end_ms) => {
     expect(await downtimes(main, stop)).toEqual([[end_ms, end_ms + 30]])
+  })
+
+  const setExitCode = () => Reflect.set(process, "exitCode", 3)
+
+  it.each<[string, (shutDown: () => void) => unknown]>([
+    ["process.emit", () => process.emit("SIGTERM")],
+    ["process.kill", () => process.kill(process.pid)],
+    ["the signal's number", () => process.kill(process.pid, 15)],
+    ["process.exitCode", (shutDown) => [setExitCode(), shutDown()]],
+    ["process.exitCode in a promise", (shutDown) => Promise.resolve().then(setExitCode).then(shutDown)],
+  ])("by itself, with %s, is restarted and leaves the test's exit code alone", async (_, begin) => {
+    const { exitCode } = process
+    function main({ disk }: ElectionNode): void {
+      if (disk.get("has run")) return
+      void disk.set("has run", true)
+      const work = setInterval(ignore, 50)
+      const shutDown = () => setTimeout(() => clearInterval(work), 5)
+      process.on("SIGTERM", shutDown)
+      setTimeout(() => begin(shutDown), 20)
+    }
+    expect(await downtimes(main)).toEqual([[25, 125]])
+    expect(process.exitCode).toBe(exitCode)
   })
 
   it("is killed without seeing the signal if it stays frozen", async () => {

@@ -1,0 +1,49 @@
+// postgres.js queues commands like the clients in real-clients.ts. But it is an ES module whose clients are closures, so
+// there is no class to look up. Its queries are promises, which V8 shows to a hook, and each leads back to its client.
+import { promiseHooks } from "node:v8"
+import { currentNode, wrapInNodes } from "./process.ts"
+import { isOwnedByNode, noteOwner, refuseUse } from "./real-sockets.ts"
+
+interface Query {
+  /** Version 3 has one for each client. */
+  readonly canceller?: object | null
+  /** Version 4 has one `options` for each client. */
+  readonly handler?: { readonly options?: object }
+}
+
+/** What all queries of a client share, also in its transactions. Those of a connection's handshake have none. */
+const clientOf = ({ canceller, handler }: Query): object | undefined => canceller ?? handler?.options
+
+const seen = new WeakSet<object>()
+
+function guardQueryClass(promise: Promise<unknown>): void {
+  const prototype: object = Object.getPrototypeOf(promise)
+  if (prototype === Promise.prototype || seen.has(prototype)) return
+  seen.add(prototype)
+  if (!["handle", "execute", "cursor", "describe"].every((method) => Object.hasOwn(prototype, method))) return
+
+  // Every way to run a query calls this. A refused one never settles.
+  wrapInNodes(prototype, "handle", ({ node, self, original }) => {
+    const client = clientOf(self as Query)
+    if (client === undefined || isOwnedByNode(client)) return original()
+    return void refuseUse(node, "a postgres.js client that no node created")
+  })
+}
+
+/** A client is a function, which is assigned this property when it is created. Its transactions are not. */
+const clientProperty = "largeObject"
+
+function noteNewClient(this: { unsafe?: (text: string) => Query }, value: unknown): void {
+  Object.defineProperty(this, clientProperty, { value, configurable: true, enumerable: true, writable: true })
+  if (currentNode() === undefined || typeof this.unsafe !== "function") return
+
+  // A query is not sent unless it is awaited.
+  const client = clientOf(this.unsafe(""))
+  if (client) noteOwner(client)
+}
+
+/** The hook stays: a node's transaction may get its connection, and create its first query, after the run. */
+export function guardPostgresJs(): void {
+  Object.defineProperty(Function.prototype, clientProperty, { configurable: true, set: noteNewClient })
+  promiseHooks.onInit(guardQueryClass)
+}
