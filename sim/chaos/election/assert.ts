@@ -119,7 +119,9 @@ export async function assertElection<Message>(
   const [schedule] = details.counterexample ?? []
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
-    const heading = mayShrink ? describeShrinking(schedule.steps.length, details) : `not shrunk (run ${details.numRuns} of fast-check's seed ${details.seed})`
+    const heading = mayShrink
+      ? describeShrinking(schedule.steps.length, details)
+      : `not shrunk (run ${details.numRuns} of fast-check's seed ${details.seed})`
     const report = explainElection(failed.failure, failed, schedule, heading, trace)
     const repeats = mayShrink && (await failsAgain(spec, schedule, failed.failure))
     throw createError(repeats ? report : `${report}\n\n${notRepeatable}`, schedule, failed)

@@ -242,20 +242,23 @@ describe("a node that uses a client of the test ends the test, and the client st
       return { sql, received, resume: () => void accepted.then(([socket]) => socket.resume()) }
     }
 
-    it.each(["is connected", "is busy", "waits for its handshake", "has not connected yet"])("that %s", async (state) => {
-      const { sql, received, resume } = await create(state === "waits for its handshake")
-      const first = state === "has not connected yet" ? undefined : sql.unsafe("first").execute()
-      if (state === "is connected" || state === "is busy") await first
-      const reserved = state === "is busy" ? await sql.reserve() : undefined
+    it.each(["is connected", "is busy", "waits for its handshake", "has not connected yet"])(
+      "that %s",
+      async (state) => {
+        const { sql, received, resume } = await create(state === "waits for its handshake")
+        const first = state === "has not connected yet" ? undefined : sql.unsafe("first").execute()
+        if (state === "is connected" || state === "is busy") await first
+        const reserved = state === "is busy" ? await sql.reserve() : undefined
 
-      await expect(play(() => sql.unsafe("by a node"), { store: "postgres" })).rejects.toThrow(refusal)
-      resume()
-      reserved?.release()
-      await first
-      await sql.unsafe("by the test")
-      expect(received()).toContain("by the test")
-      expect(received()).not.toContain("by a node")
-    })
+        await expect(play(() => sql.unsafe("by a node"), { store: "postgres" })).rejects.toThrow(refusal)
+        resume()
+        reserved?.release()
+        await first
+        await sql.unsafe("by the test")
+        expect(received()).toContain("by the test")
+        expect(received()).not.toContain("by a node")
+      },
+    )
 
     it.each(["begin", "reserve"])("that gets a node's %s while it waits for its handshake", async (how) => {
       const { sql, received, resume } = await create(true)
