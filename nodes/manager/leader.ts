@@ -115,6 +115,8 @@ export class Leader {
   readonly #portion: Portion
   #cycle: Cycle | undefined
   #isFirstCycle = true
+  /** Inherited records of requests have another leader's timestamps. If its clock was behind, they seem to have expired. */
+  #keepsRecordsUntil: Instant = Number.NEGATIVE_INFINITY
   #hasBegun = false
   #hasFailed = false
   #notBefore: Instant
@@ -275,6 +277,7 @@ export class Leader {
       if (founding) bootstrap(tx, founding, random)
       yield* this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false
+      if (tx.count("requests") > 0) this.#keepsRecordsUntil = now + limits.requestRecord_ms
     }
 
     const group = (): ConsensusGroup => groupOf(raft.status())
@@ -293,7 +296,7 @@ export class Leader {
     yield* this.#controlPlane.turn(now, tx)
     yield* this.#releases.observe(tx, now)
     if (tx.steps.length > 0) {
-      deleteExpiredRecords(tx)
+      if (now >= this.#keepsRecordsUntil) deleteExpiredRecords(tx)
       yield* this.#history.write(tx)
     }
     return yield* entriesOf(raft.store, yield* tx.collectChanges(), tx.steps.slice(0, requested))

@@ -2,6 +2,7 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { envOf } from "../../../../machine/engine/container.ts"
 import { type ClusterScheduleOptions, type ClusterStep, clusterSchedules } from "../../../../sim/chaos/index.ts"
+import { Cluster } from "../../../../sim/index.ts"
 import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
 
 function versionsAfter(...steps: ReadonlyArray<ClusterStep>): string {
@@ -62,4 +63,24 @@ it("a refused rollback is listed with its reason", () => {
 it("a misspelt stack or service is an error", () => {
   expect(() => play({ ...rollBack, stack: "shpo" })).toThrow("names the stack shpo")
   expect(() => play({ ...deploy(1), broken: "web" })).toThrow("names the service web")
+})
+
+it("a new leader whose clock is an hour ahead does not execute a forwarded write again", () => {
+  const cluster = new Cluster({ seed: 1, managers: 3, workers: 0 })
+  const leader = cluster.leader() ?? ""
+  const followers = cluster.world.managers.map(({ name }) => name).filter((name) => name !== leader)
+  const [asker = "", successor = ""] = followers
+  cluster.act({ do: "clock", host: successor, step_ms: 3_600_000 })
+  for (const host of [leader, successor]) cluster.act({ do: "cut", host, other: asker, oneWay: true })
+
+  // Without a name, each execution would create another service.
+  const spec = { Name: "", TaskTemplate: { ContainerSpec: { Image: "nginx" } } }
+  cluster.apply({ type: "request", host: asker, request: { op: "service.create", spec } })
+  cluster.run(100)
+  cluster.act({ do: "transfer" })
+  cluster.runUntil(() => cluster.leader() === successor)
+  cluster.run(200)
+  cluster.heal()
+  cluster.run(10_000)
+  expect(cluster.world.bestStore()?.count("services")).toBe(1)
 })
