@@ -49,6 +49,8 @@ export class Tasks {
   #isShuttingDown = false
   /** When the managers were recovered, as the last leader has said. */
   #restoredAt: number | undefined
+  /** Until a leader has sent assignments to this process, it cannot rule out a recovery. */
+  #hasHeardLeader = false
 
   constructor(options: TasksOptions) {
     this.#options = options
@@ -119,11 +121,12 @@ export class Tasks {
   replaceAll({ assign, keepsTasks, restoredAt }: AssignmentMessage): void {
     if (!keepsTasks) this.#removeExcept(assign, restoredAt !== this.#restoredAt)
     this.#restoredAt = restoredAt
+    this.#hasHeardLeader = true
   }
 
   /** The node leaves its swarm, which is also the first step of undoing a recovery. */
   removeAll(): void {
-    this.#removeExcept([], this.#restoredAt !== undefined)
+    this.#removeExcept([], this.#restoredAt !== undefined || !this.#hasHeardLeader)
   }
 
   #removeExcept(assignments: ReadonlyArray<Assignment>, keepsVolumes: boolean): void {

@@ -63,6 +63,16 @@ describe("undoing a recovery brings back the anonymous volumes", () => {
     expect(read()).toEqual(["1", "2", "3"])
   })
 
+  it("of the recovered manager, if it leaves after a restart and before it has a leader", () => {
+    const { cluster, undo, read } = notes(withMount, [])
+    cluster.init("manager1", { forceNewCluster: true })
+    cluster.run(seconds(30))
+    cluster.crash("manager1")
+    cluster.start("manager1")
+    undo()
+    expect(read()).toEqual(["1", "2", "3"])
+  })
+
   it("of tasks that the recovered manager has replaced", () => {
     const { cluster, undo, read } = notes()
     cluster.init("manager1", { forceNewCluster: true })
