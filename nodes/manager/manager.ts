@@ -142,6 +142,11 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#state.membership.isManager(this.store, peer)
   }
 
+  /** Whether this manager leads, and places tasks on that node last. For observers. */
+  isOverdue(nodeId: string): boolean {
+    return this.#state.leader?.dispatcher.isOverdue(this.#state.now, nodeId) ?? false
+  }
+
   isRemoved(nodeId: string, certified?: Peer): boolean {
     return this.#state.membership.isRemoved(this.store, nodeId, certified)
   }
