@@ -102,10 +102,22 @@ function lastRelease({ world }: Cluster) {
   return store && releasesOf(store, "shop").at(-1)?.Release
 }
 
+/** Several times what a run needs. */
+const entries_max = 600
+
+/** A scheduler that replaces a task in every entry would take very long to reach a timeout in virtual time. */
+function run(cluster: Cluster, span_ms: number): void {
+  const end = cluster.now + span_ms
+  while (cluster.now < end) {
+    cluster.run(250)
+    if (committedIndex(cluster) > entries_max) throw new Error("the leader does not stop writing")
+  }
+}
+
 /** Waits until this release, or the one that undoes it, is good. */
 function awaitRelease(cluster: Cluster, number: number): void {
   const end = cluster.now + 300_000
-  for (; cluster.now < end; cluster.run(250)) {
+  for (; cluster.now < end; run(cluster, 250)) {
     const last = lastRelease(cluster)
     if (last && last.Number >= number && last.Outcome?.State === "good") return
   }
@@ -148,11 +160,12 @@ function query(cluster: Cluster, sql: string): ReadonlyArray<string> {
 export function runWithCrash(change: Change, { host, entry }: CrashPoint): number {
   const { cluster, index, number } = begin(change)
   cluster.runUntil(() => committedIndex(cluster) >= index + entry)
+  if (committedIndex(cluster) !== index + entry) throw new Error(`the run has passed entry ${entry} without a stop`)
   const beforeCrash = confirmedOrders(cluster)
   if (beforeCrash.length === 0) throw new Error("the shop has taken no order")
 
   cluster.crash(host)
-  cluster.run(down_ms)
+  run(cluster, down_ms)
   cluster.start(host)
   awaitRelease(cluster, number)
   cluster.converge({ allowRollback: true })

@@ -1,15 +1,18 @@
 import { describe, expect, it } from "vitest"
 import { hasAllSeeds } from "../../../support/runs.ts"
-import { crashPoints, hosts, runWithCrash } from "./crash-points.ts"
+import { type CrashPoint, crashPoints, hosts, runWithCrash } from "./crash-points.ts"
 
 /** The tier "seeds" runs every point. The others run each nth, which is odd so that it meets all hosts. */
 const stride = hasAllSeeds ? 1 : 25
 
 describe.each(["release", "rollback"] as const)("a %s with a migration, a database and two replicas", (change) => {
+  let all: ReadonlyArray<CrashPoint> | undefined
+
   it.each(hosts)(
     "ends wholly on one release, with its rows, at whichever entry %s crashes",
     (host) => {
-      const points = crashPoints(change).filter((point, i) => point.host === host && i % stride === 0)
+      all ??= crashPoints(change)
+      const points = all.filter((point, i) => point.host === host && i % stride === 0)
       expect(points.length).toBeGreaterThan(0)
 
       const before = process.cpuUsage()

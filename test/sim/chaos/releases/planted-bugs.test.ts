@@ -9,6 +9,7 @@ import * as rollback from "../../../../nodes/manager/stacks/rollback.ts"
 import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.ts"
 import * as steps from "../../../../nodes/manager/stacks/take-step.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
+import * as binding from "../../../../scheduler/volumes/binding.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
 import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
 
@@ -95,6 +96,11 @@ describe("crashes at every entry find", () => {
       return takeStep(context, step.Action === "update" ? renamed : step)
     })
     expect(search("release")).toThrow("confirmed rows are lost")
+  })
+
+  it("a database that is placed away from its volume again and again", () => {
+    vi.spyOn(binding, "boundVolumes").mockReturnValue([])
+    expect(search("release")).toThrow("the leader does not stop writing")
   })
 
   it("a rollback that runs a migration again", () => {
