@@ -240,6 +240,54 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
     right: "if (Restores !== undefined)",
     wrong: "if (false)",
   },
+  {
+    name: "an automatic rollback keeps added services",
+    file: "nodes/manager/stacks/release.ts",
+    right: "stateOf(tx, stack, []), { prune: true })",
+    wrong: "stateOf(tx, stack, []), {})",
+  },
+  {
+    name: "an automatic rollback goes back too far",
+    file: "nodes/manager/stacks/undo.ts",
+    right: "earlier.findLast(isGood)",
+    wrong: "earlier.find(isGood)",
+  },
+  {
+    name: "a deploy skips changes that restart no task",
+    file: "nodes/manager/stacks/plan-services.ts",
+    right: "Action: Changes.length > 0 ?",
+    wrong: "Action: Changes.some(({ restarts }) => restarts) ?",
+  },
+  {
+    name: "a release is good once no service is undecided",
+    file: "nodes/manager/stacks/outcomes.ts",
+    right: "failures.length + undecided.length === 0",
+    wrong: "undecided.length === 0",
+  },
+  {
+    name: "the record of a request expires too early",
+    file: "nodes/manager/requests.ts",
+    right: "< limits.requestRecord_ms)",
+    wrong: "< limits.requestRecord_ms / 1000)",
+  },
+  {
+    name: "a waiting request is not sent to the next leader",
+    file: "nodes/manager/request-forwarder.ts",
+    right: "for (const [id, waiting] of this.#waiting) this.#unsent.set(id, waiting)",
+    wrong: "",
+  },
+  {
+    name: "a removed task that had no node is never deleted",
+    file: "scheduler/orchestrator/reaper.ts",
+    right: 'task.DesiredState === "remove" && isDead(task)',
+    wrong: 'task.DesiredState === "remove" && isTerminal(task.Status.State)',
+  },
+  {
+    name: "a spec is deleted while old tasks use it",
+    file: "scheduler/orchestrator/reaper.ts",
+    right: 'if (tx.find("tasks", "spec", id).length === 0) tx.delete',
+    wrong: "tx.delete",
+  },
   // Agent
   {
     name: "an unhealthy container is left running",

@@ -1,5 +1,5 @@
 // The final checks for a user's stack. It is not mended first, and may have reasons of its own never to come to rest.
-import { seconds } from "../../../core/instant.ts"
+import { nanosToMillis, seconds } from "../../../core/instant.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
@@ -20,7 +20,7 @@ import { describeMembership, isMembershipSettled } from "../cluster/settle-membe
 import type { RunUntil } from "../property/target.ts"
 import { isHeldByData, judgedServices, missingReplica } from "./missing.ts"
 import { mixedVersions, unfinishedRelease } from "./releases.ts"
-import { awaitScene, endedByItself, hasLongDelays, type Scene } from "./scene.ts"
+import { awaitScene, delay_ms_max, endedByItself, hasLongDelays, type Scene } from "./scene.ts"
 
 /** Longer than a heartbeat's timeout. */
 const quiet_ms = seconds(20)
@@ -93,14 +93,16 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
 
 /** Removed tasks leave the store, and their containers leave the engines. */
 function leftover(world: World, { store, alive }: Scene): string | undefined {
-  const dead = [...store.all("tasks")].find((task) => task.DesiredState === "remove" && isTerminal(task.Status.State))
+  const hasEnded = ({ Status, NodeID }: Task): boolean => isTerminal(Status.State) || NodeID === undefined
+  const dead = [...store.all("tasks")].find((task) => task.DesiredState === "remove" && hasEnded(task))
   if (dead) return `task ${dead.ID} was removed and has ended, but is never deleted`
 
   for (const nodeId of [...alive].filter((id) => store.get("nodes", id)?.Status.State === "ready")) {
     for (const { Name, Request } of world.host(nodeId)?.engine.containers() ?? []) {
       const { "com.docker.swarm.task.id": taskId, "com.docker.swarm.node.id": owner } = Request.labels
       if (!taskId || owner !== nodeId) continue
-      if (!store.get("services", Request.labels["com.docker.swarm.service.id"] ?? ""))
+      const mayStopLate = nanosToMillis(Request.spec.ContainerSpec?.StopGracePeriod ?? 0) > delay_ms_max
+      if (!mayStopLate && !store.get("services", Request.labels["com.docker.swarm.service.id"] ?? ""))
         return `${hostOf(store, nodeId)} keeps the container ${Name} of a removed service`
       if (!store.get("tasks", taskId)) return `${hostOf(store, nodeId)} keeps the container ${Name} of a deleted task`
     }

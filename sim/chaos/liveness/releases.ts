@@ -1,6 +1,7 @@
 // What has to become of the operator's releases once all faults have ended.
 import type { Service } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
 import { isBroken, versionIn, versionOf } from "../../actions/stacks.ts"
 import type { World } from "../../cluster/world.ts"
 import { isWanted } from "../cluster/checkers/tasks.ts"
@@ -42,6 +43,13 @@ export function unfinishedRelease(
     if (Release.Outcome?.State === "deploying" && services.every((service) => runsWell(scene, service)))
       return `${title} runs, but has no outcome`
 
+    // Only a running job may hold it up.
+    if (
+      Release.Outcome?.Undo?.State === "pending" &&
+      services.every((service) => !runsOnce(store, service) && !service.JobStatus)
+    )
+      return `${title} has failed, and has not been undone`
+
     const previous = records.find((other) => other.Release.Number === Release.Number - 1)
     if (previous?.Release.Outcome?.State === "good" && mustBeUndone(world, scene, record, requests))
       return `${title} is broken, and has not been undone`
@@ -66,17 +74,24 @@ function runsWell({ store, running, restless }: Scene, { ID, Spec, Hold }: Servi
 function mustBeUndone(
   world: World,
   scene: Scene,
-  { Services }: ReleaseRecord,
+  { Services, Release }: ReleaseRecord,
   requests: ReadonlyArray<OperatorRequest>,
 ): boolean {
   const broken = Services.find(isBroken)
   if (!broken?.Mode?.Replicated || (broken.UpdateConfig?.FailureAction ?? "rollback") !== "rollback") return false
 
+  // If its nodes were cut off, the leader may have learned of the crashes only after the monitoring period.
+  if (Release.Outcome?.State === "failed later") return false
+
   // After a later change of the stack, only the operator can say what should run.
   const last = requests.findLast(
     ({ request, outcome }) => outcome !== "refused" && request.op !== "node.update",
   )?.request
-  if (last?.op !== "stack.deploy" || !last.undo || versionOf(last.stack.Services[0]) !== versionOf(broken)) return false
+  // A repeated deploy changes nothing, so it has nothing to undo.
+  const first = requests.find(
+    ({ request }) => request.op === "stack.deploy" && versionOf(request.stack.Services[0]) === versionOf(broken),
+  )?.request
+  if (last !== first || last?.op !== "stack.deploy" || !last.undo) return false
 
   return containersOf(world, scene, broken.Name).some(
     ({ State, Request }) => State.ExitCode === 1 && versionIn(Request.spec.ContainerSpec?.Env) === versionOf(broken),

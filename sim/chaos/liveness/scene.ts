@@ -22,7 +22,7 @@ export interface Scene {
 export const endedByItself = ({ Status }: Task): boolean => ["complete", "failed", "rejected"].includes(Status.State)
 
 /** A run does not sit out longer delays than this. */
-const delay_ms_max = minutes(2)
+export const delay_ms_max = minutes(2)
 
 /** For how long its own settings may hold up the replacement of one task. */
 function delayOf({ Spec, PreviousSpec = Spec }: Service): Millis {

@@ -8,7 +8,8 @@ import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import { withLostAnswers } from "./lost-answers.ts"
-import { operatorDraws, withTimeForDeploys } from "./operator-steps.ts"
+import { operatorDraws } from "./operator-steps.ts"
+import { drawReleaseHistory } from "./release-histories.ts"
 import type { ClusterAction, ClusterSchedule, ClusterStep } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 
@@ -79,7 +80,10 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     ending: clusterEnding,
   }
   const lasts = faults.includes("partial-partition") && managers.length > 2 && !changes && random.chance(0.15)
-  const steps = drawSteps(random, source, random.range(1, maxSteps) - Number(lasts))
+  const isOfReleases = faults.includes("deploy") && maxSteps > 2 && random.chance(0.4)
+  const steps = isOfReleases
+    ? drawReleaseHistory(random, source, maxSteps - Number(lasts))
+    : drawSteps(random, source, random.range(1, maxSteps) - Number(lasts))
   if (lasts) steps.push({ action: { do: "partial-partition", ...drawPartition(random, managers) }, wait_ms: 0 })
 
   const seed = random.int(1_000_000)
@@ -99,6 +103,5 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
 
-  const paced = withTimeForDeploys(random, steps, maxWait_ms, maxSteps)
-  return { settings, steps: withLostAnswers(random, paced, source, managers, maxSteps) }
+  return { settings, steps: withLostAnswers(random, steps, source, managers, maxSteps) }
 }

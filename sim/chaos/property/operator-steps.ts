@@ -1,5 +1,4 @@
 // Steps that change what the user has deployed. They are drawn before the setup runs, so they select by number.
-import type { Millis } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Random } from "../../../core/random.ts"
 import { nth } from "../../actions/cluster-row.ts"
@@ -8,8 +7,6 @@ import { baseRelease } from "../../actions/stacks.ts"
 import type { Action } from "../../actions/table.ts"
 import type { World } from "../../cluster/world.ts"
 import { choose } from "./draw-steps.ts"
-import type { Step } from "./player.ts"
-import type { ClusterAction } from "./schedule.ts"
 
 /** Whether a stack, service or container is given as "#0", "#1" and so on. */
 export const isNumbered = (name: string | undefined): name is `#${number}` => /^#\d+$/.test(name ?? "")
@@ -45,15 +42,7 @@ export function operatorDraws(
     kill: () => ({ do: choose(random, ["exit", "exit", "oom", "unhealthy"]), container: `#${random.int(60)}` }),
   }
   const allowed = faults.flatMap((kind) => draws[kind] ?? [])
-  if (allowed.length === 0) return []
-
-  // A rollback has a choice only after several releases, so some runs have little else.
-  const releases = faults
-    .filter((kind) => kind === "deploy" || kind === "rollback-stack")
-    .flatMap((kind) => draws[kind] ?? [])
-  if (releases.length > 0 && random.chance(0.25))
-    return [choose(random, allowed), ...Array.from({ length: 12 }, () => choose(random, releases))]
-  return Array.from({ length: random.range(3, 12) }, () => choose(random, allowed))
+  return allowed.length === 0 ? [] : Array.from({ length: random.range(3, 12) }, () => choose(random, allowed))
 }
 
 /** All releases of a run are of one stack, and each deploy has a version of its own. */
@@ -80,22 +69,6 @@ function releaseDraws(
     return { do: "rollback-stack", stack, ...(random.chance(0.25) && { to: random.range(1, version + 1) }) }
   }
   return { deploy, "rollback-stack": rollBack }
-}
-
-/** Gives some deploys the time to finish. Otherwise each would be replaced before it is good. */
-export function withTimeForDeploys(
-  random: Random,
-  steps: ReadonlyArray<Step<ClusterAction>>,
-  maxWait_ms: Millis,
-  maxSteps: number,
-): ReadonlyArray<Step<ClusterAction>> {
-  let room = maxSteps - steps.length
-  return steps.flatMap((step) => {
-    if (step.action.do !== "deploy-stack" || step === steps.at(-1) || !random.chance(0.4)) return step
-    const slow = { ...step, wait_ms: maxWait_ms }
-    // No single wait may be longer, so a harmless step adds a second one.
-    return room-- > 0 ? [slow, { action: { do: "read", host: "leader" }, wait_ms: maxWait_ms }] : slow
-  })
 }
 
 const select = (names: ReadonlyArray<string>, name: string): string =>

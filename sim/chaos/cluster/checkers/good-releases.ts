@@ -1,8 +1,9 @@
 import type { ServiceSpec } from "../../../../core/model/service.ts"
-import type { Reader } from "../../../../core/store/reader.ts"
 import { versionIn, versionOf } from "../../../actions/stacks.ts"
 import type { World } from "../../../cluster/world.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
+
+const keyOf = (spec: ServiceSpec): string => `${spec.Name} ${versionOf(spec)}`
 
 /** The leader calls a deploy good only after the engines have started each replica in its version. */
 export class GoodReleasesRan implements Checker {
@@ -10,6 +11,8 @@ export class GoodReleasesRan implements Checker {
   readonly #world: World
   /** The IDs of the containers that have started, by "service version". */
   readonly #started = new Map<string, Set<string>>()
+  /** The fewest replicas that a service has had in a version, by the same key. Scaling down leaves less to start. */
+  readonly #fewest = new Map<string, number>()
 
   constructor(world: World) {
     this.#world = world
@@ -19,10 +22,16 @@ export class GoodReleasesRan implements Checker {
     // A container is removed only after an entry has said so, so none is missed.
     if ([...store.all("releases")].some(({ Services }) => Services.some(versionOf))) this.#readEngines()
 
+    for (const { table, after } of changes) {
+      if (table !== "services" || after === undefined) continue
+      // This entry may have both a scaling and the next release.
+      for (const spec of [after.Spec, after.PreviousSpec ?? after.Spec]) this.#noteReplicas(spec)
+    }
+
     for (const { table, before, after } of changes) {
       if (table !== "releases" || after?.Release.Action !== "deploy") continue
       if (after.Release.Outcome?.State !== "good" || before?.Release.Outcome?.State === "good") continue
-      const [missing] = after.Services.filter(versionOf).flatMap((spec) => this.#missingReplicas(store, spec) ?? [])
+      const [missing] = after.Services.filter(versionOf).flatMap((spec) => this.#missingReplicas(spec) ?? [])
       if (missing) return `release ${after.Release.Number} of ${after.Stack} counts as good, but ${missing}`
     }
     return undefined
@@ -36,12 +45,14 @@ export class GoodReleasesRan implements Checker {
     }
   }
 
-  #missingReplicas(store: Reader, released: ServiceSpec): string | undefined {
-    // It may have been scaled down meanwhile, and this entry may already have the next release.
-    const [service] = store.find("services", "name", released.Name)
-    const specs = [released, service?.Spec, service?.PreviousSpec ?? released]
-    const wanted = Math.min(...specs.map((spec) => spec?.Mode?.Replicated?.Replicas ?? 0))
-    const started = this.#started.get(`${released.Name} ${versionOf(released)}`)?.size ?? 0
+  #noteReplicas(spec: ServiceSpec): void {
+    const replicas = spec.Mode?.Replicated?.Replicas ?? 0
+    this.#fewest.set(keyOf(spec), Math.min(replicas, this.#fewest.get(keyOf(spec)) ?? replicas))
+  }
+
+  #missingReplicas(released: ServiceSpec): string | undefined {
+    const wanted = this.#fewest.get(keyOf(released)) ?? 0
+    const started = this.#started.get(keyOf(released))?.size ?? 0
     return started < wanted
       ? `only ${started} of ${wanted} containers of ${released.Name} have started in its version`
       : undefined

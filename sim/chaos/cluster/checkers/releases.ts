@@ -47,14 +47,22 @@ export class ReleasesAsRequested implements Checker {
       this.#releases.set(after.ID, after)
       if (before === undefined && after.Release.Action !== "found") created.push(after)
     }
-    if (this.#requests.length === 0) return undefined
 
-    for (const record of created) {
+    for (const record of created.filter(({ Stack }) => this.#isReleasedBySteps(Stack))) {
       const wrong = record.Release.Action === "deploy" ? this.#judgeDeploy(record) : this.#judgeRollback(record)
       const problem = wrong ?? (record === created.at(-1) ? this.#judgeServices(store, record) : undefined)
       if (problem) return `release ${record.Release.Number} of ${record.Stack} ${problem}`
     }
     return undefined
+  }
+
+  /** A user's setup or checks may also make releases, and their requests are not known here. */
+  #isReleasedBySteps(stack: string): boolean {
+    return this.#requests.some(({ request }) =>
+      request.op === "stack.deploy"
+        ? request.stack.Name === stack
+        : request.op === "stack.rollback" && request.name === stack,
+    )
   }
 
   #count(key: string): number {
@@ -67,8 +75,8 @@ export class ReleasesAsRequested implements Checker {
     const deploys = this.#requests.flatMap(({ request, outcome }) =>
       request.op === "stack.deploy" && request.stack.Name === Stack ? { ...request, outcome } : [],
     )
-    // A step `request` may deploy only a part of the stack.
-    if (!deploys.every(({ stack }) => stack.Services.every(versionOf))) return undefined
+    // Only `deploy-stack` gives versions. Other deploys may have only a part of the stack.
+    if (!Services.some(versionOf) || !deploys.every(({ stack }) => stack.Services.every(versionOf))) return undefined
 
     const has = describeStack(Services)
     const asked = deploys.filter(({ stack, outcome }) => outcome !== "refused" && describeStack(stack.Services) === has)
@@ -132,7 +140,8 @@ function judgeUndo(services: Specs, target: ReleaseRecord, earlier: ReadonlyArra
   const failed = earlier.at(-1)?.Services ?? []
   const isChanged = (spec: ServiceSpec): boolean =>
     !target.Services.some((good) => describeVersion(good) === describeVersion(spec))
-  const changed = new Set(failed.filter(isChanged).map(({ Name }) => Name))
+  const dropped = target.Services.filter(({ Name }) => !failed.some((spec) => spec.Name === Name))
+  const changed = new Set([...failed.filter(isChanged), ...dropped].map(({ Name }) => Name))
   const [has, had] = [services, target.Services].map((specs) =>
     describeVersions(specs.filter(({ Name }) => changed.has(Name))),
   )

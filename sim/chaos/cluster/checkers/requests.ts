@@ -1,5 +1,6 @@
 import type { Instant } from "../../../../core/instant.ts"
 import { limits } from "../../../../core/limits.ts"
+import { replicasOf } from "../../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../../core/model/service.ts"
 import type { Reader } from "../../../../core/store/reader.ts"
 import type { ControlRequest } from "../../../../nodes/manager/controlapi/request.ts"
@@ -100,9 +101,10 @@ function showsEffect(store: Reader, request: ControlRequest): boolean {
       return service.UpdateStatus?.State.startsWith("rollback") ?? request.rollback
     }
     case "stack.deploy":
-      return request.stack.Services.every(
-        (spec) => !versionOf(spec) || versionOf(specNamed(spec.Name)) === versionOf(spec),
-      )
+      return request.stack.Services.filter(versionOf).every((asked) => {
+        const stored = specNamed(asked.Name)
+        return stored && versionOf(stored) === versionOf(asked) && replicasOf(stored) === replicasOf(asked)
+      })
     default:
       return true
   }

@@ -194,6 +194,8 @@ export class UpdateStatusOnce implements Checker {
       if (change.table !== "services" || !change.before || !change.after) continue
       const lacksImage = this.#unpulled.has(`${change.id} ${change.after.Spec.TaskTemplate.ContainerSpec?.Image}`)
       this.isTested ||= change.before.UpdateStatus !== undefined
+      // While a service waits for others, its status shows how they fare.
+      if (change.before.Hold || change.after.Hold) continue
       if (mayBeResumed(store, change.before, change.after)) continue
       const wrong = judge(change.before, change.after, lacksImage)
       if (wrong) return `the update of ${change.after.Spec.Name} ${wrong}`
