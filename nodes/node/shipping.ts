@@ -8,7 +8,7 @@ import type { Envelope } from "../protocol/envelope.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import type { Done, ShippingContext } from "../shipping/host.ts"
-import { type ImageLoader, startLoader } from "../shipping/image-loader.ts"
+import { type ImageLoader, type OwnManager, startLoader } from "../shipping/image-loader.ts"
 import { ImageServer } from "../shipping/image-server.ts"
 import { type ImageSweeper, startSweeper } from "../shipping/image-sweeper.ts"
 import type { ControlClient } from "./control-client.ts"
@@ -109,7 +109,11 @@ export class NodeShipping {
 
     this.#startSweeper()
     this.#sweeper?.pulling(command.image)
-    this.#loader ??= startLoader(this.#context, () => this.#managers())
+    this.#loader ??= startLoader(
+      this.#context,
+      () => this.#managers(),
+      () => this.#ownManager(),
+    )
     this.#loader.pull(command.image, command.reload ?? false, (answer) =>
       this.#node.engineEvent(
         Result.isSuccess(answer)
@@ -139,6 +143,11 @@ export class NodeShipping {
   put(image: string, hash: string, packed: Uint8Array, done: Done<null>): void {
     if (this.#server) this.#server.put(image, hash, packed, done)
     else done(Result.fail(noManager))
+  }
+
+  #ownManager(): OwnManager | undefined {
+    const { identity } = this.#node
+    return identity && this.#server && { nodeId: identity.nodeId, server: this.#server }
   }
 
   /** The node's own manager needs no network, and the leader is known to be up. */

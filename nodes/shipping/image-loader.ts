@@ -3,12 +3,21 @@ import type { ImagePart, ShippedImage } from "../../core/model/shipped-image.ts"
 import { fileHeader, padding } from "../../core/tar/tar.ts"
 import { type Chunk, Fetcher, fetchWindow, type Sources } from "./fetcher.ts"
 import type { Done, EngineImages, ImageLoad, ShippingContext } from "./host.ts"
+import type { ImageServer } from "./image-server.ts"
 import { archiveEnd, blobPath } from "./load-archive.ts"
 import { attempt, call, type Routine, Routines } from "./routine.ts"
 
 /** Longer than an election or a manager's restart. */
 const retry_ms = 30_000
 const remembered_max = 1_000
+/** A load waits this long for its node's manager to copy a chunk. That manager's disk may hang. */
+const ownCopy_ms = 10_000
+
+/** The manager on the loader's node. */
+export interface OwnManager {
+  readonly nodeId: string
+  readonly server: Pick<ImageServer, "obtain">
+}
 
 /** An agent's pull of shipped images: streams the layers that its engine lacks from the managers into `docker load`. */
 export class ImageLoader {
@@ -17,6 +26,7 @@ export class ImageLoader {
   readonly #free: ShippingContext["free"]
   readonly #routines: Routines
   readonly #sources: Sources
+  readonly #findOwnManager: () => OwnManager | undefined
   /** Who waits for each pull in progress. */
   readonly #pulls = new Map<string, Array<Done<void>>>()
   /** Images are loaded one at a time, which bounds memory and fetches a common base once. The first has its turn. */
@@ -24,8 +34,11 @@ export class ImageLoader {
   /** Images whose last load had every layer. A task that keeps failing for another reason must not reload them. */
   readonly #whole = new Set<string>()
   #load: ImageLoad | undefined
+  /** The node's own manager could not supply a chunk of this load. */
+  #hasOwnFailed = false
 
-  constructor(context: ShippingContext, managers: Sources["managers"]) {
+  constructor(context: ShippingContext, managers: Sources["managers"], findOwnManager: () => OwnManager | undefined) {
+    this.#findOwnManager = findOwnManager
     this.#images = context.images
     this.#free = context.free
     this.#routines = new Routines(context)
@@ -86,6 +99,7 @@ export class ImageLoader {
   *#loadFrom(image: ShippedImage, firstLayer: number): Routine<void> {
     const load = this.#images.load(image.Name)
     this.#load = load
+    this.#hasOwnFailed = false
     try {
       // An image can have the same layer twice.
       const parts = new Map([image.Config, ...image.Layers.slice(firstLayer)].map((part) => [part.Digest, part]))
@@ -104,12 +118,27 @@ export class ImageLoader {
     yield* write(load, fileHeader(blobPath(part), part.Size))
     const requested: Array<Routine<Chunk>> = []
     for (const chunk of part.Chunks) {
-      requested.push(this.#routines.fork(this.fetcher.fetch({ image, chunk }, this.#sources)))
+      requested.push(this.#routines.fork(this.#fetchChunk(image, chunk)))
       const oldest = requested.length === fetchWindow && requested.shift()
       if (oldest) yield* this.#writeChunk(load, yield* oldest)
     }
     for (const rest of requested) yield* this.#writeChunk(load, yield* rest)
     yield* write(load, padding(part.Size))
+  }
+
+  /** A manager loads its own copy, also while it is still making it, so that no chunk crosses the network twice. */
+  *#fetchChunk(image: string, chunk: string): Routine<Chunk> {
+    const own = this.#findOwnManager()
+    if (own && !this.#hasOwnFailed) {
+      const isHere = yield* this.#routines.within<boolean>(ownCopy_ms, (deliver) =>
+        own.server.obtain(image, chunk, (answer) => deliver(Result.isSuccess(answer) && answer.success)),
+      )
+      const sources = { managers: () => [own.nodeId], retry_ms: 0 }
+      const fetched = isHere && (yield* attempt(this.fetcher.fetch({ image, chunk }, sources)))
+      if (fetched && Result.isSuccess(fetched)) return fetched.success
+      this.#hasOwnFailed = true
+    }
+    return yield* this.fetcher.fetch({ image, chunk }, this.#sources)
   }
 
   *#writeChunk(load: ImageLoad, { content }: Chunk): Routine<void> {

@@ -65,6 +65,10 @@ export class ImageServer {
     this.#answer(this.replica.find(image, hash), done)
   }
 
+  obtain(image: string, hash: string, done: Done<boolean>): void {
+    this.#answer(this.replica.obtain(image, hash), done)
+  }
+
   serve(from: Peer, request: Fetch): void {
     this.#routines.run(this.#serve(from, request))
   }

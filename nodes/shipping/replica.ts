@@ -45,6 +45,8 @@ export class Replica {
   /** The images that are known to be complete, so that a step does not look at all chunks. */
   readonly #complete = new Set<string>()
   readonly #setbacks = new Map<string, Setback>()
+  /** By chunk: who waits for each copy in progress. */
+  readonly #copies = new Map<string, Array<Done<void>>>()
   #needsScan = true
   #needsSweep = true
   #isTending = false
@@ -109,6 +111,16 @@ export class Replica {
     const sources = { managers: () => this.#holdersOf(image), retry_ms: retry_ms_min }
     const fetched = yield* attempt(this.fetcher.fetch({ image, chunk }, sources))
     return Result.isSuccess(fetched) ? fetched.success.packed : null
+  }
+
+  /** Copies a chunk ahead of its turn, unless it is here. False: no manager is known to have it. */
+  *obtain(image: string, chunk: string): Routine<boolean> {
+    if (this.chunks.hashes.has(chunk)) return true
+    if (this.#holdersOf(image).length === 0) return false
+    yield* this.#copyOnce(image, chunk, retry_ms_min)
+    this.#needsSweep ||= this.#manager.store().get("images", image) === undefined
+    this.wake()
+    return true
   }
 
   /** An error of the disk may pass, and no other manager may have the chunk. */
@@ -206,7 +218,7 @@ export class Replica {
   *#copySome({ ID, Image }: ImageRecord): Routine<void> {
     const missing = new Set(chunksOf(Image).filter((hash) => !this.chunks.hashes.has(hash)))
     const delay_ms = Math.min(retry_ms_max, 2 * (this.#setbacks.get(ID)?.delay_ms ?? retry_ms_min / 2))
-    const copies = [...missing].slice(0, fetchWindow).map((hash) => this.#routines.fork(this.#copy(ID, hash, delay_ms)))
+    const copies = [...missing].slice(0, fetchWindow).map((hash) => this.#copyOnce(ID, hash, delay_ms))
     this.#setbacks.delete(ID)
     for (const copy of copies) {
       const copied = yield* attempt(copy)
@@ -217,6 +229,19 @@ export class Replica {
     if (this.#manager.store().get("images", ID) !== undefined) return
     this.#setbacks.delete(ID)
     this.#needsSweep = true
+  }
+
+  /** Starts to copy a chunk, or joins the copy in progress. */
+  #copyOnce(image: string, chunk: string, delay_ms: Millis): Routine<void> {
+    return call((done) => {
+      const waiting = this.#copies.get(chunk) ?? []
+      this.#copies.set(chunk, waiting)
+      if (waiting.push(done) > 1) return
+      this.#routines.run(this.#copy(image, chunk, delay_ms), (answer) => {
+        this.#copies.delete(chunk)
+        for (const waiter of waiting) waiter(answer)
+      })
+    })
   }
 
   /** Each new attempt waits longer, in case the link is slow. It must not keep other images waiting for long. */

@@ -111,6 +111,33 @@ describe("an upload", () => {
   })
 })
 
+describe("a manager that is still copying an image", () => {
+  /** Releases an image for manager3, which has a slow link. Returns the hashes that the others have served since. */
+  async function loadOnStraggler(shop: Shop): Promise<ReadonlyArray<string>> {
+    const others = ["manager1", "manager2"]
+    for (const other of others) shop.cluster.setLink(other, "manager3", { latency: 100 })
+    await shop.build(`page${filler(20)}`)
+    const { image } = await shop.ship()
+    const reads = others.map((other) => vi.spyOn(shop.host(other).chunks, "get"))
+    shop.release(webSpec(image, "manager3"))
+    await shop.cluster.untilConverged()
+    expect(shop.host("manager3").engine.image(image)).toBeDefined()
+    return reads.flatMap(({ mock }) => mock.calls.flat())
+  }
+
+  it("loads it without fetching a chunk twice", async () => {
+    const served = await loadOnStraggler(new Shop(3, 0))
+    expect(served.length).toBeGreaterThan(10)
+    expect(served).toEqual([...new Set(served)])
+  })
+
+  it("loads it from the others if it cannot read its own copy", async () => {
+    const shop = new Shop(3, 0)
+    vi.spyOn(shop.host("manager3").unreadableChunks, "has").mockReturnValue(true)
+    await loadOnStraggler(shop)
+  })
+})
+
 describe("without the laptop", () => {
   it("a late node and a rollback after a prune get their layers, though the first manager is lost", async () => {
     const shop = new Shop()
