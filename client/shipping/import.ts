@@ -1,8 +1,9 @@
 import type { Platform } from "../../core/model/node.ts"
 import type { ImportRequest } from "../../nodes/protocol/shipping.ts"
-import { CliError, isNotFound } from "../errors.ts"
+import { CliError, ConnectionError, isNotFound } from "../errors.ts"
 import { objectsOf } from "../stream.ts"
 import { type ShipOptions, type ShipProgress, type Shipped, shipImage } from "./ship.ts"
+import { retrying } from "./upload.ts"
 
 /** A line of the response to POST /drydock/images/import. The last one has the result or an error. */
 export type ImportMessage =
@@ -24,21 +25,30 @@ export async function importImage(
     ...(platform && { Platform: platform }),
   }
 
-  let shipped: Shipped | undefined
-  try {
+  const request = async (): Promise<Shipped> => {
+    let shipped: Shipped | undefined
     const response = manager.stream("/drydock/images/import", { method: "POST", body, signal })
     for await (const message of objectsOf<ImportMessage>(response)) {
       if ("error" in message) throw new CliError(message.error)
       if ("progress" in message) options.onProgress?.(message.progress)
       if ("shipped" in message) shipped = message.shipped
     }
+    signal.throwIfAborted()
+    if (shipped === undefined) throw new ConnectionError("it stopped reading the image")
+    return shipped
+  }
+
+  try {
+    return await request()
   } catch (error) {
     // Managers before 0.7.0 lack the route, and so do simulated ones.
     if (isNotFound(error)) return shipImage(manager, reference, options)
-    throw error
+    if (!(error instanceof ConnectionError)) throw error
   }
 
-  signal.throwIfAborted()
-  if (shipped === undefined) throw new CliError(`the manager stopped reading the image of ${name}: deploy again`)
-  return shipped
+  // The link may have dropped, or the daemon restarts. No other manager's engine has the image.
+  return retrying(signal, request).catch((error: unknown) => {
+    if (!(error instanceof ConnectionError)) throw error
+    throw new ConnectionError(`lost the manager that has the image of ${name}: ${error.fact}`, ". Deploy again")
+  })
 }

@@ -17,7 +17,13 @@ import { filesImage } from "../../client/shipping/source.ts"
 import { file } from "../../core/files/entry.ts"
 import { type ImagePart, isChunkHash } from "../../core/model/shipped-image.ts"
 import { filePieces, pack } from "../../core/tar/tar.ts"
-import { EngineLoad, layersOf, removeUnused, shippedNames } from "../../nodes/daemon/shipping/engine-images.ts"
+import {
+  EngineLoad,
+  layersOf,
+  removeUnused,
+  shippedNames,
+  similarLayers,
+} from "../../nodes/daemon/shipping/engine-images.ts"
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
 import { startCountingProxy } from "../../testbed/counting-proxy.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
@@ -141,6 +147,13 @@ describe.skipIf(missingDockerd() !== undefined)(
       expect(await docker("images")).not.toMatch(/127.0.0.1|drydock-build/)
     })
 
+    it("a load finds the layers of the engine's own build, also beside an earlier version", async () => {
+      const engine = engineWith("classic")
+      await pagesOf(await ship("classic", "earlier"))
+      const { image } = await ship("classic", "later")
+      expect(await similarLayers(engine, image)).toContainEqual(await layersOf(engine, "web"))
+    })
+
     it("an import is refused where an upload is, and reports bad input", async () => {
       const options = { manager: manager(), stack: "shop", name: "web" }
       const worker = httpEngine(`unix://${fleet.cluster.nodes[1]?.socketPath}`, "test")
@@ -149,6 +162,19 @@ describe.skipIf(missingDockerd() !== undefined)(
       await expect(manager().post("/drydock/images/import", fromPage)).rejects.toMatchObject({ status: 403 })
       await expect(importImage("", options)).rejects.toThrow("needs an Image")
       await expect(importImage("absent", options)).rejects.toThrow("No such image")
+    })
+
+    it("an import is repeated when its connection breaks", async () => {
+      let attempts = 0
+      const stream: Engine["stream"] = async function* (path, options) {
+        attempts++
+        for await (const chunk of manager().stream(path, options)) {
+          if (attempts === 1) throw new ConnectionError("lost")
+          yield chunk
+        }
+      }
+      const { image } = await importImage("busybox", { manager: { ...manager(), stream }, stack: "shop", name: "cut" })
+      expect([image, attempts]).toEqual([expect.stringContaining("/shop/cut:"), 2])
     })
 
     it("an import ends when its client leaves, also while the engine hangs", async () => {

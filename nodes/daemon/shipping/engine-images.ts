@@ -29,8 +29,13 @@ export async function layersOf(engine: UnixAddress, image: string): Promise<Read
   }
 }
 
-/** The diff IDs of the image's latest versions or, if the engine has none, of its newest images. */
+/** The diff IDs of the image itself if the engine has built it, or else of its latest versions, or of the newest images. */
 export async function similarLayers(engine: UnixAddress, image: string): Promise<ReadonlyArray<ReadonlyArray<string>>> {
+  // In the classic store, an image's ID is the digest of its config, and so is a shipped image's tag. A build in
+  // containerd's store would not help: its archives are compressed, and a load needs the plain ones (see `layersOf`).
+  const built = await layersOf(engine, `sha256:${image.slice(image.lastIndexOf(":") + 1)}`)
+  if (built) return [built]
+
   const list = async (filters?: object) =>
     (await send(engine, { path: "/images/json", query: { filters } })).body as ReadonlyArray<{ readonly Id: string }>
   const relatives = await list({ reference: [repositoryOf(image)] })

@@ -25,6 +25,13 @@ it("several frames are decompressed wherever their stream is cut", async () => {
   expect(await unpacked(...Array.from(stream, (byte) => Buffer.of(byte)))).toBe(text + text)
 })
 
+it("a window may have up to 128 MiB", async () => {
+  // RFC 8878, section 3.1.1.1.2.
+  const withWindow = (log: number) => frame.map((byte, index) => (index === 5 ? (log - 10) << 3 : byte))
+  expect(await unpacked(withWindow(27))).toBe(text)
+  await expect(unpacked(withWindow(28))).rejects.toThrow("needs a window of more than 128 MiB")
+})
+
 it("a stream that is cut short or damaged anywhere is refused", async () => {
   for (let at = 1; at < frame.length; at++) {
     await expect(unpacked(frame.subarray(0, at))).rejects.toThrow("cannot decompress")
