@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { statusText_max, type TaskStatus } from "../../core/model/task.ts"
+import { stateRank } from "../../core/model/task-state.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { AgentMessage, TaskReport } from "../protocol/dispatcher.ts"
 import type { AgentTiming } from "./timing.ts"
@@ -27,6 +28,8 @@ export class StatusReporter {
   #sentAt: Instant | undefined
   /** The tasks whose containers are being created or started. */
   readonly #starting = new Set<string>()
+  /** Whether a task has ended since the last batch. Its replacement waits for that report. */
+  #hasEnded = false
 
   constructor(timing: AgentTiming) {
     this.#timing = timing
@@ -36,6 +39,7 @@ export class StatusReporter {
     this.#news.set(taskId, fitting(status))
     if (status.State === "preparing" || status.State === "starting") this.#starting.add(taskId)
     else this.#starting.delete(taskId)
+    this.#hasEnded ||= stateRank(status.State) > stateRank("running")
   }
 
   /** Whether a status of the task is not confirmed yet. */
@@ -83,12 +87,13 @@ export class StatusReporter {
   get #nextAt(): Instant {
     if (this.#sentAt === undefined) return 0
     const { gather, gatherWhileStarting = gather } = this.#timing
-    return this.#sentAt + (this.#starting.size >= manyTasks ? gatherWhileStarting : gather)
+    return this.#sentAt + (this.#starting.size >= manyTasks && !this.#hasEnded ? gatherWhileStarting : gather)
   }
 
   #newBatch(now: Instant): Batch | undefined {
     if (this.#news.size === 0 || now < this.#nextAt) return undefined
     this.#sentAt = now
+    this.#hasEnded = false
     const reports: Array<TaskReport> = []
     let room: number = limits.statusTextPerBatch
     for (const [taskId, status] of this.#news) {

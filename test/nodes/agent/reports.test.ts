@@ -41,6 +41,15 @@ describe("the reports of an agent", () => {
     expect(sent(reports, 1_200)).toEqual(["t1 running", "t2 running"])
   })
 
+  it("tell of a crash after 100 ms, however many tasks start", () => {
+    const reports = new StatusReporter(defaultAgentTiming)
+    for (let task = 1; task <= 6; task++) reports.put(`t${task}`, status("starting"))
+    sent(reports, 1_000)
+    reports.confirmed(1)
+    reports.put("t7", status("failed"))
+    expect(sent(reports, 1_100)).toEqual(["t7 failed"])
+  })
+
   it("wait for the batch before to be confirmed, however long that takes", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     reports.put("t1", status("preparing"))
