@@ -298,8 +298,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "statuses are dropped with their session",
     file: "nodes/agent/status-reporter.ts",
-    right: "this.#nextAt = 0",
-    wrong: "this.#nextAt = 0; this.#news.clear()",
+    right: "this.#sentAt = undefined",
+    wrong: "this.#sentAt = undefined; this.#news.clear()",
   },
   {
     name: "a confirmation drops newer statuses too",
