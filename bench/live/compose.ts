@@ -8,6 +8,7 @@ import { promisify } from "node:util"
 import { startDockerd } from "../../testbed/dockerd.ts"
 import { row } from "../daemons/measure.ts"
 import { summary } from "../samples.ts"
+import { usualEnv } from "./environment.ts"
 import { exitWhenInterrupted } from "./interrupted.ts"
 
 const pairs = 5
@@ -31,9 +32,7 @@ try {
     join(dockerd.folder, "compose.yaml"),
     JSON.stringify({ name: "bench", services: Object.fromEntries(services) }),
   )
-  // With this variable, which few users have, Node 20 parses all its root certificates before it runs any script.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env
-  const options = { cwd: dockerd.folder, env: { ...env, DOCKER_HOST: `unix://${dockerd.socketPath}` } }
+  const options = { cwd: dockerd.folder, env: { ...usualEnv, DOCKER_HOST: `unix://${dockerd.socketPath}` } }
   const runs: Array<{ readonly tool: string; readonly phase: string; readonly ms: number }> = []
   for (let pair = 0; pair <= pairs; pair++)
     for (const [tool, ...first] of pair % 2 === 0 ? tools : tools.toReversed())

@@ -9,6 +9,7 @@ import { onFourEngines } from "../daemons/beside-docker.ts"
 import { row } from "../daemons/measure.ts"
 import { ratio, type Samples, summary } from "../samples.ts"
 import { drydock, type Subject, swarm } from "./compare/subject.ts"
+import { usualEnv } from "./environment.ts"
 import { readOptions } from "./options.ts"
 
 const { services, rounds } = readOptions(process.argv.slice(2), { services: 50, rounds: 7 })
@@ -29,7 +30,7 @@ const versions = { "a new stack": 1, "the same again": 1, "all services changed"
 
 /** The times of the whole command, in milliseconds, for each of `versions`. */
 async function measure(subject: Subject, program: string, ...first: Array<string>): Promise<ReadonlyArray<Samples>> {
-  const env = { ...process.env, DOCKER_HOST: `unix://${subject.members[0]?.socketPath}` }
+  const env = { ...usualEnv, DOCKER_HOST: `unix://${subject.members[0]?.socketPath}` }
   const args = [...first, "stack", "deploy", "--detach=true", "--resolve-image", "never", "-c", "-"]
   const series = Object.values(versions).map((version) => ({ version, times: [] as number[] }))
   try {

@@ -18,6 +18,7 @@ import { within } from "../../testbed/lan.ts"
 import { main } from "../../testbed/node-process.ts"
 import { privateRegistry, registryUsers } from "../../testbed/setups/private-registry.ts"
 import { ratio, type Samples, summary } from "../samples.ts"
+import { usualEnv } from "./environment.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 import { copyPrograms } from "./real-programs.ts"
@@ -80,7 +81,7 @@ function makeProject(as: Subject, fleet: Fleet, laptop: Dockerd, link: CountingP
   const at = (DOCKER_HOST: string, program: string, ...args: Array<string>) =>
     run(...within(fleet.outside.namespace, program, args), {
       cwd,
-      env: { ...process.env, DOCKER_HOST, DOCKER_CONFIG: cwd },
+      env: { ...usualEnv, DOCKER_HOST, DOCKER_CONFIG: cwd },
     })
 
   const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text)
