@@ -383,7 +383,7 @@ export class Cluster extends Simulation {
     this.act({ do: "unhealthy", ...this.#container(task) })
   }
 
-  /** A host's engine stops responding, until `startEngine`. Its containers keep running. */
+  /** A host's engine stops responding, until `startEngine`. Its containers stay up, but their programs stand still. */
   hangEngine(name: HostName): void {
     this.act({ do: "engine-hangs", host: this.host(name).name })
   }
