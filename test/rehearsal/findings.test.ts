@@ -25,13 +25,13 @@ describe("every rule", () => {
   it("is listed in the manual, under its severity", async () => {
     const sections = severities.map((severity) => {
       const own = rules.filter((rule) => rule.severity === severity)
-      const rows = own.map(({ id, page }) => `| \`${id}\` | ${page.title} | ${page.remedy} |`)
-      return [`## ${severity}`, "", "| ID | Finding | Fix |", "|---|---|---|", ...rows, ""].join("\n")
+      const rows = own.map(({ id, page }) => `- \`${id}\`: ${page.title}`)
+      return [`## ${severity}`, "", ...rows, ""].join("\n")
     })
     const head = `# Findings
 
-What [a rehearsal](rehearsal.md) can find, by its usual severity. \`drydock rehearse --explain ID\` describes the cause, and
-prints an example.
+What [a rehearsal](rehearsal.md) can find, by its usual severity. \`drydock rehearse --explain ID\` describes the cause and the fix,
+and prints an example.
 `
     await expect([head, ...sections].join("\n")).toMatchFileSnapshot("../../docs/findings.md")
   })
