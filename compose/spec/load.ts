@@ -331,7 +331,7 @@ const attempt = <T>(work: () => T): Result.Result<T, ReadonlyArray<ComposeError>
   }
 }
 
-/** Loads a project like `docker compose`. */
+/** Loads a project like `docker compose`. It merges the files first, where `docker stack` decodes each before merging. */
 export const loadProject = (input: ProjectInput): Result.Result<LoadedProject, ReadonlyArray<ComposeError>> =>
   attempt(() => load(input))
 

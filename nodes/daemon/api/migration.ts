@@ -38,7 +38,10 @@ interface MigrationRouteOptions {
   readonly description: () => NodeDescription
 }
 
-/** What `drydock migrate` needs of a host. PUT /drydock/handovers replaces all of them, and answers once the kernel has them. */
+/**
+ * What `drydock migrate` needs of a host. PUT /drydock/handovers replaces all of them, and answers once the kernel has them.
+ * Their rules precede the engine's, and affect only new connections.
+ */
 export const migrationRoutes = ({
   config,
   nodeName,

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { parseScript, playScript, type Script, showError, writeScript } from "../../../raft/testing/index.ts"
 
 const folder = fileURLToPath(new URL(".", import.meta.url))
+/** `DRYDOCK_GOLDEN=rewrite` writes the output into all scripts. Check the diff against the paper. */
 const rewrites = process.env.DRYDOCK_GOLDEN === "rewrite"
 const files = readdirSync(folder).filter((name) => name.endsWith(".txt"))
 
