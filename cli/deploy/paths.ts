@@ -68,10 +68,13 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
   const updated = deployed.filter(({ Name }) => selected.includes(descope(stack, Name)))
   const volumes = facts.volumes.filter(({ Policy }) => Policy !== "per-node").map(({ Name }) => Name)
   const written = facts.volumes.flatMap(({ Origin }) => (Origin?.Kind === "path" ? Origin.Path : []))
+  // A release that could not pull its image has left the record of a volume, but nothing on a node.
+  const created = volumes.filter((name) => !facts.volumes.some(({ Name, IsNew }) => IsNew && Name === name))
   const known = {
     flagged,
     lastAnswers: facts.lastAnswers,
     volumes: [...volumes, ...written],
+    created: [...created, ...written],
     remembered: rememberedPaths(loaded, [...deployed, ...updated]),
   }
   const open: Array<PathRefusal> = []
@@ -89,7 +92,7 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
   const lostVolumes = lostSeedVolumes(uploads, stack, facts)
   const contents = new Map(
     mapPaths(loaded, uploads, refusals, (path) => {
-      if (path.treatment === "seed" && !lostVolumes.has(path.name)) checkSeed(path, stack, volumes)
+      if (path.treatment === "seed" && !lostVolumes.has(path.name)) checkSeed(path, stack, created)
       return [path.name, contentsOf(loaded, path, all, umasks)] as const
     }),
   )

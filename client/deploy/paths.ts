@@ -59,6 +59,8 @@ export interface PathFacts {
   readonly lastAnswers?: Readonly<Record<string, string>>
   /** The cluster's volumes with data, also those that a removed stack has left. */
   readonly volumes?: ReadonlyArray<string>
+  /** Those of them that a container has created, so that a seed would not fill them. */
+  readonly created?: ReadonlyArray<string>
 }
 
 type FoundPath = Omit<ProjectPath, "treatment" | "by" | "withIgnored">
@@ -108,7 +110,7 @@ export function mapPaths<P extends Pick<ProjectPath, "name" | "binds">, A>(
 
 export function decidePaths(
   loaded: DeployableProject,
-  { flagged, remembered, lastAnswers = {}, volumes = [] }: PathFacts,
+  { flagged, remembered, lastAnswers = {}, volumes = [], created = [] }: PathFacts,
   refusals: Array<PathRefusal>,
 ): ReadonlyArray<ProjectPath> {
   const own = loaded.binds.filter(({ isOfProject }) => isOfProject)
@@ -136,7 +138,7 @@ export function decidePaths(
     const undone = byUndoneAnswer(
       path,
       lastAnswers[path.name],
-      volumes.includes(scope(loaded.project.name, pathKey(path.name))),
+      created.includes(scope(loaded.project.name, pathKey(path.name))),
     )
     if (undone) return undone
 

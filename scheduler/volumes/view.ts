@@ -40,6 +40,8 @@ export interface ShownVolume {
   readonly IsUnconfirmed?: true
   /** Its home has no volume of that name, or another one. */
   readonly IsMissing?: true
+  /** The scheduler has chosen its home, but no container is known to have created it. */
+  readonly IsNew?: true
   /** Its services are removed or have no tasks. */
   readonly IsIdle?: true
   readonly WithoutData?: ReadonlyArray<WithoutData>
@@ -104,6 +106,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     Status: move ? describeMove(move, record) : describeRest(reader, record) || (left[0]?.Message ?? ""),
     ...(record.Unconfirmed && { IsUnconfirmed: true }),
     ...(record.Missing && { IsMissing: true }),
+    ...(record.NewBy === "scheduler" && { IsNew: true }),
     ...(Home && users.every(({ tasks }) => tasks.length === 0) && { IsIdle: true }),
     ...(left.length > 0 && { WithoutData: left }),
     ...(Import && {

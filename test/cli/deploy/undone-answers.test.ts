@@ -60,4 +60,21 @@ describe("after a rollback, a deploy", () => {
     await shop.deploys()
     expect(shop.shell("app", `cat ${file}`)).toBe(rows)
   })
+
+  it.each([
+    ["by its memory", []],
+    ["by the same flag", ["--path", "./data=seed"]],
+  ])("seeds a volume that no container has created, %s", async (_, flags) => {
+    const shop = new Checkout()
+    const db = { ...sleeper, volumes: ["./data:/data"] }
+    shop.save({ app: sleeper })
+    await shop.deploys()
+    shop.write("data/rows", "local\n")
+    shop.save({ app: sleeper, db: { ...db, image: "alpine:missing" } })
+    await shop.deploys(4, "--timeout", "1m", "--path", "./data=seed")
+
+    shop.save({ app: sleeper, db })
+    expect(await shop.deploys(0, ...flags)).toContain("starts as a copy")
+    expect(shop.shell("db", "cat /data/rows")).toBe("local")
+  })
 })
