@@ -1,5 +1,6 @@
 import { describeNeed } from "../../core/model/carried/needs.ts"
 import { type Constraint, nodeMatches } from "../placement/constraint.ts"
+import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import type { Request } from "../placement/request.ts"
@@ -41,7 +42,9 @@ export function detailOf(filter: string, request: Request, info: NodeInfo): stri
     case "resources":
       return `${shortage(request, info).join(" and ")} short`
     case "plugin":
-      return `needs ${request.plugins.map(({ Type, Name }) => `${Type.toLowerCase()} plugin ${Name}`).join(", ")}`
+      return `needs ${missingPlugins(request, info)
+        .map(({ Type, Name }) => `${Type.toLowerCase()} plugin ${Name}`)
+        .join(", ")}`
     case "constraint":
       return unmet(request, info)
         .map((constraint) => `${constraintText(constraint)} does not hold`)

@@ -1,4 +1,5 @@
 import { describeNeed } from "../../core/model/carried/needs.ts"
+import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import type { Pipeline } from "../placement/pipeline.ts"
@@ -54,7 +55,7 @@ function changesFor(filter: string, request: Request, info: NodeInfo): ReadonlyA
       return [never ? { text: `add ${missing} to ${name}`, cost: 20 } : { text: `free ${missing} on ${name}`, cost: 2 }]
     }
     case "plugin":
-      return request.plugins.map(({ Type, Name }) => ({
+      return missingPlugins(request, info).map(({ Type, Name }) => ({
         text: `install ${Type.toLowerCase()} plugin ${Name} on ${name}`,
         cost: 3,
       }))

@@ -42,7 +42,7 @@ const plugin: Filter = {
   name: "plugin",
   varies: false,
   applies: ({ plugins }) => plugins.length > 0,
-  check: ({ plugins }, { node }) => plugins.every((required) => hasPlugin(node?.Description.Engine.Plugins, required)),
+  check: (request, info) => missingPlugins(request, info).length === 0,
   explain: (count) => `missing plugin on ${nodes(count)}`,
 }
 
@@ -115,6 +115,9 @@ export const filters: ReadonlyArray<Filter> = [
 ]
 
 /** An engine that reports no plug-ins, or none for logs, is too old to: it is believed to have what is wanted. */
+export const missingPlugins = ({ plugins }: Request, { node }: NodeInfo): ReadonlyArray<Plugin> =>
+  plugins.filter((required) => !hasPlugin(node?.Description.Engine.Plugins, required))
+
 function hasPlugin(has: ReadonlyArray<Plugin> | undefined, { Type, Name }: Plugin): boolean {
   const ofType = has?.filter((one) => one.Type === Type)
   if (!ofType || (ofType.length === 0 && Type === "Log")) return true

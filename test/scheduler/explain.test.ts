@@ -52,6 +52,22 @@ describe("the explanation of a pending task", () => {
       ["free 0.5 CPU on worker2"],
     ],
     [
+      "install only the plugin that is missing",
+      (world) => {
+        world.node("x", {
+          plugins: [
+            { Type: "Log", Name: "syslog" },
+            { Type: "Volume", Name: "rclone" },
+          ],
+        })
+        const Mounts = [{ Type: "volume", Target: "/v", VolumeOptions: { DriverConfig: { Name: "rclone" } } }] as const
+        return world.create("web", {
+          TaskTemplate: { ContainerSpec: { Image: "app:1", Mounts }, LogDriver: { Name: "loki" } },
+        })
+      },
+      ["install log plugin loki on x"],
+    ],
+    [
       "add a label",
       (world) => {
         world.node("x")
