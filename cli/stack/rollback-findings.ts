@@ -10,7 +10,7 @@ import { stackFilter } from "./namespace.ts"
 import { mountPath } from "./plan/changes.ts"
 
 export interface DataWarnings {
-  readonly lines: ReadonlyArray<string>
+  readonly warnings: ReadonlyArray<string>
   /** A service would find other data than it has now, so the user has to agree. */
   readonly needConsent: boolean
 }
@@ -21,7 +21,7 @@ export async function rollbackWarnings(engine: Engine, stack: string, plan: Depl
   const taken = findings.filter(takesData).map((finding) => describeTaken(finding, descope(stack, finding.Service)))
   // The managers warn of second writers themselves.
   const apart = findings.flatMap((finding) => (finding.Kind === "apart" ? finding.Message : []))
-  return { lines: [...taken, ...apart].map((line) => `Warning: ${line}`), needConsent: taken.length > 0 }
+  return { warnings: [...taken, ...apart], needConsent: taken.length > 0 }
 }
 
 async function findForOlderLeader(engine: Engine, stack: string, plan: Deployed): Promise<ReadonlyArray<DataFinding>> {

@@ -54,16 +54,16 @@ export const command = define({
       )
 
     const plan = await preview()
-    const warnings = await Deadline.within(cli, timeout_ms, (deadline) =>
+    const { warnings, needConsent } = await Deadline.within(cli, timeout_ms, (deadline) =>
       rollbackWarnings(deadline.cli.engine, stack, plan),
     )
     if (flags["dry-run"] || plan.Refusals.length > 0) checkPlan(cli, plan)
     cli.out(linesOf(rollbackLines(stack, plan)))
-    cli.err(linesOf(warnings.lines))
+    cli.err(linesOf(warnings.map((warning) => `Warning: ${warning}`)))
     if (!IsSupervised) cli.err("The leader runs Drydock 0.5.0, so a migration or job in this plan runs again\n")
     if (flags["dry-run"]) return showEffects(cli, plan)
 
-    if (warnings.needConsent && !flags["change-volumes"]) {
+    if (needConsent && !flags["change-volumes"]) {
       const canAsk = cli.isTerminal && cli.console?.isTerminal
       if (!canAsk || !(await confirmed(cli, "")))
         throw new CliError("Nothing was changed. To roll back onto other volumes, add --change-volumes")

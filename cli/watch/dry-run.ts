@@ -1,11 +1,18 @@
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import { counted } from "./words.ts"
 
+/** A line of a dry run. A warning stands out. */
+export type DryRunLine = string | { readonly warning: string }
+
+export const isWarning = (line: DryRunLine) => typeof line !== "string"
+
+export const textOfLine = (line: DryRunLine): string => (isWarning(line) ? `Warning: ${line.warning}` : line)
+
 /** A plan lists at most this many steps and warnings of each kind. */
 const listed_max = 200
 
 /** What a change would do, for a confirmation: first the totals and the warnings, then each step. */
-export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Plan): ReadonlyArray<string> {
+export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Plan): ReadonlyArray<DryRunLine> {
   const starts = Steps.filter(({ Action }) => Action === "start").length
   const totals =
     Steps.length === 0
@@ -14,13 +21,11 @@ export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Pla
   const width = Steps.reduce((most, step) => Math.max(most, taskName(step).length), 0)
   return [
     totals,
-    ...(Duration_ms === undefined ? ["Warning: this would not finish within a day."] : []),
-    ...limited(Unplaced, (task) => `Warning: ${taskName(task)} would not run: ${task.Reason}`),
-    ...limited(
-      LeftBehind,
-      (task) =>
-        `Warning: ${taskName(task)} would start on ${task.Node} without its data: volume ${task.Volume} is on ${task.Nodes.join(", ")}`,
-    ),
+    ...(Duration_ms === undefined ? [{ warning: "this would not finish within a day." }] : []),
+    ...limited(Unplaced, (task) => ({ warning: `${taskName(task)} would not run: ${task.Reason}` })),
+    ...limited(LeftBehind, (task) => ({
+      warning: `${taskName(task)} would start on ${task.Node} without its data: volume ${task.Volume} is on ${task.Nodes.join(", ")}`,
+    })),
     ...limited(Steps, (step) => {
       const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)
       return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  on ${step.Node}`
@@ -28,7 +33,7 @@ export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Pla
   ]
 }
 
-function limited<A>(all: ReadonlyArray<A>, line: (one: A) => string): ReadonlyArray<string> {
+function limited<A>(all: ReadonlyArray<A>, line: (one: A) => DryRunLine): ReadonlyArray<DryRunLine> {
   const more = all.length - listed_max
   return [...all.slice(0, listed_max).map(line), ...(more > 0 ? [`and ${more} more`] : [])]
 }

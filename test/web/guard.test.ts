@@ -25,5 +25,5 @@ it.each([
   const refuse = async () => Response.json({ message: "it cannot be planned" }, { status: 400 })
   const decline = async (question: Question) => questions.push(question) < 0
   await guarded(refuse, decline)(new Request(`http://localhost${path}`, { method }))
-  expect(questions.map(({ lines }) => lines)).toEqual([[`Warning: ${warning}`, `${method} ${path}`]])
+  expect(questions.map(({ lines }) => lines)).toEqual([[{ warning }, `${method} ${path}`]])
 })

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact"
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
+import { isWarning, textOfLine } from "../../cli/watch/dry-run.ts"
 import { Hosts } from "../cluster/hosts.tsx"
 import { narration } from "../cluster/narration.ts"
 import { Frame } from "../page/frame.tsx"
@@ -86,8 +87,8 @@ function Confirmation({ client }: { readonly client: WorkbenchClient }) {
       <p class="faint">This is a real cluster. Dry run: nothing has changed yet.</p>
       <div class="plan">
         {question.lines.map((line, i) => (
-          <div key={i} class={line.startsWith("Warning") ? "warn" : ""}>
-            {line}
+          <div key={i} class={isWarning(line) ? "warn" : ""}>
+            {textOfLine(line)}
           </div>
         ))}
       </div>

@@ -1,4 +1,4 @@
-import { planLines } from "../../cli/watch/dry-run.ts"
+import { type DryRunLine, planLines } from "../../cli/watch/dry-run.ts"
 import * as api from "../../client/api/index.ts"
 import type { Query } from "../../client/engine-client.ts"
 import { messageOf } from "../../client/errors.ts"
@@ -9,7 +9,7 @@ import { plannable } from "../../nodes/protocol/plannable.ts"
 /** A request that would change a real cluster, and its dry run. */
 export interface Question {
   readonly title: string
-  readonly lines: ReadonlyArray<string>
+  readonly lines: ReadonlyArray<DryRunLine>
 }
 
 /** These are sent with POST, but change nothing. */
@@ -35,7 +35,7 @@ export const guarded =
     const isJson = request.headers.get("Content-Type") === "application/json"
     const body: unknown = isJson ? await request.clone().json() : undefined
     const change = { Method: request.method, Path: path, Query: Object.fromEntries(url.searchParams), Body: body }
-    const warning = (text: string): ReadonlyArray<string> => [`Warning: ${text}`, `${request.method} ${path}`]
+    const warning = (text: string): ReadonlyArray<DryRunLine> => [{ warning: text }, `${request.method} ${path}`]
     let lines = warning("there is no dry run for this kind of request.")
     try {
       if (isRelease) lines = await releaseLines(handler, path, change.Query, body)
@@ -55,12 +55,12 @@ async function releaseLines(
   path: string,
   query: Query,
   body: unknown,
-): Promise<ReadonlyArray<string>> {
+): Promise<ReadonlyArray<DryRunLine>> {
   const [, stack = "", action] = releasePath.exec(path) ?? []
   const send = action === "rollback" ? api.rollBackStack : api.deployRelease
   const options = { query: { ...query, preview: "effects" }, body }
   const { Effects, Refusals } = await send(engineOf(handler), decodeURIComponent(stack), options)
-  return Effects ? planLines(Effects) : Refusals.map(({ Message }) => `Warning: ${Message}`)
+  return Effects ? planLines(Effects) : Refusals.map(({ Message }) => ({ warning: Message }))
 }
 
 const availabilityVerbs = new Map([

@@ -1,4 +1,5 @@
 import type { Repair } from "../../../nodes/protocol/problem.ts"
+import type { DryRunLine } from "../dry-run.ts"
 import type { ResourceView } from "./views.ts"
 
 export type Availability = "active" | "pause" | "drain"
@@ -23,7 +24,7 @@ export type Change = { readonly id: string; readonly name: string } & (
 
 /** What a change would do. If it is refused, the lines say why, and it cannot be confirmed. */
 export interface DryRun {
-  readonly lines: ReadonlyArray<string>
+  readonly lines: ReadonlyArray<DryRunLine>
   readonly isRefused: boolean
 }
 

@@ -1,3 +1,4 @@
+import { isWarning, textOfLine } from "../dry-run.ts"
 import { clickable, dimmed, type Line, type Picture, type Style, span, withHeight, wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import { wordsFor } from "./changes.ts"
@@ -23,8 +24,10 @@ export function dryRunLines({ size, unicode, status }: State, { dryRun }: Change
     ]
   }
   return dryRun.lines.flatMap((line) => {
-    const style: Style = dryRun.isRefused ? { fg: "bad" } : line.startsWith("Warning") ? { fg: "warn" } : {}
-    return wrap(printable(line, unicode), size.columns - 4, 2).map((text): Line => [span(` ${text}`, style)])
+    const style: Style = dryRun.isRefused ? { fg: "bad" } : isWarning(line) ? { fg: "warn" } : {}
+    return wrap(printable(textOfLine(line), unicode), size.columns - 4, 2).map(
+      (text): Line => [span(` ${text}`, style)],
+    )
   })
 }
 

@@ -10,13 +10,13 @@ import { withShortImages } from "../../format/short-images.ts"
 import { prepareImage } from "../../service/distribution.ts"
 import { checkUnchanged, rollbackLines, targetOf } from "../../stack/plan/rollback.ts"
 import { rollbackWarnings } from "../../stack/rollback-findings.ts"
-import { planLines } from "../dry-run.ts"
+import { type DryRunLine, isWarning, planLines } from "../dry-run.ts"
 import { listed, withoutDigest } from "../words.ts"
 import type { Change } from "./changes.ts"
 
 /** A change after its dry run. `apply` does exactly what the lines describe. */
 export interface PreparedChange {
-  readonly lines: ReadonlyArray<string>
+  readonly lines: ReadonlyArray<DryRunLine>
   apply(engine: Engine): Promise<void>
 }
 
@@ -57,8 +57,8 @@ export async function prepareChange(
   const ContainerSpec = { ...Spec.TaskTemplate.ContainerSpec, Image: change.image }
   const changed = { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ContainerSpec } }
   const { spec, unpinned } = await prepareImage({ engine }, changed, true)
-  const warning = `Warning: could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
-  const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [warning]), ...caveat]
+  const warning = `could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
+  const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [{ warning }]), ...caveat]
   return prepareUpdate(engine, { ...update, body: spec, notes })
 }
 
@@ -74,11 +74,11 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
   }
 
   const plan = await send(engine, { preview: "effects" })
-  const warnings = await rollbackWarnings(engine, stack, plan)
+  const { warnings } = await rollbackWarnings(engine, stack, plan)
   const effects = plan.Effects ? planLines(plan.Effects) : []
   return {
     // The warnings come first, because a long plan has to be scrolled.
-    lines: [...warnings.lines, ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
+    lines: [...warnings.map((warning) => ({ warning })), ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
     async apply(current) {
       checkUnchanged(plan, await send(current, { preview: "steps" }))
       await send(current, { to: targetOf(plan), ...(await originOf(process.env)) })
@@ -98,7 +98,7 @@ interface Update {
   readonly body: unknown
   readonly query?: Readonly<Record<string, string>>
   /** Lines to show before the plan. */
-  readonly notes: ReadonlyArray<string>
+  readonly notes: ReadonlyArray<DryRunLine>
 }
 
 export async function prepareUpdate(
@@ -108,7 +108,7 @@ export async function prepareUpdate(
   const planned = { Method: "POST", Path: path, Query: { ...query, version: String(before.Version.Index) }, Body: body }
   const plan = await api.planChanges(engine, { body: { Changes: [planned] } })
   return {
-    lines: [...notes.map(withShortImages), ...planLines(plan)],
+    lines: [...notes.map(shortened), ...planLines(plan)],
     async apply(current) {
       // The version also changes with the object's status, which does not make the dry run wrong. A new spec does.
       const now = await read(current)
@@ -119,6 +119,9 @@ export async function prepareUpdate(
     },
   }
 }
+
+const shortened = (line: DryRunLine): DryRunLine =>
+  isWarning(line) ? { warning: withShortImages(line.warning) } : withShortImages(line)
 
 function differences(before: ServiceSpec, after: ServiceSpec): ReadonlyArray<string> {
   const shown = (value: unknown): string => (value === undefined ? "(none)" : JSON.stringify(value))
@@ -139,10 +142,12 @@ function imageDifference(before = "", after = ""): ReadonlyArray<string> {
   return [isSameName ? `Image: ${before} -> ${after}` : `Image: ${withoutDigest(before)} -> ${withoutDigest(after)}`]
 }
 
+const irreversible: DryRunLine = { warning: "this cannot be undone." }
+
 async function prepareServiceRemoval(engine: Engine, { id }: Change): Promise<PreparedChange> {
   const path = at("services", id)
   const plan = await api.planChanges(engine, { body: { Changes: [{ Method: "DELETE", Path: path }] } })
-  return { lines: ["Warning: this cannot be undone.", ...planLines(plan)], apply: (current) => current.delete(path) }
+  return { lines: [irreversible, ...planLines(plan)], apply: (current) => current.delete(path) }
 }
 
 async function prepareNodeRemoval(engine: Engine, { id, name }: Change): Promise<PreparedChange> {
@@ -150,7 +155,10 @@ async function prepareNodeRemoval(engine: Engine, { id, name }: Change): Promise
   if (ManagerStatus) throw new CliError(`${name} is a manager. Demote it first: docker node demote ${name}`)
   if (Status.State !== "down") throw new CliError(`${name} is not down. Run docker swarm leave on it first.`)
   return {
-    lines: [`Warning: ${name} would have to join the swarm again.`, "It is down, so its tasks were already replaced."],
+    lines: [
+      { warning: `${name} would have to join the swarm again.` },
+      "It is down, so its tasks were already replaced.",
+    ],
     apply: (current) => current.delete(at("nodes", id)),
   }
 }
@@ -161,20 +169,20 @@ async function prepareResourceRemoval(
 ): Promise<PreparedChange> {
   if (usedBy.length > 0) throw new CliError(`${name} cannot be removed: it is used by ${listed(usedBy)}.`)
   const path = at(kind, id)
-  const lines = ["No service uses it, so no task would start or stop."]
+  const lines: Array<DryRunLine> = ["No service uses it, so no task would start or stop."]
   if (kind === "networks") {
     if (node !== undefined && ["bridge", "host", "none"].includes(name)) {
       throw new CliError(`${name} is a predefined network and cannot be removed.`)
     }
     const { Ingress } = await api.inspectNetwork(engine, id)
-    if (Ingress) lines.unshift("Warning: without the ingress network, services cannot publish ports on all nodes.")
+    if (Ingress) lines.unshift({ warning: "without the ingress network, services cannot publish ports on all nodes." })
   }
   if (node === undefined) {
-    return { lines: ["Warning: this cannot be undone.", ...lines], apply: (current) => current.delete(path) }
+    return { lines: [irreversible, ...lines], apply: (current) => current.delete(path) }
   }
   // Each engine has volumes of its own, and another may have one of the same name. So only this engine is ever asked.
   const { Name } = await api.getInfo(engine)
   if (Name !== node) throw new CliError(`${name} is on ${node}, and the screen is connected to ${Name}.`)
   const loss = kind === "volumes" ? `all data in it on ${node} would be deleted` : "this cannot be undone"
-  return { lines: [`Warning: ${loss}.`, ...lines], apply: () => engine.delete(path) }
+  return { lines: [{ warning: `${loss}.` }, ...lines], apply: () => engine.delete(path) }
 }

@@ -92,7 +92,7 @@ async function prepareCopy(engine: Engine, name: string, reference: string): Pro
   const node = await api.inspectNode(engine, reference)
   const warnings = volume ? consequences(volume, nodeName(node), false, engineNow({ engine, now: Date.now })) : []
   return {
-    lines: [...warnings.map((line) => `Warning: ${line}`), `Its tasks would start on ${nodeName(node)}.`],
+    lines: [...warnings.map((warning) => ({ warning })), `Its tasks would start on ${nodeName(node)}.`],
     async apply(current) {
       await current.post(at("drydock/volumes", name, "/use"), { query: { node: node.ID } })
     },
