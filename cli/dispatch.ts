@@ -113,10 +113,10 @@ async function showHelp(
 
 export function parseCommand(command: Command, path: ReadonlyArray<string>, words: ReadonlyArray<string>): ParsedArgs {
   const table: FlagTable = { ...withoutTakenShorts(command.flags), ...command.flags }
-  const parsed = parseArgs(words, table, command.interspersed ?? true)
+  const parsed = parseArgs(words, table, command.interspersed ?? true, (name) => flagHint(name, Object.keys(table)))
   if (Result.isSuccess(parsed)) return parsed.success
   throw new CliError(
-    `${parsed.failure}${flagHint(parsed.failure, Object.keys(table))}\n\nUsage:  ${usageOf(command, path)}\n\nRun '${path.join(" ")} --help' for more information`,
+    `${parsed.failure}\n\nUsage:  ${usageOf(command, path)}\n\nRun '${path.join(" ")} --help' for more information`,
     misused(path),
   )
 }
@@ -133,9 +133,8 @@ const withoutTakenShorts = (own: FlagTable): FlagTable =>
     }),
   )
 
-function flagHint(error: string, known: ReadonlyArray<string>): string {
-  const unknown = /^unknown flag: --(.+)$/.exec(error)?.[1]
-  const near = unknown === undefined ? undefined : suggestion(unknown, known)
+function flagHint(unknown: string, known: ReadonlyArray<string>): string {
+  const near = suggestion(unknown, known)
   return near === undefined ? "" : `\n\nDid you mean --${near}?`
 }
 

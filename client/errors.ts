@@ -40,12 +40,36 @@ export class BuildKitOffError extends CliError {
   }
 }
 
+/** A project does not come up because of this service. */
+export class ServiceError extends CliError {
+  readonly service: string
+  /** Its program exits, is unhealthy or never finishes. Otherwise its settings are wrong. */
+  readonly programFails: boolean
+  constructor(service: string, message: string, programFails: boolean) {
+    super(message)
+    this.service = service
+    this.programFails = programFails
+  }
+}
+
 /** Invalid arguments. Docker prints the command's usage after the message. */
 export class UsageError extends Error {
   override readonly name = "HelpWanted"
 }
 
 export const isNotFound = (error: unknown): boolean => error instanceof ResponseError && error.status === 404
+
+/* The Engine API has no codes for the next three errors, only Docker's words. */
+
+/** The server lacks the route, as Docker and older releases of Drydock lack the newer ones. */
+export const isUnknownRoute = (error: unknown): boolean =>
+  isNotFound(error) && messageOf(error).endsWith("page not found")
+
+/** The object has changed since the version that the update names. */
+export const isOutOfSequence = (error: unknown): boolean => messageOf(error).includes("update out of sequence")
+
+/** An update has tried to change the content of a secret or config. */
+export const isImmutable = (error: unknown): boolean => messageOf(error).includes("only updates to Labels are allowed")
 
 /** Text of anything that was thrown. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

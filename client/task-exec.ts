@@ -4,7 +4,7 @@ import type { ArchiveStart } from "../nodes/api/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
 import type { Caller } from "./caller.ts"
 import { at, type Engine } from "./engine-client.ts"
-import { CliError, ConnectionError, ResponseError } from "./errors.ts"
+import { CliError, ConnectionError, isUnknownRoute } from "./errors.ts"
 import type { ExecRequest } from "./exec.ts"
 
 /** A command, the container's own process, or its files. */
@@ -93,7 +93,7 @@ async function openSession(engine: Engine, taskId: string): Promise<Duplex> {
 
 /** Docker's swarm and Drydock 0.3.0 do not have the routes that reach other nodes. */
 export const explainMissingRoute = (error: unknown): unknown =>
-  error instanceof ResponseError && error.status === 404 && error.message.endsWith("page not found")
+  isUnknownRoute(error)
     ? new CliError("this manager cannot reach tasks on other nodes: that needs Drydock 0.4.0 or later")
     : error
 

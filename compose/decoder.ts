@@ -23,6 +23,13 @@ export type Whole = number | bigint
 export type Plain = Scalar | ReadonlyArray<Plain> | ReadonlyMap<string, Plain>
 export type Extensions = ReadonlyMap<string, Plain>
 
+/** A port whose address was dropped, and the warning about that. */
+export interface WidenedPort {
+  readonly published: number
+  readonly target: number
+  readonly warning: string
+}
+
 export interface LoadContext {
   /** See LoadInput. */
   readonly keepsAddresses?: boolean
@@ -35,6 +42,7 @@ export interface LoadContext {
   readonly errors: Array<ComposeError>
   /** what Docker's logger says while loading */
   readonly warnings: Array<string>
+  readonly widenedPorts?: Array<WidenedPort>
 }
 
 /** A node to decode, with its name in Docker's error messages (`Deploy.Resources.Limits.memory`). */

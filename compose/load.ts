@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { StackConfig } from "./config.ts"
-import type { LoadContext } from "./decoder.ts"
+import type { LoadContext, WidenedPort } from "./decoder.ts"
 import type { Document } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
 import { type Environment, lookupIn } from "./interpolate/lookup.ts"
@@ -39,6 +39,8 @@ export interface LoadedStack {
   readonly documents: ReadonlyArray<Document>
   /** what Docker logs while loading (`level=warning`), in the order of the files */
   readonly warnings: ReadonlyArray<string>
+  /** the ports that those warnings name */
+  readonly widenedPorts?: ReadonlyArray<WidenedPort>
   /** keys that deploy ignores; `ignoredText` formats them */
   readonly ignored: Ignored
   /** the project that it was made of, with the keys that `config` has no place for */
@@ -87,6 +89,7 @@ const loadDocument = (
   first: Document,
   input: LoadInput,
   warnings: Array<string>,
+  widenedPorts: Array<WidenedPort>,
 ): Result.Result<StackConfig, Errors> => {
   const mismatch = versionMismatch(first, document)
   if (mismatch !== undefined) return Result.fail([mismatch])
@@ -116,6 +119,7 @@ const loadDocument = (
     readFile,
     errors,
     warnings,
+    widenedPorts,
   }
   const config = decodeStack(interpolated.document, minor.success, load)
   return errors.length > 0 ? Result.fail(errors) : Result.succeed(config)
@@ -136,10 +140,11 @@ export const loadStack = (input: LoadInput): Result.Result<LoadedStack, Errors> 
   const [first] = documents
   if (first === undefined) return Result.fail([noFiles])
   const warnings: Array<string> = []
+  const widenedPorts: Array<WidenedPort> = []
   const errors: Array<ComposeError> = []
   let config: StackConfig | undefined
   for (const document of documents) {
-    const loaded = loadDocument(document, first, input, warnings)
+    const loaded = loadDocument(document, first, input, warnings, widenedPorts)
     if (Result.isFailure(loaded)) errors.push(...loaded.failure)
     else config = config === undefined ? loaded.success : mergeStacks(config, loaded.success)
   }
@@ -149,6 +154,7 @@ export const loadStack = (input: LoadInput): Result.Result<LoadedStack, Errors> 
     config,
     documents,
     warnings,
+    widenedPorts,
     ignored: ignoredProperties(
       documents.map(({ root }) => root),
       "stack",

@@ -36,8 +36,6 @@ export interface Finding extends Told<unknown>, Location {
   readonly condition?: string | undefined
   /** The facts of has-no-volume, where reports of 0.2.0 have them. */
   readonly folder?: string
-  /** Keys in the stack file that have to do with it. */
-  readonly path: ReadonlyArray<string>
   /** Those that show it, worst first. */
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
   /** In the scenario that shows it worst. */

@@ -66,7 +66,7 @@ function describe(
   files: ReadonlyArray<SourceFile>,
   settings: Partial<RehearsalSettings>,
 ): RehearsedStack {
-  const { config, sources, madeUp, warnings, workingDir, env, runner } = checkout
+  const { config, sources, madeUp, warnings, widenedPorts = [], workingDir, env, runner } = checkout
   const { specs } = withKnowableConstraints(checkout.specs)
   const dependsOn = new Map([...config.services].map(([name, { depends_on = [] }]) => [name, depends_on]))
   const { stateless = [], stateful = [], calls = guessCalls(specs, dependsOn) } = settings
@@ -81,6 +81,7 @@ function describe(
     madeUp: madeUp.paths,
     sources,
     warnings: [...warnings, ...(specs.notes ?? [])],
+    widenedPorts,
     workingDir,
     project,
     isSet,

@@ -40,6 +40,8 @@ export interface Refusal {
   readonly what: string
   /** It is a secret or config that exists with other content. */
   readonly isChangedFile?: boolean
+  /** It is a service that exists in another mode. */
+  readonly isChangedMode?: boolean
   readonly reason: string
   readonly services: ReadonlyArray<string>
 }

@@ -1,5 +1,6 @@
 import { descope, type StackSpecs } from "../compose/index.ts"
 import { referencesOf } from "../core/model/reference-ids.ts"
+import { modeChange } from "../nodes/manager/controlapi/validate-service.ts"
 import type { Refusal as PlannedRefusal, ShownStep } from "../nodes/protocol/release.ts"
 import type { Refusal } from "./outcome.ts"
 import type { Rehearsal } from "./rehearsal.ts"
@@ -28,6 +29,7 @@ function describe({ Step, Error: error, Message }: PlannedRefusal, { namespace, 
   return {
     what: Step ? `${Step.Kind} ${descope(namespace, Step.Name)}` : `stack ${namespace}`,
     ...((Step?.Kind === "secret" || Step?.Kind === "config") && Step.Action !== "create" && { isChangedFile: true }),
+    ...(error?.message === modeChange.message && { isChangedMode: true }),
     reason: (error?.message.replace(/^.*desc = /, "") ?? Message).replaceAll(`${namespace}_`, ""),
     services: (users.length > 0 ? users : services).map(({ Name }) => descope(namespace, Name)),
   }

@@ -8,16 +8,20 @@ export interface ParsedArgs {
   readonly args: ReadonlyArray<string>
 }
 
+type Hint = (name: string) => string
+
 /**
  * Parses options as docker does (POSIX and GNU: -q, -qf x, -fx, --flag x, --flag=x, --bool=false; `--` ends them). If
  * `interspersed` is false, the first argument ends them too, because what follows an image belongs to the container.
+ * `hintFor` returns what follows the error about an unknown long option.
  */
 export function parseArgs(
   argv: ReadonlyArray<string>,
   table: FlagTable,
   interspersed = true,
+  hintFor: Hint = () => "",
 ): Result.Result<ParsedArgs, string> {
-  const reader = new Reader(table)
+  const reader = new Reader(table, hintFor)
   const args: string[] = []
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] ?? ""
@@ -38,11 +42,13 @@ export function parseArgs(
 class Reader {
   error: string | undefined
   readonly #table: FlagTable
+  readonly #hintFor: Hint
   readonly #flags: Record<string, unknown> = {}
   readonly #changed = new Set<string>()
 
-  constructor(table: FlagTable) {
+  constructor(table: FlagTable, hintFor: Hint) {
     this.#table = table
+    this.#hintFor = hintFor
     for (const [name, flag] of Object.entries(table)) this.#flags[name] = flag.initial
   }
 
@@ -56,7 +62,7 @@ class Reader {
     const name = word.slice(2, at < 0 ? undefined : at)
     if (name === "") return this.#fail(`bad flag syntax: ${word}`)
     const flag = Object.hasOwn(this.#table, name) ? this.#table[name] : undefined
-    if (flag === undefined) return this.#fail(`unknown flag: --${name}`)
+    if (flag === undefined) return this.#fail(`unknown flag: --${name}${this.#hintFor(name)}`)
     if (at >= 0) return this.#set(name, flag, word.slice(at + 1))
     if (flag.implied !== undefined) return this.#set(name, flag, flag.implied)
     if (next === undefined) return this.#fail(`flag needs an argument: --${name}`)

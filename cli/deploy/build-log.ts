@@ -24,6 +24,11 @@ export class BuildLog {
 
   readonly write = (text: string | Uint8Array): void => this.#writer.write(Buffer.from(text))
 
+  /** The next steps are those of this service. */
+  readonly turnTo = (service: string): void => {
+    this.#current = this.#titles.get(service) ?? this.#current
+  }
+
   async during(build: Promise<void>): Promise<void> {
     try {
       await this.#lines.during(build)
@@ -39,9 +44,8 @@ export class BuildLog {
   #read(line: string): void {
     if (this.#log.push(line) > lines_max) this.#log.shift()
 
-    // The classic builder announces each service. BuildKit names it in each step, if it builds several.
-    const [, service = ""] = /^ (\S+) Building/.exec(line) ?? /^#\d+ \[(\S+) /.exec(line) ?? []
-    this.#current = this.#titles.get(service) ?? this.#current
+    // BuildKit names the service in each step, if it builds several.
+    this.turnTo(/^#\d+ \[(\S+) /.exec(line)?.[1] ?? "")
     const [, count, step] = /^Step (\d+\/\d+) : (.*)/.exec(line) ?? /^#\d+ \[[^\]]*?(\d+\/\d+)\] (.*)/.exec(line) ?? []
     // BuildKit fills in build arguments, which may be tokens, so a step is named only by its instruction.
     if (this.#current && step) this.#lines.set(this.#current, `step ${count}: ${step.split(" ")[0]}`, "busy")

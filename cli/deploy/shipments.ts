@@ -195,7 +195,7 @@ async function build(
       service.build && needed.includes(key) ? { ...service, build: copies.convert(service.build) } : service,
     )
     const opened = { ...loaded, whole: converted, files: [], envFiles: [], progress }
-    await log.during(buildImages(logged, opened, keys, { isToRun: true, isUnlabelled: true }))
+    await log.during(buildImages(logged, opened, keys, { isToRun: true, isUnlabelled: true, onBuild: log.turnTo }))
   } finally {
     copies.remove()
   }

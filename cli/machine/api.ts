@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { at, type Engine } from "../../client/engine-client.ts"
-import { CliError, isNotFound, ResponseError } from "../../client/errors.ts"
+import { CliError, isUnknownRoute, ResponseError } from "../../client/errors.ts"
 
 export interface NewMachine {
   readonly Name: string
@@ -34,7 +34,7 @@ async function asking<A>(host: string, answer: Promise<A>): Promise<A> {
   try {
     return await answer
   } catch (error) {
-    if (isNotFound(error) && error instanceof ResponseError && /page not found$/.test(error.message)) {
+    if (isUnknownRoute(error)) {
       throw new CliError(
         `${host} is not a simulated cluster: its machines cannot be crashed or cut off. try: drydock sim`,
       )

@@ -1,4 +1,5 @@
 import * as api from "../../client/api/index.ts"
+import { isOutOfSequence } from "../../client/errors.ts"
 import type { Node } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 
@@ -12,7 +13,7 @@ export async function inSequence<A>(
   try {
     return await act(cli, node)
   } catch (error) {
-    if (attemptsLeft === 1 || !(error instanceof Error && error.message.endsWith("update out of sequence"))) throw error
+    if (attemptsLeft === 1 || !isOutOfSequence(error)) throw error
     return inSequence(cli, await api.inspectNode(cli.engine, node.ID), act, attemptsLeft - 1)
   }
 }

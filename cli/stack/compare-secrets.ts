@@ -1,6 +1,6 @@
 // Finds out which version of a secret has a file's content, although no client can read a secret.
 import { at } from "../../client/engine-client.ts"
-import { ResponseError } from "../../client/errors.ts"
+import { isImmutable, isOutOfSequence } from "../../client/errors.ts"
 import type { Secret } from "../../core/model/secrets-and-configs.ts"
 import { versionOfLabel, type WantedFile } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
@@ -25,9 +25,8 @@ async function hasData({ engine }: Cli, { ID, Spec }: Secret, Data: string): Pro
   try {
     await engine.post(at("secrets", ID, "/update"), { query: { version: "0" }, body: { ...Spec, Data } })
   } catch (error) {
-    if (!(error instanceof ResponseError)) throw error
-    if (error.message.includes("only updates to Labels are allowed")) return false
-    if (!error.message.includes("update out of sequence")) throw error
+    if (isImmutable(error)) return false
+    if (!isOutOfSequence(error)) throw error
   }
   return true
 }

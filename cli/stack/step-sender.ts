@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { at, isOlder } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
+import { CliError, isImmutable, isOutOfSequence } from "../../client/errors.ts"
 import type { Service } from "../../client/types.ts"
 import { serviceWithIds } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -30,9 +30,9 @@ export interface SenderOptions extends Pick<ClusterState, "files"> {
   readonly isChange?: boolean
 }
 
-export function failureOf(step: Step, { message }: CliError): string {
-  const hint = message.includes("only updates to Labels are allowed") ? `\n  hint: ${rotateHint}` : ""
-  return `${failedTo(step)}: ${message}${hint}`
+export function failureOf(step: Step, error: CliError): string {
+  const hint = isImmutable(error) ? `\n  hint: ${rotateHint}` : ""
+  return `${failedTo(step)}: ${error.message}${hint}`
 }
 
 const isAtRest = ({ UpdateStatus, JobStatus }: Service): boolean =>
@@ -163,8 +163,7 @@ export class StepSender {
         const body = withForcedUpdates(spec, service.Spec)
         return await api.updateService(engine, service.ID, { query: { version: service.Version.Index }, body, headers })
       } catch (error) {
-        const isOutdated = error instanceof CliError && error.message.includes("update out of sequence")
-        if (!isOutdated || attempt === attempts_max) throw error
+        if (!isOutOfSequence(error) || attempt === attempts_max) throw error
         service = await api.inspectService(engine, planned.ID)
         if (specDigest(service.Spec) !== specDigest(planned.Spec)) throw error
       }

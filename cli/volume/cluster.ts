@@ -1,11 +1,10 @@
 import * as api from "../../client/api/index.ts"
-import { CliError, ResponseError } from "../../client/errors.ts"
+import { CliError, isUnknownRoute, ResponseError } from "../../client/errors.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ClusterVolumes, ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
 import { type Listing, type ListStyle, renderList } from "../format/listing.ts"
-import { isUnknownRoute } from "../history/supported.ts"
 
 /** Explains why a cluster cannot answer a request about the homes of volumes. */
 export async function needingHomes<A>(request: Promise<A>): Promise<A> {

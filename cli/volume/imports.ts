@@ -1,10 +1,9 @@
 import type { Readable } from "node:stream"
 import * as api from "../../client/api/index.ts"
-import { CliError, isTemporary } from "../../client/errors.ts"
+import { CliError, isTemporary, isUnknownRoute } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
-import { isUnknownRoute } from "../history/supported.ts"
 import { findVolume } from "./cluster.ts"
 
 const poll_ms = 250

@@ -1,7 +1,7 @@
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { InspectedContainer } from "../api/index.ts"
 import type { Caller } from "../caller.ts"
-import { CliError } from "../errors.ts"
+import { CliError, ServiceError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
 import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"
@@ -35,10 +35,11 @@ export async function waitFor(
   const say = (status: string, end?: ProgressLine["end"]): undefined => {
     for (const one of containers) progress.tell({ id: `Container ${nameOf(one)}`, status, ...(end && { end }) })
   }
-  if (containers.length === 0 && required) throw new CliError(`${project.name} is missing dependency ${service}`)
+  if (containers.length === 0 && required)
+    throw new ServiceError(service, `${project.name} is missing dependency ${service}`, false)
   say("Waiting")
   if (condition === "ready") await caller.sleep(first_ms)
-  let failure: string | undefined
+  let error: ServiceError | undefined
   for (;;) {
     const verdicts = await Promise.all(
       containers.map(async ({ Id }) => verdictOf(await inspectContainer(caller, Id), wait)),
@@ -46,14 +47,18 @@ export async function waitFor(
     if (verdicts.every((verdict) => verdict === true))
       return say(condition === "completed" ? "Exited" : "Healthy", "done")
     if (signal?.aborted) return
-    failure = verdicts.find((verdict) => typeof verdict === "string")
-    if (failure !== undefined) break
+    error = verdicts.find((verdict) => typeof verdict !== "boolean")
+    if (error) break
     if (deadline && caller.now() > deadline.at) throw new CliError(`application not healthy after ${deadline.seconds}s`)
     await caller.sleep(between_ms)
   }
+
+  const { message: failure, programFails } = error
   if (required) {
     if (condition !== "ready") say(condition === "healthy" ? "Error" : failure, "failed")
-    throw new CliError(condition === "healthy" ? `dependency failed to start: ${failure}` : failure)
+    throw condition === "healthy"
+      ? new ServiceError(service, `dependency failed to start: ${failure}`, programFails)
+      : error
   }
   const what =
     condition === "healthy"
@@ -64,16 +69,18 @@ export async function waitFor(
 }
 
 /** Whether a container meets a condition, or why it never will. */
-function verdictOf({ Name, State, Config }: InspectedContainer, { service, condition }: Wait): boolean | string {
+function verdictOf({ Name, State, Config }: InspectedContainer, { service, condition }: Wait): boolean | ServiceError {
   const { Status, ExitCode, Health } = State
+  const failed = (message: string): ServiceError => new ServiceError(service, message, true)
   if (condition === "completed")
     return (
-      Status === "exited" && (ExitCode === 0 || `service "${service}" didn't complete successfully: exit ${ExitCode}`)
+      Status === "exited" &&
+      (ExitCode === 0 || failed(`service "${service}" didn't complete successfully: exit ${ExitCode}`))
     )
   const container = `container ${Name.replace(/^\//, "")}`
-  if (Status === "exited") return `${container} exited (${ExitCode})`
+  if (Status === "exited") return failed(`${container} exited (${ExitCode})`)
   const [test = "NONE"] = Config.Healthcheck?.Test ?? []
   if (condition === "ready" && test === "NONE") return Status === "running"
-  if (Health === undefined) return `${container} has no healthcheck configured`
-  return Health.Status === "unhealthy" ? `${container} is unhealthy` : Health.Status === "healthy"
+  if (Health === undefined) return new ServiceError(service, `${container} has no healthcheck configured`, false)
+  return Health.Status === "unhealthy" ? failed(`${container} is unhealthy`) : Health.Status === "healthy"
 }

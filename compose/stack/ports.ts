@@ -26,10 +26,10 @@ interface ShortPort {
 /** Swarm publishes on every address of a node, whatever the file says. */
 const warnOfAddress = (cursor: Cursor, port: PortMapping): void => {
   const address = port.ip.includes(":") ? `[${port.ip}]` : port.ip
-  const published = port.published || ""
-  cursor.load.warnings.push(
-    `ignoring IP-address (${address}:${published}:${port.target}/${port.protocol}) service will listen on '0.0.0.0'`,
-  )
+  const { published = 0, target, protocol } = port
+  const warning = `ignoring IP-address (${address}:${published || ""}:${target}/${protocol}) service will listen on '0.0.0.0'`
+  cursor.load.warnings.push(warning)
+  cursor.load.widenedPorts?.push({ published, target, warning })
 }
 
 const asText = (port: PortMapping): string => `${port.target}/${port.protocol}`

@@ -27,17 +27,17 @@ export const deployRefused = faultRule(
   },
   function* (subject) {
     const outcomes = deploymentIn(subject)
-    for (const { what, reason, services, isChangedFile: isFile } of outcomes[0]?.refusals ?? []) {
+    for (const { what, reason, services, isChangedFile: isFile, isChangedMode } of outcomes[0]?.refusals ?? []) {
       const text = isFile
         ? `the contents of ${what} have changed, and the managers refuse to update it (used by ${them})`
         : `the deployment of ${them} is refused: ${reason}`
       const detail = isFile
         ? `${reason}: give it a new name, or use drydock stack deploy --rotate`
-        : /mode/.test(reason)
+        : isChangedMode
           ? "remove the service first, or give it a new name"
           : undefined
       if (services.includes(subject.service.name))
-        yield fault(isFile ? `${what.split(" ")[0]}s` : /mode/.test(reason) ? "deploy.mode" : "ports", text, detail, {
+        yield fault(isFile ? `${what.split(" ")[0]}s` : isChangedMode ? "deploy.mode" : "ports", text, detail, {
           outcomes,
         })
     }

@@ -45,8 +45,8 @@ export const noRoute: Rule<string> = {
     const why = labelError(subject, proxies)
     return why ? { level: "problem", key, facts: why } : networkError(subject, proxies, key)
   },
-  words: ({ facts }, group) => ({
-    text: `${facts.startsWith("Docker") ? "clients" : "Traefik"} cannot reach ${namesOf(group)}: ${facts}`,
+  words: ({ facts, path }, group) => ({
+    text: `${path.at(-1) === "ports" ? "clients" : "Traefik"} cannot reach ${namesOf(group)}: ${facts}`,
   }),
 }
 

@@ -117,6 +117,8 @@ export interface Draft extends Proposal {
 /** A finding, after its proposal has been tested. */
 export interface Told<Facts> extends Pick<Symptom<Facts>, "level" | "isDoubtful" | "facts" | "outcomes"> {
   readonly service: string
+  /** Keys in the stack file that have to do with it. */
+  readonly path: ReadonlyArray<string>
   readonly proposal?: Proposal | undefined
 }
 

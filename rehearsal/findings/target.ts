@@ -89,8 +89,7 @@ export const exposedPort = faultRule(
     },
   },
   function* ({ service: { source, spec, known, container }, file }) {
-    const isWidened = file.warnings?.some((text) => text.startsWith("ignoring IP"))
-    const [widened] = isWidened ? source.privatePorts : []
+    const [widened] = file.widenedPorts?.length ? source.privatePorts : []
     if (widened !== undefined) {
       const text = `a swarm publishes port ${widened} of ${them} on all addresses (0.0.0.0), not only on the one in the file`
       yield fault("ports", text, undefined, {

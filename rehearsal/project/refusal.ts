@@ -1,3 +1,4 @@
+import { ServiceError } from "../../client/errors.ts"
 import { containerBody } from "../../compose/engine/container-body.ts"
 import { replicasOf } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
@@ -16,13 +17,13 @@ const hostKeys = /^(Runtime|Device.*|StorageOpt|CpusetCpus|NanoCpus|Isolation|Vo
  * Why every engine refuses a container of the project. The simulated host cannot tell, because it gets only stand-ins.
  * `madeUp`: the keys with placeholder values, which are not the user's fault.
  */
-export function engineRefusal(project: Project, madeUp: Iterable<string> = []): string | undefined {
+export function engineRefusal(project: Project, madeUp: Iterable<string> = []): ServiceError | undefined {
   for (const [name, service] of project.services) {
     if (replicasOf(service) === 0) continue
     const isMemoryMadeUp = [...madeUp].some((path) => path.startsWith(`services.${name}.`) && /\.mem\w+$/.test(path))
     const placeholder = isMemoryMadeUp ? /unset-|memory/i : /unset-/i
     const error = engineErrors(project, name, service).find((one) => one && !placeholder.test(one))
-    if (error) return `service "${name}": ${error}`
+    if (error) return new ServiceError(name, `service "${name}": ${error}`, false)
   }
   return undefined
 }

@@ -1,6 +1,6 @@
 // Runs the scenarios of a project on one simulated host, with the code of `drydock compose up`.
 
-import { messageOf } from "../../client/errors.ts"
+import { messageOf, ServiceError } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { descope, type Project } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
@@ -11,7 +11,7 @@ import { type DescribedStack, profilesOf, type ServiceProfile } from "../stack/p
 import { behavioursOf, openPortsOf, withStandIns } from "../stack/stand-ins.ts"
 import { followLinks, hostsOf } from "../wiring.ts"
 import { engineRefusal } from "./refusal.ts"
-import { EndlessWait, SimulatedHost, serviceOf } from "./simulated-host.ts"
+import { SimulatedHost, serviceOf } from "./simulated-host.ts"
 import { simulatedProject } from "./stand-ins.ts"
 
 /** Longer than a restart takes, and than the slowest known server needs to start. */
@@ -83,7 +83,8 @@ export async function runProject(options: ProjectRun, project: Project): Promise
   const isReplaced = (name: string): boolean =>
     !used.containers().some((one) => serviceOf(one) === name && before.has(one.Id))
   const reason = messageOf(failure)
-  const refusals = failure === undefined ? [] : [{ what: "the project", reason, services: [culprit(reason, profiles)] }]
+  const refusals =
+    failure === undefined ? [] : [{ what: "the project", reason, services: [culprit(failure, profiles)] }]
   return [
     ...outcomes,
     {
@@ -104,8 +105,11 @@ function simulate(project: Project, stack: DescribedStack, images: ReadonlyArray
   return simulatedProject(project, profiles, new Map(containers))
 }
 
-/** The service that an error of `up` names, itself or by one of its containers. */
-function culprit(failure: string, profiles: ReadonlyArray<ServiceProfile>): string {
+/** The service that has stopped `up`. An error of the engine only names one of its containers. */
+function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): string {
+  if (error instanceof ServiceError && profiles.some(({ name }) => name === error.service)) return error.service
+
+  const failure = messageOf(error)
   const isNamed = ({ name, source }: ServiceProfile): boolean =>
     [`"${name}"`, ...source.composeNames].some((one) => failure.includes(one)) ||
     failure
@@ -118,9 +122,8 @@ function culprit(failure: string, profiles: ReadonlyArray<ServiceProfile>): stri
 /** `up` stops at its first error. The services that it never started are not to blame. */
 function blamed(outcome: ScenarioOutcome, error: unknown, profiles: ReadonlyArray<ServiceProfile>): ScenarioOutcome {
   const reason = messageOf(error)
-  // Other errors are in the words of Docker Compose.
-  const programFails = error instanceof EndlessWait || /unhealthy|exit/.test(reason)
-  const service = culprit(reason, profiles)
+  const programFails = error instanceof ServiceError && error.programFails
+  const service = culprit(error, profiles)
   const failed = { ...unharmed({ service, desired: 1 }), running: 0, fewest: 0, answered: 0, reason, programFails }
   return {
     ...outcome,

@@ -4,7 +4,7 @@ import type { Caller } from "../../client/caller.ts"
 import { bringUp } from "../../client/compose/bring-up.ts"
 import type { Progress } from "../../client/compose/progress.ts"
 import type { Engine } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
+import { ServiceError } from "../../client/errors.ts"
 import { engineOf } from "../../client/in-process.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { replicasOf } from "../../compose/engine/project.ts"
@@ -28,9 +28,6 @@ const turn = (): Promise<void> => new Promise((done) => setImmediate(done))
 /** A server becomes ready without an event, so the services are sampled at this interval too. */
 const sampling_ms = 100
 const up_ms_max = minutes(30)
-
-/** `up` was given up, because a service never met the condition that others depend on. */
-export class EndlessWait extends CliError {}
 
 export const serviceOf = ({ Request }: SimulatedContainer): string => Request.labels[labels.service] ?? ""
 
@@ -123,21 +120,20 @@ export class SimulatedHost {
     for (;;) {
       for (let i = 0; i < turns; i++) await turn()
       if (isDone) return void (await work)
-      if (this.now > begun + up_ms_max)
-        throw new EndlessWait(`it still waits for ${this.#unfinished()} after 30 minutes`)
+      if (this.now > begun + up_ms_max) throw this.#endlessWait()
       this.run(Math.min(sampling_ms * 10, (this.world.queue.nextAt ?? Number.POSITIVE_INFINITY) - this.now))
     }
   }
 
-  /** The services that others depend on, and that have not met their condition. */
-  #unfinished(): string {
+  /** Names the services that others depend on, and that have not met their condition. */
+  #endlessWait(): ServiceError {
     const waits = [...(this.#project?.services.values() ?? [])].flatMap(({ depends_on = [] }) => [...depends_on])
     const started = this.containers().filter(({ State }) => State.Status !== "created" && State.Status !== "exited")
     const isOpen = (name: string, condition = ""): boolean =>
       started.some((one) => serviceOf(one) === name && (/completed/.test(condition) || one.State.Health === "starting"))
-    return [...new Set(waits.flatMap(([name, { condition }]) => (isOpen(name, condition) ? `"${name}"` : [])))].join(
-      ", ",
-    )
+    const names = [...new Set(waits.flatMap(([name, { condition }]) => (isOpen(name, condition) ? name : [])))]
+    const listed = names.map((name) => `"${name}"`).join(", ")
+    return new ServiceError(names[0] ?? "", `it still waits for ${listed} after 30 minutes`, true)
   }
 
   /** Lets time pass, and samples the services. */

@@ -38,7 +38,8 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
   )
   const problems = `${count("problem") === 0 ? `no ${noun}s` : counted(count("problem"), noun)}${passed.join("")}`
   // Widened ports have their own finding.
-  const warnings = [...new Set(stack.warnings)].filter((text) => !text.startsWith("ignoring IP"))
+  const covered = new Set(stack.widenedPorts?.map(({ warning }) => warning))
+  const warnings = [...new Set(stack.warnings)].filter((warning) => !covered.has(warning))
   const services = outcomes[0]?.services.map(({ service }) => service) ?? []
   return {
     name,

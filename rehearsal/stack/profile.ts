@@ -1,3 +1,4 @@
+import type { WidenedPort } from "../../compose/decoder.ts"
 import { descope, type Project, type SourceFile, type StackSpecs } from "../../compose/index.ts"
 import { repositoryOf } from "../../core/image-name.ts"
 import { minutes, nanosToMillis } from "../../core/instant.ts"
@@ -54,6 +55,8 @@ export interface RehearsedStack extends DescribedStack {
   readonly isSpecFormat?: boolean
   /** What its loader warns about. */
   readonly warnings?: ReadonlyArray<string>
+  /** Ports that a swarm publishes on all addresses, although the file names one. */
+  readonly widenedPorts?: ReadonlyArray<WidenedPort>
   /** Whether a variable has a value when it is loaded. */
   readonly isSet?: (variable: string) => boolean
   /** The value that a variable has only in a `.env` that is not read. */

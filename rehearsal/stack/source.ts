@@ -135,13 +135,15 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
         waitsFor: new Map([...(own?.depends_on ?? [])].map(([other, { condition = "" }]) => [other, condition])),
         networkMode: runner === "compose" ? own?.network_mode : undefined,
         privatePorts: (spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort = 0, TargetPort = 0 }) => {
-          // Docker's loader drops the address, so only its warning has it.
-          const isWarned = loaded.warnings.some((text) => text.includes(`:${PublishedPort || ""}:${TargetPort}/`))
+          // Docker's loader drops the address, so the spec does not show it.
+          const isWidened = loaded.widenedPorts?.some(
+            ({ published, target }) => published === PublishedPort && target === TargetPort,
+          )
           const isBound = own?.ports?.some(({ host_ip = "", target }) => target === TargetPort && /[1-9]/.test(host_ip))
           const isKept = config.services
             .get(name)
             ?.ports?.some((port) => port.target === TargetPort && addressOfPort(port))
-          return isWarned || isBound || isKept ? TargetPort : []
+          return isWidened || isBound || isKept ? TargetPort : []
         }),
         fixedNames: isDeploy ? [] : fixedNames,
         isBuilt: (runner === "compose" || isDeploy) && own?.build !== undefined,

@@ -77,6 +77,14 @@ configs: { site: { content: ${content} } }`
   expect(said).toMatch(/the deployment of agent is refused: .*mode/)
 })
 
+it("a port that is taken by a service named model is not mistaken for a changed mode", async () => {
+  const file = (name: string): string => `services: { ${name}: { image: a/api, ports: ["80:80"] } }`
+  const options = { ...optionsOf(file("api"), one), previous: opened(file("model"), one).stack }
+  const outcomes = runScenarios({ ...runOptions(options, 1), scenarios: [deployment] })
+  const findings = subjectsOf(options, outcomes).flatMap(examine)
+  expect(findings.find(({ id }) => id === "deploy-refused")?.path).toEqual(["services", "api", "ports"])
+})
+
 it("a deployment is rehearsed as a whole, so services can swap ports and come to share a volume", async () => {
   const file = (a: number, b: number, mounts: string): string => `services:
   api: { image: a/api, ports: ["${a}:80"], volumes: ["files:/files"] }

@@ -44,6 +44,12 @@ export class Recorder {
 
   constructor() {
     this.#group.observe = (event) => this.#see(event)
+    const call = this.#group.call.bind(this.#group)
+    this.#group.call = (member, process, make) => {
+      const result = call(member, process, make)
+      if (!result.accepted) this.#answer(nameOf(member.id), "refused")
+      return result
+    }
   }
 
   get picture(): Picture {
@@ -61,8 +67,7 @@ export class Recorder {
       this.#ask(words)
       const wrong = perform(this.#group, words)
       if (wrong !== undefined) throw new Error(`${words.join(" ")}: ${wrong}`)
-      if (this.#group.takeOutput().some((line) => line.includes(" refuses to ")))
-        this.#answer(nameOf(words[1] ?? ""), "refused")
+      this.#group.takeOutput()
       if (words[0] === "crash") this.#answer(nameOf(words[1] ?? ""), "no answer")
       if (words[0] === "quietly") this.#last = this.#picture()
       else this.#take()

@@ -1,7 +1,7 @@
 // stop, start and restart of a deployed project. Each is an update of its services.
 
 import * as api from "../../../client/api/index.ts"
-import { CliError, ResponseError } from "../../../client/errors.ts"
+import { CliError, isOutOfSequence } from "../../../client/errors.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
@@ -27,8 +27,7 @@ export async function changeService(cli: Cli, id: string, change: (spec: Service
       await api.updateService(cli.engine, id, { query: { version: Version.Index }, body: change(Spec) })
       return
     } catch (error) {
-      const isOutdated = error instanceof ResponseError && error.message.includes("update out of sequence")
-      if (!isOutdated || attempt === attempts_max) throw error
+      if (!isOutOfSequence(error) || attempt === attempts_max) throw error
     }
   }
 }

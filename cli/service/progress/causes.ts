@@ -1,9 +1,8 @@
 import * as api from "../../../client/api/index.ts"
 import type { Engine } from "../../../client/engine-client.ts"
-import { CliError } from "../../../client/errors.ts"
+import { CliError, isUnknownRoute } from "../../../client/errors.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { type ShownEvent, sentence } from "../../../nodes/protocol/history.ts"
-import { isUnknownRoute } from "../../history/supported.ts"
 import { isOver } from "./line.ts"
 
 /** Tasks that are named for one kind of failure. With a hundred replicas, the others would say the same. */

@@ -1,6 +1,6 @@
 import * as api from "../../../client/api/index.ts"
 import { type Engine, engineNow } from "../../../client/engine-client.ts"
-import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
+import { CliError, isOutOfSequence, messageOf, ResponseError } from "../../../client/errors.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { askWhy } from "../../history/ask-why.ts"
 import { statementLine } from "../../history/format.ts"
@@ -120,7 +120,7 @@ async function retriedIfOutdated<A>(readAndWrite: () => Promise<A>): Promise<A> 
     try {
       return await readAndWrite()
     } catch (error) {
-      if (attempt === attempts_max || !messageOf(error).endsWith("update out of sequence")) throw error
+      if (attempt === attempts_max || !isOutOfSequence(error)) throw error
     }
   }
 }

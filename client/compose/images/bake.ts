@@ -26,6 +26,8 @@ export interface BuildOptions {
   readonly isToRun?: boolean
   /** Leaves out compose's labels, so that equal sources give one image, whatever the service or Drydock's version. */
   readonly isUnlabelled?: boolean
+  /** Called before the classic builder begins a service. Its output does not name one. */
+  readonly onBuild?: (service: string) => void
 }
 
 /** An image to build, with all that options and environment add to its service's `build`. */

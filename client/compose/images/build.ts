@@ -214,6 +214,7 @@ async function buildClassically(
 ): Promise<void> {
   const { progress } = opened
   for (const target of targets) {
+    options.onBuild?.(target.key)
     progress.tellAmong({ id: target.key, text: "Building" })
     progress.leave()
     await buildOnEngine(caller, target, options)

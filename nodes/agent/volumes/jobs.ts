@@ -1,6 +1,7 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
 import { asideName } from "../../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
+import { isNoSuchImage } from "../../engine/engine.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import { GuardJob } from "./guard-job.ts"
 import { ImportJob } from "./import-job.ts"
@@ -77,7 +78,7 @@ class ReceiveJob extends Job<OrderOf<"receive">> {
     if (event.type === "receiving") this.result ??= { state: "receiving" }
     else if (event.type === "sealed") this.result = { state: "finished", digest: event.digest }
     else if (event.type === "failed") {
-      const isOfImage = this.#pullError !== undefined && event.error.startsWith("No such image")
+      const isOfImage = this.#pullError !== undefined && isNoSuchImage(event.error)
       this.result = failureResult(isOfImage ? `${event.error}: ${this.#pullError}` : event.error, event.isPermanent)
     }
   }
