@@ -26,20 +26,26 @@ export class StatusReporter {
   #number = 0
   /** When the last batch of this session was first sent. */
   #sentAt: Instant | undefined
-  /** The tasks whose containers are being created or started. */
-  readonly #starting = new Set<string>()
-  /** Whether a task has ended since the last batch. Its replacement waits for that report. */
-  #hasEnded = false
+  /** The service of each task whose container is being created or started. A health check can make that last minutes. */
+  readonly #starting = new Map<string, string>()
+  /** Whether all statuses since the last batch are of services that start many tasks here, and no task has ended. */
+  #mayWait = true
 
   constructor(timing: AgentTiming) {
     this.#timing = timing
   }
 
-  put(taskId: string, status: TaskStatus): void {
+  put(taskId: string, status: TaskStatus, serviceId = ""): void {
     this.#news.set(taskId, fitting(status))
-    if (status.State === "preparing" || status.State === "starting") this.#starting.add(taskId)
+    if (status.State === "preparing" || status.State === "starting") this.#starting.set(taskId, serviceId)
     else this.#starting.delete(taskId)
-    this.#hasEnded ||= stateRank(status.State) > stateRank("running")
+    this.#mayWait &&= stateRank(status.State) <= stateRank("running") && this.#startsManyTasks(serviceId)
+  }
+
+  #startsManyTasks(serviceId: string): boolean {
+    let count = 0
+    for (const id of this.#starting.values()) if (id === serviceId && ++count === manyTasks) return true
+    return false
   }
 
   /** Whether a status of the task is not confirmed yet. */
@@ -87,13 +93,12 @@ export class StatusReporter {
   get #nextAt(): Instant {
     if (this.#sentAt === undefined) return 0
     const { gather, gatherWhileStarting = gather } = this.#timing
-    return this.#sentAt + (this.#starting.size >= manyTasks && !this.#hasEnded ? gatherWhileStarting : gather)
+    return this.#sentAt + (this.#mayWait ? gatherWhileStarting : gather)
   }
 
   #newBatch(now: Instant): Batch | undefined {
     if (this.#news.size === 0 || now < this.#nextAt) return undefined
     this.#sentAt = now
-    this.#hasEnded = false
     const reports: Array<TaskReport> = []
     let room: number = limits.statusTextPerBatch
     for (const [taskId, status] of this.#news) {
@@ -102,6 +107,7 @@ export class StatusReporter {
       if (status.Volumes) room -= JSON.stringify(status.Volumes).length
       reports.push({ taskId, status })
     }
+    if (reports.length === this.#news.size) this.#mayWait = true
     return { number: ++this.#number, reports, resendAt: now, timeout: this.#timing.resend }
   }
 }

@@ -205,7 +205,7 @@ export class Tasks {
     // Controllers know only monotonic time.
     const offset = this.#options.wallOffset()
     const reported = offset === 0 ? status : { ...status, Timestamp: toRfc3339(this.#now + offset) }
-    this.#options.reports.put(taskId, reported)
+    this.#options.reports.put(taskId, reported, controller.task?.ServiceID)
     this.#options.output({ type: "task", taskId, status: reported })
   }
 

@@ -50,6 +50,16 @@ describe("the reports of an agent", () => {
     expect(sent(reports, 1_100)).toEqual(["t7 failed"])
   })
 
+  it("do not wait longer because the tasks of another service are slow to start", () => {
+    const reports = new StatusReporter(defaultAgentTiming)
+    for (let task = 1; task <= 6; task++) reports.put(`t${task}`, status("starting"), "slow")
+    reports.put("t7", status("starting"), "web")
+    sent(reports, 1_000)
+    reports.confirmed(1)
+    reports.put("t7", status("running"), "web")
+    expect(sent(reports, 1_100)).toEqual(["t7 running"])
+  })
+
   it("wait for the batch before to be confirmed, however long that takes", () => {
     const reports = new StatusReporter(defaultAgentTiming)
     reports.put("t1", status("preparing"))
