@@ -103,17 +103,19 @@ function commented(text, indent = "") {
   return lines.map((line) => `${indent}// ${line}`).join("\n")
 }
 
-/** A comment's first sentence, and those about defaults, requirements, results and errors. The guides and the editor have the rest. */
+/** Later sentences of a comment that a caller needs: defaults, requirements, results, errors and units. */
+const needed = [
+  /^(Default|By default|Re(quired|turns|jects)|It (needs|never)|Like `stack deploy`|@throws)/,
+  /\b(throws|rejects|fails with|milliseconds until|shares of|must not|only while|only inside|needs `)/,
+  /\b(at most once|a second time|does not undo|unknown outcome|JSON data|without fsync|not followed|Call `close`)/,
+]
+
+/** A comment's first sentence, and the `needed` ones. The guides and the editor have the rest. */
 function summaryOf(comment) {
   const [first, ...others] = comment.split(/(?<=\.) +(?=[A-Z`@])/)
   // "As in `Cluster`." says nothing without the difference that follows.
   if (first.startsWith("As in")) return comment
-  return [
-    first,
-    ...others.filter((sentence) =>
-      /^(Default|By default|Re(quired|turns|jects)|It (needs|never)|@throws)/.test(sentence),
-    ),
-  ].join(" ")
+  return [first, ...others.filter((sentence) => needed.some((pattern) => pattern.test(sentence)))].join(" ")
 }
 
 /** An interface with its fields in one paragraph. */
