@@ -288,6 +288,54 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
     right: 'if (tx.find("tasks", "spec", id).length === 0) tx.delete',
     wrong: "tx.delete",
   },
+  {
+    name: "a rollback with --to counts releases from 0",
+    file: "nodes/manager/stacks/rollback.ts",
+    right: "records.find(({ Release }) => Release.Number === to)",
+    wrong: "records[to]",
+  },
+  {
+    name: "a deploy never prunes",
+    file: "nodes/manager/stacks/plan.ts",
+    right: "new Set(options.prune ? leftOver : [])",
+    wrong: "new Set(leftOver.slice(0, 0))",
+  },
+  {
+    name: "a failed release is undone although nobody asked",
+    file: "nodes/manager/stacks/carry-out.ts",
+    right: 'request.op !== "stack.deploy" || !request.undo',
+    wrong: 'request.op !== "stack.deploy"',
+  },
+  {
+    name: "a release that the next one replaces counts as good",
+    file: "nodes/manager/stacks/outcomes.ts",
+    right: "else if (unfinished.length === 0)",
+    wrong: "else if (true)",
+  },
+  {
+    name: "an automatic rollback undoes a user's scaling",
+    file: "nodes/manager/stacks/undo.ts",
+    right: ".map(withScale)",
+    wrong: "",
+  },
+  {
+    name: "a removed service keeps its revisions",
+    file: "nodes/manager/controlapi/services.ts",
+    right: "deleteRevisions(context.tx, service.ID)",
+    wrong: "",
+  },
+  {
+    name: "a lost request is not forwarded again",
+    file: "nodes/manager/request-forwarder.ts",
+    right: "this.#resends.set(id, now + resend_ms)",
+    wrong: "",
+  },
+  {
+    name: "a new leader drops the requests that it had forwarded",
+    file: "nodes/manager/leadership.ts",
+    right: "forwarder.takeAll()) this.#requests.submit(pending)",
+    wrong: "forwarder.takeAll());",
+  },
   // Agent
   {
     name: "an unhealthy container is left running",

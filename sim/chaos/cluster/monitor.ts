@@ -9,7 +9,13 @@ import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import type { LogHistory } from "./log-history.ts"
-import { type Checker, type CommittedEntry, OrchestrationViolation, type RunningContainer } from "./observation.ts"
+import {
+  type Checker,
+  type CommittedEntry,
+  OrchestrationViolation,
+  type Reply,
+  type RunningContainer,
+} from "./observation.ts"
 import { OverdueNodes } from "./overdue-nodes.ts"
 
 /** How often the engines are looked at. Virtual time, milliseconds. */
@@ -55,6 +61,7 @@ export class Monitor {
       if (member !== undefined) this.#lastHeard.set(member, world.now)
       this.#overdue.listen(host, output)
       if (output.type === "send" && output.envelope.kind !== "raft") this.#observeMessage(host, output.envelope)
+      if (output.type === "reply") this.#observeReply({ at: world.now, host: host.name, answer: output.answer })
       if (output.type === "save" && host.node?.isLeader) this.#overdue.observe(host, output.entries)
       this.#observe(output)
       // A leader that makes itself a minority does not lead for long.
@@ -137,6 +144,10 @@ export class Monitor {
   #observeMessage(host: Host, envelope: Envelope): void {
     const message = { at: this.#world.now, envelope, isFromLeader: this.#world.leader() === host }
     for (const checker of this.#checkers) this.#report(checker, checker.sent?.(message))
+  }
+
+  #observeReply(reply: Reply): void {
+    for (const checker of this.#checkers) this.#report(checker, checker.replied?.(reply))
   }
 
   #observeRaftGroup(host: Host | undefined): void {

@@ -1,3 +1,4 @@
+import type { Answer } from "../../../core/errors.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
@@ -57,6 +58,13 @@ export interface SentMessage {
   readonly isFromLeader: boolean
 }
 
+/** A manager's answer to one of its own clients. */
+export interface Reply {
+  readonly at: Instant
+  readonly host: string
+  readonly answer: Answer<unknown>
+}
+
 /**
  * A property that must hold at all times. Each instance remembers one run. What is wrong is told in words; undefined:
  * all is well.
@@ -67,6 +75,7 @@ export interface Checker {
   readonly isTested?: boolean
   /** Every message but those of Raft. */
   sent?(message: SentMessage): string | undefined
+  replied?(reply: Reply): string | undefined
   committed?(entry: CommittedEntry): string | undefined
   engines?(engines: ObservedEngines): string | undefined
   group?(group: ObservedRaftGroup): string | undefined

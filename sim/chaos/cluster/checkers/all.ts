@@ -2,6 +2,7 @@ import type { World } from "../../../cluster/world.ts"
 import type { Checker } from "../observation.ts"
 import type { OperatorRequest } from "../operator-requests.ts"
 import { AddressesFollowed, AllocatedOnce } from "./addresses.ts"
+import { RequestsAnswered } from "./answers.ts"
 import { CausesRecorded } from "./causes.ts"
 import { DrainStartsFirst } from "./drains.ts"
 import { GoodReleasesRan } from "./good-releases.ts"
@@ -41,6 +42,7 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
 
 /** For a run in which `requests` has everything that is asked of the managers after the setup. */
 export const operatorCheckers = (world: World, requests: ReadonlyArray<OperatorRequest>): ReadonlyArray<Checker> => [
+  new RequestsAnswered(world),
   new RequestsTakeEffect(requests),
   new ReleasesAsRequested(requests),
   new GoodReleasesRan(world),

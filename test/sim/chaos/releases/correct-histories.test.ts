@@ -7,6 +7,8 @@ const failureOf = (setup: (cluster: Cluster) => void, ...steps: ReadonlyArray<Cl
   runSchedule({ target: "cluster", seed: 1, managers: 3, workers: 0, atRest: false, steps }, [invariants()], { setup })
     .failure?.what
 
+const managers = ["manager1", "manager2", "manager3"]
+
 describe("the invariants accept", () => {
   it("a removed service whose container uses a long grace period", () => {
     const setup = (cluster: Cluster): void => {
@@ -46,6 +48,16 @@ services:
       cluster.apply({ type: "request", host: "manager1", request: { op: "stack.deploy", stack } })
     }
     expect(failureOf(setup, { do: "pause", host: "manager2", wait_ms: 1_000 })).toBeUndefined()
+  })
+
+  it.each<ReadonlyArray<ClusterStep>>([
+    [{ do: "network", loss: 0.5, wait_ms: 0 }],
+    [{ do: "messages", message: "request", effect: "drop", count: 1_000, wait_ms: 0 }],
+    managers.map((host) => ({ do: "disk", host, fault: { fsync_ms: 30_000 }, for_ms: 100, wait_ms: 0 })),
+    managers.slice(1).map((host) => ({ do: "freeze", host, for_ms: 19_000, wait_ms: 0 })),
+  ])("requests that time out because of the step %j", (...faults) => {
+    const pauses = managers.map((at): ClusterStep => ({ do: "pause", host: at, at, wait_ms: 0 }))
+    expect(failureOf(() => {}, ...faults, ...pauses, { do: "read", host: "manager1", wait_ms: 40_000 })).toBeUndefined()
   })
 
   it("two deploys in one entry, of which the second overwrites the first", () => {

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { Liveness } from "../../../../nodes/manager/dispatcher/liveness.ts"
+import { RequestForwarder } from "../../../../nodes/manager/request-forwarder.ts"
 import * as requests from "../../../../nodes/manager/requests.ts"
 import { Examiner } from "../../../../nodes/manager/stacks/examiner.ts"
 import * as migrations from "../../../../nodes/manager/stacks/migrations.ts"
@@ -43,6 +44,18 @@ describe("the invariants find", () => {
       return pending.request.op === "node.update" ? Result.succeed(null) : yield* executeOnce(context, pending)
     })
     expect(play({ do: "drain", host: "worker1", wait_ms: 0 }).failure?.kind).toBe("requests take effect")
+  })
+
+  it("a request that never reaches the next leader", () => {
+    const { setLeader } = RequestForwarder.prototype
+    vi.spyOn(RequestForwarder.prototype, "setLeader").mockImplementation(function (this: RequestForwarder, ...args) {
+      this.take(() => true)
+      return setLeader.apply(this, args)
+    })
+    const drains = ["manager1", "manager2", "manager3"].map(
+      (at) => ({ do: "drain", host: "worker1", at, wait_ms: 0 }) as const,
+    )
+    expect(play({ do: "crash", host: "leader", wait_ms: 0 }, ...drains).failure?.kind).toBe("requests are answered")
   })
 
   it("a leader that takes a punctual node for overdue", () => {
