@@ -91,11 +91,13 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
   return undefined
 }
 
-/** Removed tasks leave the store, and their containers leave the engines. */
+/** Removed tasks and services leave the store, and their containers leave the engines. */
 function leftover(world: World, { store, alive }: Scene): string | undefined {
   const hasEnded = ({ Status, NodeID }: Task): boolean => isTerminal(Status.State) || NodeID === undefined
   const dead = [...store.all("tasks")].find((task) => task.DesiredState === "remove" && hasEnded(task))
   if (dead) return `task ${dead.ID} was removed and has ended, but is never deleted`
+  const orphan = [...store.all("revisions")].find(({ ServiceID }) => !store.get("services", ServiceID))
+  if (orphan) return `the store keeps the revision ${orphan.ID} of a removed service`
 
   for (const nodeId of [...alive].filter((id) => store.get("nodes", id)?.Status.State === "ready")) {
     for (const { Name, Request } of world.host(nodeId)?.engine.containers() ?? []) {

@@ -91,7 +91,7 @@ export class ReleasesAsRequested implements Checker {
     )
     const target = earlier.find((other) => other.Release.Number === Restores)
     if (target === undefined) return `returns to release ${Restores}, which never existed`
-    if (Undoes !== undefined) return judgeUndo(Services, target, earlier)
+    if (Undoes !== undefined) return this.#judgeConsent(earlier.at(-1)) ?? judgeUndo(Services, target, earlier)
 
     const rollbacks = this.#requests.flatMap(({ request }) =>
       request.op === "stack.rollback" && request.name === Stack ? request : [],
@@ -105,6 +105,22 @@ export class ReleasesAsRequested implements Checker {
       ? judgeDefaultTarget(target, earlier)
       : "which nobody has named"
     return wrong && `returns to release ${Restores}, ${wrong}`
+  }
+
+  /** The leader undoes a deploy only if that has asked for it. */
+  #judgeConsent(failed: ReleaseRecord | undefined): string | undefined {
+    const version = failed?.Release.Action === "deploy" && versionOf(failed.Services[0])
+    if (!failed || !version) return undefined
+
+    // A deploy without a version may have left this one in place.
+    const isAsked = this.#requests.some(
+      ({ request }) =>
+        request.op === "stack.deploy" &&
+        request.undo &&
+        request.stack.Name === failed.Stack &&
+        (versionOf(request.stack.Services[0]) ?? version) === version,
+    )
+    return isAsked ? undefined : `undoes release ${failed.Release.Number}, whose deploy has not asked for that`
   }
 
   /** All services change in the entry that records the release. */

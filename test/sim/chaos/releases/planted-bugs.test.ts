@@ -9,6 +9,7 @@ import * as release from "../../../../nodes/manager/stacks/release.ts"
 import * as rollback from "../../../../nodes/manager/stacks/rollback.ts"
 import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.ts"
 import * as steps from "../../../../nodes/manager/stacks/take-step.ts"
+import * as revisions from "../../../../scheduler/orchestrator/revisions.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
 import * as binding from "../../../../scheduler/volumes/binding.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
@@ -27,6 +28,16 @@ describe("the invariants find", () => {
   it("containers that outlive their service", () => {
     vi.spyOn(tasks, "stopTask").mockImplementation(() => {})
     expect(play({ do: "remove-service", service: "shop_web", wait_ms: 0 }).failure?.what).toContain("removed service")
+  })
+
+  it("revisions that outlive their service", () => {
+    vi.spyOn(revisions, "deleteRevisions").mockReturnValue()
+    const steps = (["force-update", "remove-service"] as const).map((name) => ({
+      do: name,
+      service: "shop_web",
+      wait_ms: 1_000,
+    }))
+    expect(play(...steps).failure?.what).toContain("keeps the revision")
   })
 
   it("a forwarded write that is executed twice", () => {
@@ -84,6 +95,12 @@ describe("the invariants find", () => {
       return { ...(yield* examine.apply(this, args)), undecided: [] }
     })
     expect(play(deploy(1)).failure?.kind).toBe("good releases ran")
+  })
+
+  it("a broken release that is undone although its deploy has not asked for that", () => {
+    const original = release.release
+    vi.spyOn(release, "release").mockImplementation((context, request) => original(context, { ...request, undo: true }))
+    expect(play({ ...deploy(1), broken: "shop_web" }).failure?.what).toContain("has not asked for that")
   })
 
   it("a broken release that is never undone", () => {
