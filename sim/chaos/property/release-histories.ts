@@ -10,7 +10,7 @@ type Source = StepSource<ClusterAction>
 /** A harmless step, because a wait has to follow one. */
 const idle = { do: "read", host: "leader" } as const
 
-/** A run that is a series of releases of one stack, with other steps in the middle of each. */
+/** A run that is a series of releases of one stack, with another step in the middle of each. */
 export function drawReleaseHistory(random: Random, source: Source, maxSteps: number): Steps {
   const { faults, maxWait_ms } = source
   const pick = (): string => `#${random.int(60)}`
@@ -19,31 +19,24 @@ export function drawReleaseHistory(random: Random, source: Source, maxSteps: num
 
   // The setup's release has to become good too.
   const steps: Steps = [{ action: idle, wait_ms: Math.round(maxWait_ms / 4) }]
-  const add = (action: ClusterAction, interruptions = 1): void => {
-    // A broken release fails within seconds, and a good one takes long.
-    const pause = (): number => random.int(Math.round(maxWait_ms * choose(random, [0.25, 1])) + 1)
-    steps.push({ action, wait_ms: pause() })
-    for (let n = 1; n < interruptions; n++) steps.push({ ...drawInterruption(random, source), wait_ms: pause() })
+  const add = (action: ClusterAction): void => {
+    steps.push({ action, wait_ms: random.int(maxWait_ms + 1) })
     const wait_ms = random.chance(0.8) ? maxWait_ms : 0
     steps.push({ ...drawInterruption(random, source), wait_ms })
   }
 
-  let endsBroken = false
   for (let n = 1; n <= deploys; n++) {
     const isLast = n === deploys
-    const isBroken = random.chance(isLast ? 0.6 : 0.15)
-    endsBroken = isBroken
     const deploy: ClusterAction = {
       do: "deploy-stack",
       stack,
       // Those of single steps count from 1.
       version: 100 + n,
-      ...(isBroken && { broken: pick() }),
+      ...(random.chance(isLast ? 0.6 : 0.15) && { broken: pick() }),
       ...(random.chance(isLast ? 0.1 : 0.5) && { without: pick() }),
       ...(random.chance(0.8) && { undo: true }),
     }
-    // A later release would repair what goes wrong in this one.
-    add(deploy, isLast ? random.range(1, 3) : 1)
+    add(deploy)
 
     // CI repeats a deploy, perhaps after somebody has changed a service by hand.
     if (!random.chance(0.2)) continue
@@ -52,14 +45,9 @@ export function drawReleaseHistory(random: Random, source: Source, maxSteps: num
     add(deploy)
   }
 
-  // The leader mostly undoes a broken release itself, and a rollback would hide whether it has.
-  const counts = endsBroken ? [0, 0, 0, 1] : [0, 1, 1, 2]
-  const rollbacks = faults.includes("rollback-stack") ? choose(random, counts) : 0
-  for (let n = 0; n < rollbacks; n++) {
-    // A second rollback is refused without a target.
-    const hasTarget = random.chance(n === 0 ? 0.25 : 0.5)
-    add({ do: "rollback-stack", stack, ...(hasTarget && { to: random.range(1, deploys) }) })
-  }
+  const rollbacks = faults.includes("rollback-stack") ? choose(random, [0, 0, 1, 2]) : 0
+  for (let n = 0; n < rollbacks; n++) add({ do: "rollback-stack", stack })
+  if (rollbacks > 0 && random.chance(0.4)) add({ do: "rollback-stack", stack, to: random.range(1, deploys) })
   return steps.slice(0, maxSteps)
 }
 
