@@ -47,6 +47,7 @@ export function drawReleaseHistory(random: Random, source: Source, maxSteps: num
 
   const rollbacks = faults.includes("rollback-stack") ? choose(random, [0, 0, 1, 2]) : 0
   for (let n = 0; n < rollbacks; n++) add({ do: "rollback-stack", stack })
+  if (rollbacks > 0 && random.chance(0.4)) add({ do: "rollback-stack", stack, to: random.range(1, deploys) })
   return steps.slice(0, maxSteps)
 }
 

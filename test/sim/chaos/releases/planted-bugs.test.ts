@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { Liveness } from "../../../../nodes/manager/dispatcher/liveness.ts"
+import { RequestForwarder } from "../../../../nodes/manager/request-forwarder.ts"
 import * as requests from "../../../../nodes/manager/requests.ts"
 import { Examiner } from "../../../../nodes/manager/stacks/examiner.ts"
 import * as migrations from "../../../../nodes/manager/stacks/migrations.ts"
@@ -8,6 +9,7 @@ import * as release from "../../../../nodes/manager/stacks/release.ts"
 import * as rollback from "../../../../nodes/manager/stacks/rollback.ts"
 import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.ts"
 import * as steps from "../../../../nodes/manager/stacks/take-step.ts"
+import * as revisions from "../../../../scheduler/orchestrator/revisions.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
 import * as binding from "../../../../scheduler/volumes/binding.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
@@ -28,6 +30,16 @@ describe("the invariants find", () => {
     expect(play({ do: "remove-service", service: "shop_web", wait_ms: 0 }).failure?.what).toContain("removed service")
   })
 
+  it("revisions that outlive their service", () => {
+    vi.spyOn(revisions, "deleteRevisions").mockReturnValue()
+    const steps = (["force-update", "remove-service"] as const).map((name) => ({
+      do: name,
+      service: "shop_web",
+      wait_ms: 1_000,
+    }))
+    expect(play(...steps).failure?.what).toContain("keeps the revision")
+  })
+
   it("a forwarded write that is executed twice", () => {
     const { executeOnce } = requests
     let count = 0
@@ -43,6 +55,18 @@ describe("the invariants find", () => {
       return pending.request.op === "node.update" ? Result.succeed(null) : yield* executeOnce(context, pending)
     })
     expect(play({ do: "drain", host: "worker1", wait_ms: 0 }).failure?.kind).toBe("requests take effect")
+  })
+
+  it("a request that never reaches the next leader", () => {
+    const { setLeader } = RequestForwarder.prototype
+    vi.spyOn(RequestForwarder.prototype, "setLeader").mockImplementation(function (this: RequestForwarder, ...args) {
+      this.take(() => true)
+      return setLeader.apply(this, args)
+    })
+    const drains = ["manager1", "manager2", "manager3"].map(
+      (at) => ({ do: "drain", host: "worker1", at, wait_ms: 0 }) as const,
+    )
+    expect(play({ do: "crash", host: "leader", wait_ms: 0 }, ...drains).failure?.kind).toBe("requests are answered")
   })
 
   it("a leader that takes a punctual node for overdue", () => {
@@ -71,6 +95,12 @@ describe("the invariants find", () => {
       return { ...(yield* examine.apply(this, args)), undecided: [] }
     })
     expect(play(deploy(1)).failure?.kind).toBe("good releases ran")
+  })
+
+  it("a broken release that is undone although its deploy has not asked for that", () => {
+    const original = release.release
+    vi.spyOn(release, "release").mockImplementation((context, request) => original(context, { ...request, undo: true }))
+    expect(play({ ...deploy(1), broken: "shop_web" }).failure?.what).toContain("has not asked for that")
   })
 
   it("a broken release that is never undone", () => {
