@@ -15,6 +15,10 @@ export function catchNodeErrors(): void {
   wrapInNodes(globalThis, "queueMicrotask", ({ node }, act: () => void) => {
     void Promise.resolve().then(() => node.attempt(act))
   })
+  // A process has only one such callback, so it would swallow the errors of all nodes and of the test.
+  wrapInNodes(process, "setUncaughtExceptionCaptureCallback", ({ node }) => {
+    node.world.notSimulated("process.setUncaughtExceptionCaptureCallback", 'listen for "uncaughtException" instead')
+  })
   // jest gives tests a copy of `process`, on which Node emits nothing.
   const realProcess: NodeJS.Process = runInThisContext("process")
   const emit = realProcess.emit as (...args: Array<unknown>) => boolean

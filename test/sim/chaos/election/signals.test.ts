@@ -154,4 +154,11 @@ describe("a node's listeners for errors", () => {
     }
     await expect(play(main)).rejects.toThrow("not simulated: XADD")
   })
+
+  it("cannot be a capture callback, which would also get the errors of the test", async () => {
+    await expect(play(() => process.setUncaughtExceptionCaptureCallback(ignore))).rejects.toThrow(
+      "not simulated: process.setUncaughtExceptionCaptureCallback",
+    )
+    expect(process.hasUncaughtExceptionCaptureCallback()).toBe(false)
+  })
 })
