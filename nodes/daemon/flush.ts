@@ -1,4 +1,6 @@
-import { type FileHandle, open } from "node:fs/promises"
+import fs from "node:fs"
+import { open } from "node:fs/promises"
+import { promisify } from "node:util"
 import type { Millis } from "../../core/instant.ts"
 
 /**
@@ -10,14 +12,20 @@ const running_max = 3
 let running = 0
 const waiting: Array<() => void> = []
 
-/** Makes a file's content durable. Resolves with the time that the disk took. */
-export async function flushFile(file: Pick<FileHandle, "sync">): Promise<Millis> {
+/**
+ * Makes a file's content durable. Resolves with the time that the disk took.
+ * It uses the descriptor, because Yarn's Plug'n'Play replaces Node's file handles with ones whose `sync` throws.
+ */
+export async function flushFile(
+  { fd }: { readonly fd: number },
+  sync: (fd: number) => Promise<void> = promisify(fs.fsync),
+): Promise<Millis> {
   if (running < running_max) running++
   else await new Promise<void>((resolve) => waiting.push(resolve))
 
   try {
     const started = performance.now()
-    await file.sync()
+    await sync(fd)
     return performance.now() - started
   } finally {
     const next = waiting.shift()

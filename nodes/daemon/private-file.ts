@@ -1,5 +1,5 @@
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs"
-import { open, rename, rm, writeFile } from "node:fs/promises"
+import { open, rename, rm } from "node:fs/promises"
 import { dirname } from "node:path"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -54,7 +54,9 @@ export async function savePrivateFile(path: string, content: Content): Promise<v
 export async function writeAndFlush(path: string, content: Content, flag: string): Promise<void> {
   const file = await open(path, flag, 0o600)
   try {
-    await writeFile(file, content)
+    // The file handles of Yarn's Plug'n'Play cannot write a stream.
+    const pieces = typeof content === "string" || content instanceof Uint8Array ? [content] : content
+    for await (const piece of pieces) await file.writeFile(piece)
     await flushFile(file)
   } finally {
     await file.close()

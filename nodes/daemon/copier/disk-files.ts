@@ -1,6 +1,5 @@
 import fs from "node:fs"
 import { basename, dirname, join } from "node:path"
-import { promisify } from "node:util"
 import type { Attributes } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { dataOf, type FileFacts, type Owner, type VolumeFiles } from "../../engine/kept/volume-files.ts"
@@ -105,7 +104,7 @@ export class DiskFiles implements VolumeFiles {
     if (file === undefined) return
 
     let isDurable = false
-    this.#flushing = flushFile({ sync: () => promisify(fs.fsync)(file) })
+    this.#flushing = flushFile({ fd: file })
       .then(() => {
         isDurable = true
       })

@@ -5,8 +5,8 @@ import { until } from "../../support/eventually.ts"
 
 it("flushes that hang leave one of Node's four threads free, and a failed one makes room for the next", async () => {
   const running: Array<(error: Error) => void> = []
-  const file = { sync: () => new Promise<void>((_, reject) => running.push(reject)) }
-  const results = Promise.allSettled(Array.from({ length: 6 }, () => flushFile(file)))
+  const sync = () => new Promise<void>((_, reject) => running.push(reject))
+  const results = Promise.allSettled(Array.from({ length: 6 }, () => flushFile({ fd: 0 }, sync)))
 
   for (let round = 0; round < 2; round++) {
     await until(() => running.length >= 3)
