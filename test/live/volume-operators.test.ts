@@ -210,7 +210,9 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await awaitExit(worker(2), moved)
     const outcome = await readOutcome("recovered")
     expect(["waits", "1,2"]).toContain(outcome)
-    if (outcome === "waits") await drydock("volume use --force recovered worker2")
+    // On a busy host the task may only have waited for the nodes' reports, which then choose that copy too.
+    const unlessChosen = ({ message }: Error) => expect(message).toContain("worker2 is the home of volume recovered")
+    if (outcome === "waits") await drydock("volume use --force recovered worker2").catch(unlessChosen)
     expect(await readRows("recovered")).toBe("1,2")
   })
 })

@@ -1,5 +1,4 @@
 import fs from "node:fs"
-import type { FileHandle } from "node:fs/promises"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
@@ -34,11 +33,8 @@ it.each([1, 2, 3, 4, 5])("an import that stops at flush %i keeps both copies, an
   await writeMark(dataOf("data"), { id: "old", generation: 3 })
 
   let flushes = 0
-  const handle = await fs.promises.open(root)
-  await handle.close()
-  const handles: FileHandle = Object.getPrototypeOf(handle)
-  const flush = vi.spyOn(handles, "sync").mockImplementation(async function (this: FileHandle) {
-    if (fs.fstatSync(this.fd).isDirectory() && ++flushes === last) throw new Error("killed")
+  const flush = vi.spyOn(fs, "fsync").mockImplementation((fd, end) => {
+    end(fs.fstatSync(fd).isDirectory() && ++flushes === last ? new Error("killed") : null)
   })
   onTestFinished(() => flush.mockRestore())
   await expect(installImport(engine, command)).rejects.toThrow("killed")

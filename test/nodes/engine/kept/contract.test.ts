@@ -316,7 +316,10 @@ describe.runIf(isLinux)("on a real disk, which needs Linux", () => {
 
       const fsync = vi.spyOn(fs, "fsync")
       onTestFinished(() => fsync.mockRestore())
-      const flushing = new Promise<fs.NoParamCallback>((resolve) => fsync.mockImplementation((_, end) => resolve(end)))
+      const isOfCopy = (fd: number) => fs.readlinkSync(`/proc/self/fd/${fd}`).includes("/set-aside/")
+      const flushing = new Promise<fs.NoParamCallback>((resolve) =>
+        fsync.mockImplementation((fd, end) => (isOfCopy(fd) ? resolve(end) : end(null))),
+      )
       const applied = disk.run(applyRelease(host.files, "copy", "v2", "v2"))
       return { host, applied, endFlush: await flushing }
     }
