@@ -13,7 +13,7 @@ function chooseTimeout(): number {
   // CI runs these at a low priority, beside other jobs.
   if (tiers.includes("planted")) return 1_500_000
   // A chaos test runs hundreds of clusters.
-  const isLong = path.startsWith("test/sim/chaos/") || tiers.some((tier) => long.includes(tier))
+  const isLong = /^test\/sim\/.*\bchaos\b/.test(path) || tiers.some((tier) => long.includes(tier))
   const local_ms = isLong ? 600_000 : 120_000
   // CI runs jobs side by side, and random tests make more runs with all seeds.
   return process.env.CI === "true" || hasAllSeeds ? 3 * local_ms : local_ms
