@@ -1,6 +1,6 @@
 import { descope, type StackSpecs } from "../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../core/model/index.ts"
-import { describeHost } from "../machine/engine/description.ts"
+import { describeHost } from "../sim/docker/engine/description.ts"
 import type { ScenarioOutcome } from "./outcome.ts"
 import { type ServiceOutcome, unharmed } from "./outcome.ts"
 import type { Scenario } from "./scenario.ts"

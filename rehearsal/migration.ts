@@ -3,9 +3,9 @@ import type { ServiceMove, StackGroup } from "../client/migrate/plan.ts"
 import { eligibleNodes, networkSpec, parked, translate } from "../client/migrate/specs.ts"
 import type { Node } from "../client/types.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
-import { standInCheck } from "../machine/engine/stand-in.ts"
 import { RequestError, TimeoutError } from "../sim/cluster/errors.ts"
 import { Simulation } from "../sim/cluster/simulation.ts"
+import { standInCheck } from "../sim/docker/engine/stand-in.ts"
 
 export interface Simulated {
   readonly refusals: ReadonlyArray<string>

@@ -3,10 +3,10 @@
 import { type Millis, seconds } from "../core/instant.ts"
 import type { ContainerSpec } from "../core/model/container-spec.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
-import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import { perform as performAction } from "../sim/actions/table.ts"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import type { Simulation } from "../sim/cluster/simulation.ts"
+import type { ImageBehaviour } from "../sim/docker/engine/image-behaviour.ts"
 import {
   type Action,
   rootCertificate,

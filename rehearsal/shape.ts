@@ -2,9 +2,9 @@ import type { StackSpecs } from "../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../core/model/index.ts"
 import type { Availability, Role } from "../core/model/node.ts"
 import { pluginsOf } from "../core/model/node.ts"
-import { describeHost, type HostSize, type Plugin } from "../machine/engine/description.ts"
 import { constraintsOf, nodeMatches } from "../scheduler/placement/constraint.ts"
 import type { ClusterRequest } from "../sim/cluster/stack.ts"
+import { describeHost, type HostSize, type Plugin } from "../sim/docker/engine/description.ts"
 import { counted, listed } from "./words.ts"
 
 /** A node of the cluster that a stack is rehearsed on. */

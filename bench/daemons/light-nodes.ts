@@ -4,7 +4,6 @@ import { earliest, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import { Random } from "../../core/random.ts"
-import { describeHost } from "../../machine/engine/description.ts"
 import { Session } from "../../nodes/agent/session.ts"
 import { StatusReporter } from "../../nodes/agent/status-reporter.ts"
 import { defaultAgentTiming } from "../../nodes/agent/timing.ts"
@@ -15,6 +14,7 @@ import type { AgentMessage, AssignmentMessage, DispatchMessage } from "../../nod
 import { tasksDigest } from "../../nodes/protocol/task-digest.ts"
 import { type JoinResult, join } from "../../nodes/transport/join/join.ts"
 import { type LiveLinks, makeLinks } from "../../nodes/transport/links/live-links.ts"
+import { describeHost } from "../../sim/docker/engine/description.ts"
 import { readWithoutRecords } from "./light-links.ts"
 
 /** What all light nodes know of their networks. They are on the same ones, so one of them keeps the records. */

@@ -1,8 +1,8 @@
 // One search, in a process of its own. main.ts bundles it with a planted bug. Prints a Finding as JSON.
 
 import fc from "fast-check"
-import { useUserland } from "../../machine/userland.ts"
 import * as chaos from "../../sim/chaos/index.ts"
+import { useUserland } from "../../sim/docker/userland.ts"
 import userland from "../../userland/index.ts"
 
 export interface SearchOptions {

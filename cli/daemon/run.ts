@@ -123,6 +123,6 @@ function describe(error: unknown): Parameters<Log["error"]>[1] {
 /** Loaded on demand: a daemon beside a real engine runs none of the simulation's code. */
 const openSimulated: OpenEngine = (options) =>
   Effect.flatMap(
-    Effect.promise(() => import("../../machine/daemon/open.ts")),
+    Effect.promise(() => import("../../sim/docker/daemon/open.ts")),
     ({ openSimulatedEngine }) => openSimulatedEngine(options),
   )

@@ -1,8 +1,8 @@
 // Findings about the step from the deployed version to this one.
 
 import { repositoryOf } from "../../core/image-name.ts"
-import { tagOf, versionOf } from "../../machine/images/look-up.ts"
 import { constraintsOf } from "../../scheduler/placement/constraint.ts"
+import { tagOf, versionOf } from "../../sim/docker/images/look-up.ts"
 import { outcomeOf } from "../outcome.ts"
 import { variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"

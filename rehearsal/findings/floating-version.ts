@@ -1,4 +1,4 @@
-import { isFloating } from "../../machine/images/look-up.ts"
+import { isFloating } from "../../sim/docker/images/look-up.ts"
 import { namesOf, type Rule } from "./rule.ts"
 
 export const floatingVersion: Rule<null> = {

@@ -1,4 +1,4 @@
-import type { Removal } from "../../machine/images/facts.ts"
+import type { Removal } from "../../sim/docker/images/facts.ts"
 import { checkOf, programsIn, settingsOf } from "../stack/known-images.ts"
 import { hasSettingsFile } from "../stack/traefik.ts"
 import { namesOf, type Rule, replacement } from "./rule.ts"

@@ -2,7 +2,7 @@
 
 import { variablesOf } from "../../compose/index.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { missingClients, tagOf } from "../../machine/images/look-up.ts"
+import { missingClients, tagOf } from "../../sim/docker/images/look-up.ts"
 import { checkOf, commandOf, programsIn, settingsOf, variableOf } from "../stack/known-images.ts"
 import { nginxErrors } from "../stack/nginx.ts"
 import { loginFaults } from "./login.ts"

@@ -1,4 +1,4 @@
-import { applets } from "../../machine/files/image-files.ts"
+import { applets } from "../../sim/docker/files/image-files.ts"
 
 /** Stands where something was left out. */
 export const removed = "REMOVED"

@@ -1,6 +1,6 @@
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import type { KnownImage } from "../../machine/images/facts.ts"
-import { factsOf, wellKnownName } from "../../machine/images/look-up.ts"
+import type { KnownImage } from "../../sim/docker/images/facts.ts"
+import { factsOf, wellKnownName } from "../../sim/docker/images/look-up.ts"
 
 export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
 

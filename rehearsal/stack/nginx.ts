@@ -1,5 +1,5 @@
 import { repositoryOf } from "../../core/image-name.ts"
-import { userland } from "../../machine/userland.ts"
+import { userland } from "../../sim/docker/userland.ts"
 import { commandOf } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 

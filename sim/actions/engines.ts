@@ -1,8 +1,8 @@
-import { isUp } from "../../machine/engine/container.ts"
-import type { EngineFault } from "../../machine/engine/fault.ts"
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import type { World } from "../cluster/world.ts"
+import { isUp } from "../docker/engine/container.ts"
+import type { EngineFault } from "../docker/engine/fault.ts"
 import { type Choice, type ClusterRows, draw, nth, type OnHost, type Planned, undoWhere } from "./cluster-row.ts"
 import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 

@@ -1,5 +1,5 @@
-import { isUp } from "../../machine/engine/container.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
+import { isUp } from "../docker/engine/container.ts"
 import type { World } from "./world.ts"
 
 /** A task's container that runs on a host, whatever the managers believe. */

@@ -1,15 +1,10 @@
 import { StateMachineDriver } from "../../core/driver.ts"
 import { seconds } from "../../core/instant.ts"
-import type { EngineClients } from "../../machine/engine/clients.ts"
-import { isUp } from "../../machine/engine/container.ts"
-import type {
-  DurableEngine,
-  EngineInput,
-  EngineOutput,
-  SimulatedEngine,
-} from "../../machine/engine/simulated-engine.ts"
 import type { EngineCommand, EngineEvent } from "../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
+import type { EngineClients } from "../docker/engine/clients.ts"
+import { isUp } from "../docker/engine/container.ts"
+import type { DurableEngine, EngineInput, EngineOutput, SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 

@@ -1,5 +1,5 @@
 import { seconds } from "../../core/instant.ts"
-import type { HostSize } from "../../machine/engine/description.ts"
+import type { HostSize } from "../docker/engine/description.ts"
 import { checkOptionNames, checkSwitches, type Duration, shown } from "./arguments.ts"
 import type { Input } from "./input.ts"
 import type { WorldOptions } from "./world.ts"

@@ -1,10 +1,10 @@
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
-import { baseOf, isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
-import { gapOfCheck, isNotice } from "../../machine/engine/gaps.ts"
-import { isHostFolder } from "../../machine/engine/policy.ts"
-import { serverCommand } from "../../machine/engine/program.ts"
-import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
-import { originOf } from "../../machine/images/table.ts"
+import { baseOf, isUp, type SimulatedContainer } from "../docker/engine/container.ts"
+import { gapOfCheck, isNotice } from "../docker/engine/gaps.ts"
+import { isHostFolder } from "../docker/engine/policy.ts"
+import { serverCommand } from "../docker/engine/program.ts"
+import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
+import { originOf } from "../docker/images/table.ts"
 import type { World } from "./world.ts"
 
 /** A part of a service that the simulation cannot judge, and assumes to work. */

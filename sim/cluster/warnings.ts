@@ -1,8 +1,8 @@
 import { familiarName } from "../../core/image-name.ts"
-import { baseOf, type SimulatedContainer } from "../../machine/engine/container.ts"
-import { hasKnownPorts, policyOf } from "../../machine/engine/policy.ts"
-import { misconfiguration } from "../../machine/engine/program.ts"
-import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
+import { baseOf, type SimulatedContainer } from "../docker/engine/container.ts"
+import { hasKnownPorts, policyOf } from "../docker/engine/policy.ts"
+import { misconfiguration } from "../docker/engine/program.ts"
+import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import { describePlaceholder, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
 

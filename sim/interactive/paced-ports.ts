@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import type { AppRequest } from "../../machine/http/request.ts"
+import type { AppRequest } from "../docker/http/request.ts"
 import { connect } from "../ports/connect.ts"
 import type { PortAddress } from "../ports/entry.ts"
 import { exchange, type HttpResult } from "../ports/exchange.ts"

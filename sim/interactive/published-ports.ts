@@ -2,7 +2,7 @@ import { createServer, type Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
-import { isUp } from "../../machine/engine/container.ts"
+import { isUp } from "../docker/engine/container.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { connectPaced } from "./paced-ports.ts"
 

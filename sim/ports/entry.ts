@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/instant.ts"
 import { Random } from "../../core/random.ts"
-import { ownerOfPort } from "../../machine/engine/node-ports.ts"
-import type { Connection } from "../../machine/engine/sandbox.ts"
 import type { Host } from "../cluster/host.ts"
 import type { Packet } from "../cluster/packet.ts"
+import { ownerOfPort } from "../docker/engine/node-ports.ts"
+import type { Connection } from "../docker/engine/sandbox.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import { formatRequest, message_max, parseResponse } from "../../machine/http/message.ts"
-import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
+import { formatRequest, message_max, parseResponse } from "../docker/http/message.ts"
+import type { AppRequest, AppResponse } from "../docker/http/request.ts"
 import type { FailureCode, Stream, StreamListener } from "./stream.ts"
 
 export type HttpResult = Result.Result<AppResponse, FailureCode>

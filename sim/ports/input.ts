@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/instant.ts"
-import type { AppRequest } from "../../machine/http/request.ts"
+import type { AppRequest } from "../docker/http/request.ts"
 
 interface Opening {
   /** A new number for each connection, and for each stream of requests. */

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Instant, Millis } from "../../core/instant.ts"
-import type { AppRequest } from "../../machine/http/request.ts"
+import type { AppRequest } from "../docker/http/request.ts"
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
 import { exchange } from "./exchange.ts"
 import type { Stream, StreamListener } from "./stream.ts"

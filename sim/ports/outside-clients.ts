@@ -1,4 +1,4 @@
-import { formatRequest } from "../../machine/http/message.ts"
+import { formatRequest } from "../docker/http/message.ts"
 import { LoadBalancer, type VisitedWorld } from "./entry.ts"
 import type { PortInput } from "./input.ts"
 import { Load } from "./load.ts"

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/instant.ts"
-import { type Connection, connectTime } from "../../machine/engine/sandbox.ts"
-import { openStream, serverOf } from "../../machine/http/stream.ts"
-import { retransmission_ms } from "../../machine/kernel/route.ts"
-import type { Socket } from "../../machine/kernel/socket.ts"
+import { type Connection, connectTime } from "../docker/engine/sandbox.ts"
+import { openStream, serverOf } from "../docker/http/stream.ts"
+import { retransmission_ms } from "../docker/kernel/route.ts"
+import type { Socket } from "../docker/kernel/socket.ts"
 import type { EventQueue, ScheduledEvent } from "../time/event-queue.ts"
 
 /** Why a client got no response, by the codes of Node's own errors. */

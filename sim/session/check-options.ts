@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import { isEngineVersion } from "../../machine/engine/description.ts"
 import { timingFrom } from "../../raft/arguments.ts"
 import type { HostSizes } from "../cluster/world.ts"
+import { isEngineVersion } from "../docker/engine/description.ts"
 import type { SessionOptions } from "./session.ts"
 
 /** The options of a session that may come from anybody; or why there can be no such session. */

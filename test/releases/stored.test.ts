@@ -3,9 +3,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { Random } from "../../core/random.ts"
-import { EngineFile } from "../../machine/daemon/engine-file.ts"
-import { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
+import { EngineFile } from "../../sim/docker/daemon/engine-file.ts"
+import { SimulatedEngine } from "../../sim/docker/engine/simulated-engine.ts"
 import { fail, identityIn, StoredManagers, unpack } from "./stored-cluster.ts"
 
 /** `day`: soon after the cluster was stored, when its certificates were valid. */

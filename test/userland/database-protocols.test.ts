@@ -8,7 +8,7 @@ import {
   readDocument,
 } from "../../userland/applications/mongo/bson.ts"
 import { Fields } from "../../userland/protocols/fields.ts"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 /** Sends bytes to a new server, and returns what has come since the last call. */
 function connect(image: string, port: number, Env: ReadonlyArray<string>): (data: string) => string {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 const passwords = { Env: ["POSTGRES_PASSWORD=x", "PGUSER=postgres", "MYSQL_ROOT_PASSWORD=x"] }
 const started = (image: string, scripts: Readonly<Record<string, string>>): ByHand =>

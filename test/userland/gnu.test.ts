@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { downloadNote } from "../../machine/images/downloads.ts"
-import { runSimulated } from "../machine/small-kernel.ts"
+import { downloadNote } from "../../sim/docker/images/downloads.ts"
+import { runSimulated } from "../sim/docker/small-kernel.ts"
 
 test.each([
   ["echo a > f; sed --in-place=.bak s/a/b/ f; cat f f.bak; seq 3 | sed -z 's/\\n/,/g'", "b\na\n1,2,3,"],

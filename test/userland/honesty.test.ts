@@ -1,8 +1,8 @@
 import { expect, test } from "vitest"
-import { applets } from "../../machine/files/image-files.ts"
+import { applets } from "../../sim/docker/files/image-files.ts"
 import { knownProgram } from "../../userland/tools/programs.ts"
-import { ByHand } from "../machine/by-hand.ts"
-import { runSimulated } from "../machine/small-kernel.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
+import { runSimulated } from "../sim/docker/small-kernel.ts"
 
 const idle = { Cmd: ["sleep", "inf"] }
 

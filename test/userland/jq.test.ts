@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
-import { runSimulated } from "../machine/small-kernel.ts"
+import { runSimulated } from "../sim/docker/small-kernel.ts"
 
 /** An input, then options and programs, each with what jq 1.6 printed and its exit code. */
 const [input = "", ...recorded] = readFileSync("test/userland/fixtures/jq-1.6.txt", "latin1").split(/^> /m)

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
-import { ContainerLogs, LogBudget } from "../../machine/engine/container-logs.ts"
-import { MemoryBudget } from "../../machine/engine/memory-budget.ts"
-import { ByHand } from "../machine/by-hand.ts"
+import { ContainerLogs, LogBudget } from "../../sim/docker/engine/container-logs.ts"
+import { MemoryBudget } from "../../sim/docker/engine/memory-budget.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 test("ping goes on until ctrl-C, and then sums up", () => {
   const host = new ByHand().up("it", "alpine", { Cmd: ["ping", "localhost"], Tty: true, OpenStdin: true })

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { readCreateBody } from "../../machine/api/create-body.ts"
-import { ByHand } from "../machine/by-hand.ts"
+import { readCreateBody } from "../../sim/docker/api/create-body.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 const idle = { Cmd: ["sleep", "inf"] }
 const apt = "apt-get update > /dev/null; apt-get install -y"

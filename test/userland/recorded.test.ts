@@ -6,11 +6,11 @@
 import { readFileSync, writeFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
-import { FileSystem } from "../../machine/files/file-system.ts"
-import { FileTree } from "../../machine/files/file-tree.ts"
+import { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { FileTree } from "../../sim/docker/files/file-tree.ts"
 import { type Document, documentOf, listOf } from "../../userland/applications/mongo/bson.ts"
 import { replyOf, runCommand } from "../../userland/applications/mongo/commands.ts"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 import { askRealMongo, type Outcome, runReal, type Subject, subjects } from "./recorded/real-programs.ts"
 
 interface Case {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 const fixture = (name: string): string => readFileSync(`test/userland/fixtures/${name}`, "utf8")
 const site = "/etc/nginx/conf.d/default.conf"

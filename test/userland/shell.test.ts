@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, test } from "vitest"
-import { runSimulated } from "../machine/small-kernel.ts"
+import { runSimulated } from "../sim/docker/small-kernel.ts"
 import { busybox, runReal } from "./busybox.ts"
 
 const scripts: ReadonlyArray<string> = [

@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { checkSyntax } from "../../userland/applications/sql/grammar.ts"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 const env = { Env: ["POSTGRES_PASSWORD=x", "PGUSER=postgres", "MYSQL_ROOT_PASSWORD=x"] }
 const started = (script: string, image = "postgres:15") =>

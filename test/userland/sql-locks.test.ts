@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { ByHand } from "../machine/by-hand.ts"
+import { ByHand } from "../sim/docker/by-hand.ts"
 
 /** What a command prints in a container beside a database. */
 function beside(server: string, variable: string, image: string, command: string, script: string): string {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { FileSystem } from "../../machine/files/file-system.ts"
-import { FileTree } from "../../machine/files/file-tree.ts"
+import { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { FileTree } from "../../sim/docker/files/file-tree.ts"
 import { initialise, loginError, runSql, type SqlHost } from "../../userland/applications/sql/database.ts"
 
 const hostWith = (env: Record<string, string> = {}): SqlHost => ({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { runSimulated } from "../machine/small-kernel.ts"
+import { runSimulated } from "../sim/docker/small-kernel.ts"
 import { busybox, runReal } from "./busybox.ts"
 
 const text = "printf 'one 1 x\\ntwo 2 y\\nthree 3 x\\n'"

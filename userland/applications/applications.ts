@@ -1,5 +1,5 @@
-import type { Application, StreamServer } from "../../machine/engine/application.ts"
-import { originOf } from "../../machine/images/table.ts"
+import type { Application, StreamServer } from "../../sim/docker/engine/application.ts"
+import { originOf } from "../../sim/docker/images/table.ts"
 import { elasticsearch } from "./elasticsearch.ts"
 import { memcachedServer } from "./memcached.ts"
 import { mongo } from "./mongo/shell.ts"

@@ -1,4 +1,4 @@
-import type { StreamServer } from "../../machine/engine/application.ts"
+import type { StreamServer } from "../../sim/docker/engine/application.ts"
 
 interface Item {
   readonly flags: string

@@ -1,4 +1,4 @@
-import { SystemError } from "../../machine/files/error.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
 import { ClientLocks, type LockTable, type Waker } from "./sql/locks.ts"
 
 /** What a database's protocol does with the messages of one connection. */

@@ -1,6 +1,6 @@
 import { createHash } from "../../core/platform/crypto.ts"
-import type { StreamHost, StreamServer } from "../../machine/engine/application.ts"
-import type { Socket } from "../../machine/kernel/socket.ts"
+import type { StreamHost, StreamServer } from "../../sim/docker/engine/application.ts"
+import type { Socket } from "../../sim/docker/kernel/socket.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"
 import {

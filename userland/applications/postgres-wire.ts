@@ -1,5 +1,5 @@
-import type { StreamHost } from "../../machine/engine/application.ts"
-import type { ClientSocket, LockServer } from "../../machine/lock-store.ts"
+import type { StreamHost } from "../../sim/docker/engine/application.ts"
+import type { ClientSocket, LockServer } from "../../sim/docker/lock-store.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"
 import { type Column, type SqlConnection, SqlError, type SqlFailure } from "./sql/catalog.ts"

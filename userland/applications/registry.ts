@@ -1,6 +1,6 @@
-import { type AppHost, type Application, keep, recall, text } from "../../machine/engine/application.ts"
-import { sha256 } from "../../machine/engine/image.ts"
-import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
+import { type AppHost, type Application, keep, recall, text } from "../../sim/docker/engine/application.ts"
+import { sha256 } from "../../sim/docker/engine/image.ts"
+import type { AppRequest, AppResponse } from "../../sim/docker/http/request.ts"
 import { isAdmitted } from "../tools/htpasswd.ts"
 
 const root = "/var/lib/registry/docker/registry/v2"

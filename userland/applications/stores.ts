@@ -1,4 +1,4 @@
-import { type Application, keep, recall, text } from "../../machine/engine/application.ts"
+import { type Application, keep, recall, text } from "../../sim/docker/engine/application.ts"
 
 type Values = Readonly<Record<string, string | ReadonlyArray<string>>>
 

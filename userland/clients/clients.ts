@@ -1,4 +1,4 @@
-import type { Program } from "../../machine/kernel/process.ts"
+import type { Program } from "../../sim/docker/kernel/process.ts"
 import { noteGap } from "../tools/refusal.ts"
 import { tool } from "../tools/tool.ts"
 import { dockerize } from "./dockerize.ts"

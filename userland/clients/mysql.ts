@@ -1,5 +1,5 @@
-import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { type CommandLine, parseOptions } from "../../sim/docker/engine/options.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
 import { checkOptions } from "../tools/known-options.ts"
 import { warn } from "../tools/refusal.ts"

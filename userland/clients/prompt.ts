@@ -1,5 +1,5 @@
-import type { Process, Run } from "../../machine/kernel/process.ts"
-import { Terminal } from "../../machine/kernel/terminal.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
+import { Terminal } from "../../sim/docker/kernel/terminal.ts"
 import { fail } from "../tools/tool.ts"
 
 export const isTerminal = (process: Process, fd: number): boolean => process.descriptors.get(fd) instanceof Terminal

@@ -1,18 +1,18 @@
 import { type Entry, file } from "../../core/files/entry.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { FileSystem } from "../../machine/files/file-system.ts"
-import { program } from "../../machine/files/image-files.ts"
-import { dirname } from "../../machine/files/paths.ts"
-import { accountsOf, groupsOf } from "../../machine/files/users.ts"
-import { packagedNginxFiles } from "../../machine/images/nginx-files.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { program } from "../../sim/docker/files/image-files.ts"
+import { dirname } from "../../sim/docker/files/paths.ts"
+import { accountsOf, groupsOf } from "../../sim/docker/files/users.ts"
+import { packagedNginxFiles } from "../../sim/docker/images/nginx-files.ts"
 import {
   installedPackages,
   installedPath,
   packageFiles,
   packageOf,
   releasePath,
-} from "../../machine/images/packages.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+} from "../../sim/docker/images/packages.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { makeFolders } from "../tools/copy.ts"
 import { fail, hasOption, tool } from "../tools/tool.ts"
 import { isDebianPackage, isOtherPackage } from "./names.ts"

@@ -1,5 +1,5 @@
 import { editDistance } from "../../core/edit-distance.ts"
-import { packageTable } from "../../machine/images/packages.ts"
+import { packageTable } from "../../sim/docker/images/packages.ts"
 import { debianNames } from "./debian-names.ts"
 import { bitsOf, keyOf } from "./name-filter.ts"
 

@@ -1,11 +1,17 @@
 import type { Instant } from "../../core/instant.ts"
-import type { Connection } from "../../machine/engine/sandbox.ts"
-import { formatRequest, formatResponse, message_max, parseRequest, parseResponse } from "../../machine/http/message.ts"
-import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
-import { respond, serverOf } from "../../machine/http/stream.ts"
-import { callServer } from "../../machine/kernel/connect.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
-import type { Listener, Socket } from "../../machine/kernel/socket.ts"
+import type { Connection } from "../../sim/docker/engine/sandbox.ts"
+import {
+  formatRequest,
+  formatResponse,
+  message_max,
+  parseRequest,
+  parseResponse,
+} from "../../sim/docker/http/message.ts"
+import type { AppRequest, AppResponse } from "../../sim/docker/http/request.ts"
+import { respond, serverOf } from "../../sim/docker/http/stream.ts"
+import { callServer } from "../../sim/docker/kernel/connect.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
+import type { Listener, Socket } from "../../sim/docker/kernel/socket.ts"
 
 /** How long a server waits for a client's request. */
 const request_ms = 60_000

@@ -1,6 +1,6 @@
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process } from "../../machine/kernel/process.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 
 /** Its arguments come from a program, as JSON. `data`: the bytes that go with them, as latin1. */
 export type SystemCall = (args: ReadonlyArray<unknown>, data: string) => unknown

@@ -1,5 +1,5 @@
 import { pathsTo } from "../../core/files/entry.ts"
-import type { FileSystem } from "../../machine/files/file-system.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
 
 /** `mkdir -p` */
 export function makeFolders(files: FileSystem, path: string): void {

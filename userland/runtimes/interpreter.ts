@@ -1,4 +1,4 @@
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { Exit, SystemCalls } from "./system-calls.ts"
 import { wasm } from "./wasm/coroutine.ts"
 

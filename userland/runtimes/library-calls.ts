@@ -1,5 +1,5 @@
-import { SystemError } from "../../machine/files/error.ts"
-import { reasonOf } from "../../machine/http/message.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import { reasonOf } from "../../sim/docker/http/message.ts"
 import { hash, hashNames, keyRounds } from "../protocols/hmac.ts"
 import { asset, assetIndex } from "./assets.ts"
 import { binary, type SystemCall } from "./file-calls.ts"

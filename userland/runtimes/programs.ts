@@ -1,4 +1,4 @@
-import type { Program } from "../../machine/kernel/process.ts"
+import type { Program } from "../../sim/docker/kernel/process.ts"
 import { node, runJavaScript } from "./node/node.ts"
 import { nodemon } from "./npm/nodemon.ts"
 import { npm } from "./npm/npm.ts"

@@ -1,6 +1,6 @@
 // The core of scrypt (RFC 7914), which an interpreter would take minutes for.
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { binary } from "./file-calls.ts"
 
 /** The words that each quarter of a column round and then of a row round takes. */

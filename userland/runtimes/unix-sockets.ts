@@ -1,6 +1,6 @@
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process } from "../../machine/kernel/process.ts"
-import { Listener, type Socket } from "../../machine/kernel/socket.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
+import { Listener, type Socket } from "../../sim/docker/kernel/socket.ts"
 
 /** The Unix sockets that the programs of each container have made, by their paths. An empty file stands for each. */
 const tables = new WeakMap<object, Map<string, Listener | "closed">>()

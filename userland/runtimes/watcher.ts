@@ -1,6 +1,6 @@
 import type { Entry } from "../../core/files/entry.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
-import { signals } from "../../machine/kernel/signals.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
+import { signals } from "../../sim/docker/kernel/signals.ts"
 
 /** How a program is started again when its files change. */
 export interface Watch {

@@ -1,5 +1,5 @@
 // The shell scripts of a database's first start. A failure stops the server only if the real script would have failed too.
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { builtinsFor } from "../shell/builtins.ts"
 import { Exit } from "../shell/control.ts"
 import { type Builtin, Shell } from "../shell/shell.ts"

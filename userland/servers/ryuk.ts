@@ -1,6 +1,6 @@
-import { durationOf } from "../../machine/engine/duration.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
-import type { Socket } from "../../machine/kernel/socket.ts"
+import { durationOf } from "../../sim/docker/engine/duration.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
+import type { Socket } from "../../sim/docker/kernel/socket.ts"
 import { fail } from "../tools/tool.ts"
 
 /** The reaper of Testcontainers: clients name labels, and what has them is removed once the last client has gone. */

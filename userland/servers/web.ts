@@ -1,9 +1,9 @@
 import { cleanPath } from "../../core/go/path.ts"
-import type { FileSystem } from "../../machine/files/file-system.ts"
-import { reasonOf } from "../../machine/http/message.ts"
-import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
-import { percentDecoded } from "../../machine/http/url.ts"
-import type { Process } from "../../machine/kernel/process.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { reasonOf } from "../../sim/docker/http/message.ts"
+import type { AppRequest, AppResponse } from "../../sim/docker/http/request.ts"
+import { percentDecoded } from "../../sim/docker/http/url.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 import { formatTime } from "../tools/date.ts"
 
 const types: ReadonlyMap<string, string> = new Map(

@@ -1,5 +1,5 @@
 import { type ArithmeticExpression, parse } from "unbash"
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { ShellError } from "./control.ts"
 

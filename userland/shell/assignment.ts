@@ -1,5 +1,5 @@
 import type { Command } from "unbash"
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { arithmeticOf, type ExpansionScope, evaluateIn, expandText, expandWords, subscriptKey } from "./expansion.ts"
 import { nextIndex } from "./variables.ts"

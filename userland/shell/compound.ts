@@ -1,5 +1,5 @@
 import type { CompoundCommand, CompoundList } from "unbash"
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { LoopExit } from "./control.ts"
 import { evaluateIn, expandPattern, expandText, expandWords } from "./expansion.ts"

@@ -1,5 +1,5 @@
 import { type ParsedScript, parse } from "unbash"
-import type { Process } from "../../machine/kernel/process.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 
 /** `ash` is busybox's shell. `unknown`: an `sh` that may be bash, so it accepts bash's syntax. */
 export type Dialect = "bash" | "dash" | "ash" | "unknown"

@@ -6,7 +6,7 @@ import {
   type Word,
   type WordPart,
 } from "unbash"
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { evaluate } from "./arithmetic.ts"
 import { ShellError, UnsetVariable } from "./control.ts"

@@ -1,4 +1,4 @@
-import type { FileSystem } from "../../machine/files/file-system.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
 import { hasMagic, patternExpression } from "./pattern.ts"
 
 const unquoted = (pattern: string): string => pattern.replace(/\\(.)/gs, "$1")

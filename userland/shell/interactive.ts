@@ -1,7 +1,7 @@
 import { parse } from "unbash"
-import { userName } from "../../machine/files/users.ts"
-import type { Run } from "../../machine/kernel/process.ts"
-import { signals } from "../../machine/kernel/signals.ts"
+import { userName } from "../../sim/docker/files/users.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
+import { signals } from "../../sim/docker/kernel/signals.ts"
 import { Exit, LoopExit, Return, ShellError } from "./control.ts"
 import type { Shell } from "./shell.ts"
 

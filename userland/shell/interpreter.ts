@@ -1,5 +1,5 @@
 import type { AndOr, CompoundList, PipelineNode, Redirection } from "unbash"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import type { ExpansionScope } from "./expansion.ts"
 import type { ShellFunction, ShellState } from "./state.ts"
 

@@ -1,6 +1,6 @@
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
-import { signalNames, signalNumber, signals } from "../../machine/kernel/signals.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
+import { signalNames, signalNumber, signals } from "../../sim/docker/kernel/signals.ts"
 import type { Interpreter } from "./interpreter.ts"
 import type { ShellState } from "./state.ts"
 

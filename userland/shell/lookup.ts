@@ -1,5 +1,5 @@
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { Return } from "./control.ts"
 import type { Shell } from "./shell.ts"

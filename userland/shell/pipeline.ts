@@ -1,6 +1,6 @@
 import type { CommandNode, Pipeline } from "unbash"
-import { makePipe } from "../../machine/kernel/open-file.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { makePipe } from "../../sim/docker/kernel/open-file.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import type { Interpreter } from "./interpreter.ts"
 import { foreground } from "./jobs.ts"
 

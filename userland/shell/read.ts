@@ -1,4 +1,4 @@
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import type { Shell } from "./shell.ts"
 import { listElements } from "./variables.ts"

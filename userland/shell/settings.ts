@@ -1,4 +1,4 @@
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated, refuse } from "../tools/refusal.ts"
 import { assignedValue } from "./assignment.ts"
 import { ShellError } from "./control.ts"

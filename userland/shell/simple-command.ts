@@ -1,6 +1,6 @@
 import type { Command } from "unbash"
-import { SystemError } from "../../machine/files/error.ts"
-import type { Run } from "../../machine/kernel/process.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Run } from "../../sim/docker/kernel/process.ts"
 import { type Assignment, assign } from "./assignment.ts"
 import { expandText, expandWords } from "./expansion.ts"
 import type { Interpreter } from "./interpreter.ts"

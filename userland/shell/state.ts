@@ -1,5 +1,5 @@
 import type { CommandNode } from "unbash"
-import type { Process } from "../../machine/kernel/process.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated, refuse } from "../tools/refusal.ts"
 import { type Dialect, isPosix } from "./dialect.ts"
 import { glob } from "./glob.ts"

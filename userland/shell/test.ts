@@ -1,5 +1,5 @@
 import type { TestExpression, Word } from "unbash"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { ShellError } from "./control.ts"
 import { arithmeticOf, type ExpansionScope, evaluateIn, expandParts, expandPattern, expandText } from "./expansion.ts"

@@ -1,7 +1,7 @@
-import type { StreamHost } from "../../machine/engine/application.ts"
-import { FileSystem } from "../../machine/files/file-system.ts"
-import { FileTree } from "../../machine/files/file-tree.ts"
-import type { LockStoreHost } from "../../machine/lock-store.ts"
+import type { StreamHost } from "../../sim/docker/engine/application.ts"
+import { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { FileTree } from "../../sim/docker/files/file-tree.ts"
+import type { LockStoreHost } from "../../sim/docker/lock-store.ts"
 
 const env = new Map([["POSTGRES_HOST_AUTH_METHOD", "trust"]])
 

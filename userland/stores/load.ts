@@ -1,4 +1,4 @@
-import type { LockStores } from "../../machine/lock-store.ts"
+import type { LockStores } from "../../sim/docker/lock-store.ts"
 
 /** They bring an interpreter for Lua, which containers do not need. */
 export async function loadLockStores(): Promise<LockStores> {

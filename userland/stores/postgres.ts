@@ -1,5 +1,5 @@
-import type { StreamHost } from "../../machine/engine/application.ts"
-import type { LockStore, LockStoreHost } from "../../machine/lock-store.ts"
+import type { StreamHost } from "../../sim/docker/engine/application.ts"
+import type { LockStore, LockStoreHost } from "../../sim/docker/lock-store.ts"
 import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
 import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"
 import { asContainer, emptyFiles } from "./host.ts"

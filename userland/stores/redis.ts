@@ -1,5 +1,5 @@
 import { createHash } from "../../core/platform/crypto.ts"
-import type { LockStore, LockStoreHost } from "../../machine/lock-store.ts"
+import type { LockStore, LockStoreHost } from "../../sim/docker/lock-store.ts"
 import { ok } from "../applications/redis/commands.ts"
 import { type RedisExtension, redisServer } from "../applications/redis/server.ts"
 import type { Reply } from "../protocols/resp.ts"

@@ -1,7 +1,7 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { FileSystem } from "../../machine/files/file-system.ts"
-import { accountsOf, groupId, groupsOf } from "../../machine/files/users.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { accountsOf, groupId, groupsOf } from "../../sim/docker/files/users.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { makeFolders } from "./copy.ts"
 import { complain, fail, hasOption, optionOf, tool } from "./tool.ts"
 

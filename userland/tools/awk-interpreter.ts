@@ -1,4 +1,4 @@
-import type { Process } from "../../machine/kernel/process.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 import { AwkError, type AwkFunction, type AwkProgram, type Expression, type Statement } from "./awk-syntax.ts"
 import { calculate, Input, isTrue, numberOf, pureFunctions, textOf, type Value } from "./awk-values.ts"
 import { formatted } from "./print.ts"

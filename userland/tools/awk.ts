@@ -1,5 +1,5 @@
-import { makePipe } from "../../machine/kernel/open-file.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import { makePipe } from "../../sim/docker/kernel/open-file.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { Interpreter, Jump } from "./awk-interpreter.ts"
 import { AwkParser } from "./awk-parser.ts"
 import { AwkError } from "./awk-syntax.ts"

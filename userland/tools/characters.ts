@@ -1,5 +1,5 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { charactersOf } from "../shell/pattern.ts"
 import { unescaped } from "./print.ts"
 import { LineReader, lineEndOf, withoutEnd } from "./tool.ts"

@@ -1,6 +1,6 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { sizeOf } from "../../machine/engine/size.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { sizeOf } from "../../sim/docker/engine/size.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { fail, linesOf, readInputs, withoutEnd } from "./tool.ts"
 
 export function* cmp(process: Process, { options, operands: [a = "", b = "-"] }: CommandLine): Run<number> {

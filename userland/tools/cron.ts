@@ -1,8 +1,8 @@
 import type { Instant } from "../../core/instant.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { FileSystem } from "../../machine/files/file-system.ts"
-import { userName, userOf } from "../../machine/files/users.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { userName, userOf } from "../../sim/docker/files/users.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { makeFolders } from "./copy.ts"
 import { fail, hasOption, optionOf, readInputs, tool } from "./tool.ts"
 

@@ -1,5 +1,5 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { NotSimulated, refuse, warn } from "./refusal.ts"
 import { fail, optionOf } from "./tool.ts"
 

@@ -1,5 +1,5 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { formatted } from "./print.ts"
 import { type Part, readRows } from "./rows.ts"
 import { fail, LineReader, optionOf, readInputs, tool, valuesOf } from "./tool.ts"

@@ -1,7 +1,7 @@
 import { createHash } from "../../core/platform/crypto.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { isStandInDownload } from "../../machine/images/downloads.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { isStandInDownload } from "../../sim/docker/images/downloads.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { readRows } from "./rows.ts"
 import { complain, LineReader, lineEndOf, readInputs, tool } from "./tool.ts"
 

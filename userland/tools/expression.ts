@@ -1,4 +1,4 @@
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { ShellError } from "../shell/control.ts"
 import { basicExpression } from "./regular-expression.ts"
 import { complain } from "./tool.ts"

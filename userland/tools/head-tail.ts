@@ -1,6 +1,6 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { sizeOf } from "../../machine/engine/size.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { sizeOf } from "../../sim/docker/engine/size.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { attempt, LineReader, lineEndOf, linesOf, readInputs } from "./tool.ts"
 
 /** -n 5, -n5, -5 and +5. */

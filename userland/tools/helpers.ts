@@ -1,6 +1,6 @@
-import { isCapable } from "../../machine/engine/capabilities.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import { isCapable } from "../../sim/docker/engine/capabilities.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { replaced } from "./launch.ts"
 import { fail, hasOption, optionOf, readInputs, tool, withoutEnd } from "./tool.ts"
 

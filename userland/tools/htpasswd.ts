@@ -1,7 +1,7 @@
 import { compareSync, encodeBase64, getRounds, hashSync } from "bcryptjs"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { remember } from "../../machine/engine/remember.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { remember } from "../../sim/docker/engine/remember.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { complain } from "./tool.ts"
 
 /** Work that one hash may make, as a power of two: more takes a second. */

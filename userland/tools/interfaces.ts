@@ -1,8 +1,8 @@
 import ipaddr from "ipaddr.js"
 import { macOf, withoutPrefix } from "../../core/ip.ts"
-import { isCapable } from "../../machine/engine/capabilities.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { isCapable } from "../../sim/docker/engine/capabilities.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { complain } from "./tool.ts"
 
 const forever = "       valid_lft forever preferred_lft forever\n"

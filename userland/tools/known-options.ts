@@ -1,5 +1,5 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 import { refuse, warn } from "./refusal.ts"
 
 /**

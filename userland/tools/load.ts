@@ -1,8 +1,8 @@
-import { durationOf } from "../../machine/engine/duration.ts"
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { sizeOf } from "../../machine/engine/size.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
-import { signals } from "../../machine/kernel/signals.ts"
+import { durationOf } from "../../sim/docker/engine/duration.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { sizeOf } from "../../sim/docker/engine/size.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
+import { signals } from "../../sim/docker/kernel/signals.ts"
 import { fail, hasOption, optionOf, tool } from "./tool.ts"
 
 /** Counts bytes as a process's memory without holding any; more than its container may have ends it. */

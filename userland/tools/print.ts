@@ -1,4 +1,4 @@
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { quoted } from "../shell/quote.ts"
 import { NotSimulated } from "./refusal.ts"
 

@@ -1,4 +1,4 @@
-import type { Process } from "../../machine/kernel/process.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 
 /** Valid input that the simulation does not implement. The program reports it on stderr and fails. */
 export class NotSimulated extends Error {

@@ -1,5 +1,5 @@
-import { sizeOf } from "../../machine/engine/size.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import { sizeOf } from "../../sim/docker/engine/size.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import type { LineReader } from "./tool.ts"
 
 /** A part of what a reader gives. Its bounds are as a command line has them. */

@@ -1,4 +1,4 @@
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { unescaped } from "./print.ts"
 import { NotSimulated } from "./refusal.ts"
 import { type Address, type Command, SedError } from "./sed-parser.ts"

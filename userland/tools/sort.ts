@@ -1,6 +1,6 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { sizes } from "../../machine/engine/size.ts"
-import type { Process, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { sizes } from "../../sim/docker/engine/size.ts"
+import type { Process, Run } from "../../sim/docker/kernel/process.ts"
 import { fail, LineReader, lineEndOf, linesOf, readInputs, valuesOf, withoutEnd } from "./tool.ts"
 
 /** Fields and their characters count from 1; the character 0 is a field's last. */

@@ -1,5 +1,5 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { textAt } from "../runtimes/npm/manifest.ts"
 import { cut, tr } from "./characters.ts"
 import { cmp, comm } from "./compare.ts"

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/instant.ts"
-import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import { type CommandLine, parseOptions } from "../../sim/docker/engine/options.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { checkOptions } from "./known-options.ts"
 import { noteGap } from "./refusal.ts"
 

@@ -1,5 +1,5 @@
-import { coreutils } from "../../machine/files/image-files.ts"
-import type { Process } from "../../machine/kernel/process.ts"
+import { coreutils } from "../../sim/docker/files/image-files.ts"
+import type { Process } from "../../sim/docker/kernel/process.ts"
 
 /** Programs, their options beside --version, and what they say; `{NAME:x}` is the image's variable, or x without it. */
 const rows: ReadonlyArray<readonly [names: string, options: string, text: string]> = [

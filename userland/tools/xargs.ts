@@ -1,6 +1,6 @@
-import type { CommandLine } from "../../machine/engine/options.ts"
-import { SystemError } from "../../machine/files/error.ts"
-import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import type { CommandLine } from "../../sim/docker/engine/options.ts"
+import { SystemError } from "../../sim/docker/files/error.ts"
+import type { Process, Program, Run } from "../../sim/docker/kernel/process.ts"
 import { unescaped } from "./print.ts"
 import { complain, hasOption, isBusybox, optionOf, readInputs, tool, withoutEnd } from "./tool.ts"
 

@@ -4,7 +4,7 @@ import { addedDockerfile } from "../../client/files/added-dockerfile.ts"
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
 import { type Entry, file, partsOf } from "../../core/files/entry.ts"
 import { type ArchiveEntry, pack, unpack } from "../../core/tar/tar.ts"
-import { extract } from "../../machine/files/extract.ts"
+import { extract } from "../../sim/docker/files/extract.ts"
 import { disk, entriesBelow, entryAt } from "./files.ts"
 import { basename, dirname, resolve } from "./path.ts"
 

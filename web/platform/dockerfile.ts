@@ -1,7 +1,7 @@
-import type * as Dockerfile from "../../machine/api/build/dockerfile.ts"
+import type * as Dockerfile from "../../sim/docker/api/build/dockerfile.ts"
 import { later } from "./later.ts"
 
-/** As `machine/api/build/dockerfile.ts` has it, which is loaded later. */
+/** As `sim/docker/api/build/dockerfile.ts` has it, which is loaded later. */
 export const parseInstructions: typeof Dockerfile.parseInstructions = (text, file) =>
   later().dockerfile.parseInstructions(text, file)
 export const parseDockerfile: typeof Dockerfile.parseDockerfile = (...args) =>

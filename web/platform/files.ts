@@ -1,7 +1,7 @@
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
 import { type Entry, pathsTo } from "../../core/files/entry.ts"
-import { FileSystem } from "../../machine/files/file-system.ts"
-import { FileTree } from "../../machine/files/file-tree.ts"
+import { FileSystem } from "../../sim/docker/files/file-system.ts"
+import { FileTree } from "../../sim/docker/files/file-tree.ts"
 import { dirname, home, resolve } from "./path.ts"
 
 /** The page's files, in memory. Its shell works on them, and commands do through the functions of `core/platform/files.ts` below. */

@@ -3,7 +3,7 @@ import { pack } from "../../core/tar/tar.ts"
 import { entriesBelow, entryAt } from "./files.ts"
 import { basename } from "./path.ts"
 
-/** As `machine/api/host-folders.ts` has it, for the page's own files. */
+/** As `sim/docker/api/host-folders.ts` has it, for the page's own files. */
 export function readHostFolder(path: string): string | undefined {
   const entry = entryAt(path)
   return entry && pack(entriesBelow(entry, bytesOf(basename(path)) || ".")).toString("base64")

@@ -1,9 +1,9 @@
 import type { Cli } from "../../cli/cli.ts"
 import { CliError } from "../../client/errors.ts"
 import { textOf } from "../../core/files/bytes.ts"
-import type { Program, Run } from "../../machine/kernel/process.ts"
-import { signals } from "../../machine/kernel/signals.ts"
-import { Terminal } from "../../machine/kernel/terminal.ts"
+import type { Program, Run } from "../../sim/docker/kernel/process.ts"
+import { signals } from "../../sim/docker/kernel/signals.ts"
+import { Terminal } from "../../sim/docker/kernel/terminal.ts"
 import { type Keyboard, makeConsole } from "./console.ts"
 
 /** What a command has of its process. */

@@ -2,11 +2,11 @@ import { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import type { RequestOptions } from "../../client/engine-client.ts"
 import { ResponseError } from "../../client/errors.ts"
-import { containerAttachment, converse, execAttachment } from "../../machine/api/attachment.ts"
-import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
-import { connectToTask } from "../../machine/api/task-exec.ts"
 import { objectAt } from "../../nodes/api/json.ts"
 import { locateTask } from "../../nodes/api/task-exec.ts"
+import { containerAttachment, converse, execAttachment } from "../../sim/docker/api/attachment.ts"
+import type { SimulatedGateway } from "../../sim/docker/api/local-engine.ts"
+import { connectToTask } from "../../sim/docker/api/task-exec.ts"
 
 /** Opens the stream of an attach or an exec without a socket, as `Engine.hijack` does with one. */
 export async function hijack(gateway: SimulatedGateway, path: string, options: RequestOptions = {}): Promise<Duplex> {

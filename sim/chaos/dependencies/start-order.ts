@@ -1,5 +1,5 @@
-import { envOf, type SimulatedContainer } from "../../../machine/engine/container.ts"
 import type { Host } from "../../cluster/host.ts"
+import { envOf, type SimulatedContainer } from "../../docker/engine/container.ts"
 
 export interface Violation {
   readonly checker:

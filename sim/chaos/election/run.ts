@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
-import { userland } from "../../../machine/userland.ts"
 import { install } from "../../async/install.ts"
 import { unwatchResources, watchResources } from "../../async/resources.ts"
+import { userland } from "../../docker/userland.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { EventChecks, steady_timeouts } from "./checks.ts"

@@ -1,5 +1,4 @@
 import type { Millis } from "../../../core/instant.ts"
-import { lockStoreNames } from "../../../machine/lock-store.ts"
 import {
   checkFields,
   type Fields,
@@ -13,6 +12,7 @@ import {
   optional,
 } from "../../actions/fields.ts"
 import { type Unrepeatable, unrepeatables } from "../../async/errors.ts"
+import { lockStoreNames } from "../../docker/lock-store.ts"
 import type { Check } from "../property/check.ts"
 import { drift, type ElectionFault, faultNames, nodes_max, type Setup } from "./steps.ts"
 

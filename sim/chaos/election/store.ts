@@ -1,4 +1,4 @@
-import type { LockServer, LockStore } from "../../../machine/lock-store.ts"
+import type { LockServer, LockStore } from "../../docker/lock-store.ts"
 import type { NodeProcess, Surroundings } from "./process.ts"
 import { type Segment, storeAddress, type Transmit } from "./socket.ts"
 import type { Exchange } from "./traffic.ts"

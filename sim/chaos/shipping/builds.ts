@@ -3,9 +3,9 @@ import { limits } from "../../../core/limits.ts"
 import { type ImagePart, type ShippedImage, shippedPrefix } from "../../../core/model/shipped-image.ts"
 import { gzipSync } from "../../../core/platform/zlib.ts"
 import { pack } from "../../../core/tar/tar.ts"
-import { catalogueLayers } from "../../../machine/engine/catalogue-image.ts"
-import { archiveOf } from "../../../machine/files/layer-archive.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
+import { catalogueLayers } from "../../docker/engine/catalogue-image.ts"
+import { archiveOf } from "../../docker/files/layer-archive.ts"
 
 export interface Build {
   readonly image: ShippedImage

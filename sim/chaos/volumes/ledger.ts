@@ -1,7 +1,7 @@
 import { fromRfc3339, type Instant, type Millis } from "../../../core/instant.ts"
-import type { SimulatedContainer } from "../../../machine/engine/container.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
+import type { SimulatedContainer } from "../../docker/engine/container.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { Copies, noWrite, readLatest } from "./copies.ts"
 import { Intent } from "./intent.ts"

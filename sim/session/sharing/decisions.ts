@@ -1,7 +1,7 @@
-import type { EngineRequest } from "../../../machine/engine/engine-request.ts"
-import type { EngineFault } from "../../../machine/engine/fault.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import type { Input } from "../../cluster/input.ts"
+import type { EngineRequest } from "../../docker/engine/engine-request.ts"
+import type { EngineFault } from "../../docker/engine/fault.ts"
 
 /**
  * What may pass of a value when a run is given to others:

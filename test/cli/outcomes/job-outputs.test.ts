@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { envOf } from "../../../machine/engine/container.ts"
+import { envOf } from "../../../sim/docker/engine/container.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
 

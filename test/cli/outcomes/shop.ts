@@ -1,8 +1,8 @@
 import { clusterViewOf } from "../../../cli/watch/cluster-view.ts"
 import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
-import { envOf, type SimulatedContainer } from "../../../machine/engine/container.ts"
 import type { ShownRelease } from "../../../nodes/protocol/release.ts"
 import { statusOf } from "../../../sim/cluster/status.ts"
+import { envOf, type SimulatedContainer } from "../../../sim/docker/engine/container.ts"
 import { Checkout } from "../deploy/project.ts"
 
 export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration"] as const

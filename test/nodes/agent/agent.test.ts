@@ -1,12 +1,12 @@
 import { expect, test } from "vitest"
 import type { TaskState } from "../../../core/model/task.ts"
 import { Random } from "../../../core/random.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { Agent, type AgentOptions, type AgentOutput } from "../../../nodes/agent/agent.ts"
 import type { ContainerSummary, EngineReply } from "../../../nodes/engine/engine.ts"
 import type { NetworkRecord, RecordChanges } from "../../../nodes/network/record.ts"
 import type { Assignment, DispatchMessage } from "../../../nodes/protocol/dispatcher.ts"
 import type { Peer } from "../../../nodes/protocol/peer.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 
 const manager: Peer = { id: "m1", role: "manager" }
 

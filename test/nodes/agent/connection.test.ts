@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { Session } from "../../../nodes/agent/session.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 import { runs, SmallWorld } from "./small-world.ts"
 
 const ids = ["m1", "m2", "m3"]

@@ -1,9 +1,9 @@
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import type { Task } from "../../../core/model/task.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { containerRequest } from "../../../nodes/agent/container-request.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 
 const node = { id: "node", description: describeHost("w1", {}) }
 

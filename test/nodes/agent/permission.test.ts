@@ -2,12 +2,12 @@ import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
 import { type Allowance, offerOf } from "../../../core/model/carried/offer.ts"
 import type { TaskState } from "../../../core/model/task.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
 import { withAllowances, withHostOffer } from "../../../nodes/daemon/host-offer.ts"
 import type { ContainerSummary } from "../../../nodes/engine/engine.ts"
 import { ReportedNode } from "../../../nodes/transport/codec/reported.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 
 /** A task as a leader that does not check it would assign it. The engine's own labels claim that all is allowed. */
 function assigned(label: string, allowed: ReadonlyArray<Allowance>, State: TaskState, found?: ContainerSummary) {

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { InitSteps } from "../../../nodes/agent/hooks/init-steps.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 import { runs, SmallWorld, start } from "./small-world.ts"
 
 const world = new SmallWorld()

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
 import type { EngineOp } from "../../../nodes/engine/engine.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 import { runs, SmallWorld, start } from "./small-world.ts"
 
 function readyWorld(): SmallWorld {

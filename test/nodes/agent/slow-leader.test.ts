@@ -1,8 +1,8 @@
 import { expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
-import { describeHost } from "../../../machine/engine/description.ts"
 import { Session } from "../../../nodes/agent/session.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
+import { describeHost } from "../../../sim/docker/engine/description.ts"
 
 const managers = ["leader", "m2", "m3"].map((nodeId) => ({ nodeId, addr: `${nodeId}:2377` }))
 

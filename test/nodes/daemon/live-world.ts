@@ -5,10 +5,10 @@ import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
-import { openSimulatedEngine } from "../../../machine/daemon/open.ts"
 import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
 import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
+import { openSimulatedEngine } from "../../../sim/docker/daemon/open.ts"
 
 /** A thread runs no TypeScript, so it comes from the build (npm test builds it). */
 export const builtStorageProgram = new URL("../../../dist/nodes/daemon/storage/main.js", import.meta.url)

@@ -3,7 +3,7 @@ import { shipFiles } from "../../../client/shipping/ship.ts"
 import { file } from "../../../core/files/entry.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import { pack } from "../../../core/tar/tar.ts"
-import { AgentConnection } from "../../../machine/engine/agent-connection.ts"
+import { AgentConnection } from "../../../sim/docker/engine/agent-connection.ts"
 import { Shop, webSpec } from "./shop.ts"
 
 it("an update that changes only a project's files unpacks them before it stops the old task", async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 import { nginxMistake } from "../../../userland/servers/nginx/config.ts"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../docker/by-hand.ts"
 
 it.each([
   [{}, []],

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, test } from "vitest"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../../sim/docker/by-hand.ts"
 
 const fixtures = join(import.meta.dirname, "fixtures")
 

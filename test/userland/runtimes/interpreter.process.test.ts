@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
-import type { Program } from "../../../machine/kernel/process.ts"
+import type { Program } from "../../../sim/docker/kernel/process.ts"
 import { interpret } from "../../../userland/runtimes/interpreter.ts"
-import { runSimulated } from "../../machine/small-kernel.ts"
+import { runSimulated } from "../../sim/docker/small-kernel.ts"
 
 /** Loads modules, and then computes without waiting. */
 const starting =

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, expect, test, vi } from "vitest"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../../sim/docker/by-hand.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-isolation-"))
 const [kept, made] = [join(folder, "kept"), join(folder, "made")]

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../../sim/docker/by-hand.ts"
 
 const run = (source: string, body: object = {}) =>
   new ByHand().up("app", "node:22", { Cmd: ["node", "/app.js"], ...body }, { "/app.js": source })

@@ -9,7 +9,7 @@ import { file } from "../../../core/files/entry.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { offerFolder, offerFor } from "../../../userland/runtimes/npm/offer.ts"
 import { Resolver } from "../../../userland/runtimes/npm/resolver.ts"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../../sim/docker/by-hand.ts"
 
 const idle = { Cmd: ["sleep", "inf"], WorkingDir: "/app", Volumes: { [offerFolder]: {} } }
 

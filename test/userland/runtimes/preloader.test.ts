@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { announce, assetCache } from "../../../userland/runtimes/assets.ts"
 import { isPreloading } from "../../../userland/runtimes/preloader.ts"
-import { runSimulated } from "../../machine/small-kernel.ts"
+import { runSimulated } from "../../sim/docker/small-kernel.ts"
 
 const loaded = () => expect.poll(isPreloading, { interval: 5, timeout: 120_000 }).toBe(false)
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
-import { ByHand } from "../../machine/by-hand.ts"
+import { ByHand } from "../../sim/docker/by-hand.ts"
 
 function project(files: Readonly<Record<string, string | object>>, image = "node:22"): (script: string) => string {
   const placed = Object.entries(files).map(([name, content]) => [

@@ -1,5 +1,5 @@
-import type { AppHost } from "../../../machine/engine/application.ts"
-import { SystemError } from "../../../machine/files/error.ts"
+import type { AppHost } from "../../../sim/docker/engine/application.ts"
+import { SystemError } from "../../../sim/docker/files/error.ts"
 import { type Document, documentOf, listOf, MongoError, notSimulated } from "./bson.ts"
 import { aggregated, found, isSame, projected, updated, valueAt } from "./query.ts"
 import { readStore, type Stored, writeStore } from "./store.ts"

@@ -1,4 +1,4 @@
-import { type Application, text } from "../../../machine/engine/application.ts"
+import { type Application, text } from "../../../sim/docker/engine/application.ts"
 import { documentOf } from "./bson.ts"
 import { replyOf, runCommand } from "./commands.ts"
 

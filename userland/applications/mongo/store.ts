@@ -1,5 +1,5 @@
-import { keep, recall } from "../../../machine/engine/application.ts"
-import type { FileSystem } from "../../../machine/files/file-system.ts"
+import { keep, recall } from "../../../sim/docker/engine/application.ts"
+import type { FileSystem } from "../../../sim/docker/files/file-system.ts"
 import type { Document } from "./bson.ts"
 
 export interface Stored {

@@ -1,5 +1,5 @@
-import type { StreamHost, StreamServer } from "../../../machine/engine/application.ts"
-import type { Socket } from "../../../machine/kernel/socket.ts"
+import type { StreamHost, StreamServer } from "../../../sim/docker/engine/application.ts"
+import type { Socket } from "../../../sim/docker/kernel/socket.ts"
 import { Fields } from "../../protocols/fields.ts"
 import { hash, hmac, keyRounds } from "../../protocols/hmac.ts"
 import { type Document, documentOf, formatDocument, int32, MongoError, readDocument } from "./bson.ts"

@@ -1,5 +1,5 @@
-import type { AppHost } from "../../../machine/engine/application.ts"
-import { SystemError } from "../../../machine/files/error.ts"
+import type { AppHost } from "../../../sim/docker/engine/application.ts"
+import { SystemError } from "../../../sim/docker/files/error.ts"
 import type { Reply } from "../../protocols/resp.ts"
 import { patternExpression } from "../../shell/pattern.ts"
 import { Keyspace, type MapType, RedisError } from "./keyspace.ts"

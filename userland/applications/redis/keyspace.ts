@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import { type AppHost, keep, recall } from "../../../machine/engine/application.ts"
+import { type AppHost, keep, recall } from "../../../sim/docker/engine/application.ts"
 
 /** Hashes, sets and sorted sets are all members with a text: a value, nothing, a score. */
 export type MapType = "hash" | "set" | "zset"

@@ -1,5 +1,5 @@
-import { type Application, type StreamHost, text } from "../../../machine/engine/application.ts"
-import type { ClientSocket, LockServer } from "../../../machine/lock-store.ts"
+import { type Application, type StreamHost, text } from "../../../sim/docker/engine/application.ts"
+import type { ClientSocket, LockServer } from "../../../sim/docker/lock-store.ts"
 import { formatResp, parseResp, type Reply } from "../../protocols/resp.ts"
 import { commandError, databases, ok, redisCommand } from "./commands.ts"
 import { formatResp3 } from "./resp3.ts"

@@ -1,6 +1,6 @@
 import { editDistance } from "../../../core/edit-distance.ts"
-import { keep, recall } from "../../../machine/engine/application.ts"
-import type { FileSystem } from "../../../machine/files/file-system.ts"
+import { keep, recall } from "../../../sim/docker/engine/application.ts"
+import type { FileSystem } from "../../../sim/docker/files/file-system.ts"
 import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
 import { SqlError, warn } from "./catalog.ts"
 import { withInserts } from "./copy.ts"

@@ -1,4 +1,4 @@
-import type { AppHost } from "../../../machine/engine/application.ts"
+import type { AppHost } from "../../../sim/docker/engine/application.ts"
 import { type Changes, type LockMode, type Snapshot, SqlError, type SqlLocks } from "./catalog.ts"
 
 /** A statement cannot go on before another client gives up a lock. */

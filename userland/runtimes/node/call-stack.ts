@@ -1,4 +1,4 @@
-import type { Run } from "../../../machine/kernel/system.ts"
+import type { Run } from "../../../sim/docker/kernel/system.ts"
 import { type CFunction, type Coroutine, wasm } from "../wasm/coroutine.ts"
 
 type Exports = { readonly __stack_pointer: { value: number } } & Readonly<

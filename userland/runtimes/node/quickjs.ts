@@ -1,4 +1,4 @@
-import type { Run } from "../../../machine/kernel/system.ts"
+import type { Run } from "../../../sim/docker/kernel/system.ts"
 import { costOf, heap_max, type Interpreter, type InterpreterHost } from "../interpreter.ts"
 import { TimeZone } from "../intl.ts"
 import { type CFunction, Coroutine, wasm } from "../wasm/coroutine.ts"

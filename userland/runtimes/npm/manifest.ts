@@ -1,5 +1,5 @@
 import type { ArchiveEntry } from "../../../core/tar/tar.ts"
-import type { FileSystem } from "../../../machine/files/file-system.ts"
+import type { FileSystem } from "../../../sim/docker/files/file-system.ts"
 
 /** What is used of a package.json. Texts are bytes as latin1. */
 export interface Manifest {

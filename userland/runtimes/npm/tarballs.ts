@@ -1,4 +1,4 @@
-import type { FileSystem } from "../../../machine/files/file-system.ts"
+import type { FileSystem } from "../../../sim/docker/files/file-system.ts"
 import { binary } from "../file-calls.ts"
 import type { PackageSource } from "./resolver.ts"
 

@@ -1,5 +1,5 @@
-import { parseOptions } from "../../../machine/engine/options.ts"
-import type { Process, Program } from "../../../machine/kernel/process.ts"
+import { parseOptions } from "../../../sim/docker/engine/options.ts"
+import type { Process, Program } from "../../../sim/docker/kernel/process.ts"
 import { asset, assetIndex } from "../assets.ts"
 import { installFile } from "../installed-files.ts"
 import { textAt } from "../npm/manifest.ts"

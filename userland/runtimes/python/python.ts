@@ -1,6 +1,6 @@
 import { textOf } from "../../../core/files/bytes.ts"
-import { programHeader } from "../../../machine/files/image-files.ts"
-import type { Program } from "../../../machine/kernel/process.ts"
+import { programHeader } from "../../../sim/docker/files/image-files.ts"
+import type { Program } from "../../../sim/docker/kernel/process.ts"
 import { announce, asset, wasmModule } from "../assets.ts"
 import { installFile } from "../installed-files.ts"
 import { interpret } from "../interpreter.ts"

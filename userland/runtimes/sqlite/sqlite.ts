@@ -1,6 +1,6 @@
 // The real SQLite, from sql.js. Only its WebAssembly module is used: the package's loader is asynchronous, and reads the host's clock.
 import { bytesOf } from "../../../core/files/bytes.ts"
-import type { Process, Run } from "../../../machine/kernel/process.ts"
+import type { Process, Run } from "../../../sim/docker/kernel/process.ts"
 import { wasmModule } from "../assets.ts"
 import { fieldsOf, textAt } from "../npm/manifest.ts"
 import { type CFunction, Coroutine } from "../wasm/coroutine.ts"

@@ -1,5 +1,5 @@
 // What SQLite's WebAssembly imports: the simulation's clock and random numbers, and copies of the container's database files.
-import type { Process } from "../../../machine/kernel/process.ts"
+import type { Process } from "../../../sim/docker/kernel/process.ts"
 import { textAt } from "../npm/manifest.ts"
 import type { CFunction, Coroutine } from "../wasm/coroutine.ts"
 

@@ -1,4 +1,4 @@
-import type { Run } from "../../../machine/kernel/system.ts"
+import type { Run } from "../../../sim/docker/kernel/system.ts"
 
 /** What is used of WebAssembly, whose types come only with those of a browser. */
 export const { WebAssembly: wasm } = globalThis as unknown as {

@@ -1,7 +1,7 @@
 import { editDistance } from "../../../core/edit-distance.ts"
-import { SystemError } from "../../../machine/files/error.ts"
-import type { FileSystem } from "../../../machine/files/file-system.ts"
-import { dirname } from "../../../machine/files/paths.ts"
+import { SystemError } from "../../../sim/docker/files/error.ts"
+import type { FileSystem } from "../../../sim/docker/files/file-system.ts"
+import { dirname } from "../../../sim/docker/files/paths.ts"
 import { type Directive, otherDirectives, rules } from "./directives.ts"
 
 export type { Directive }

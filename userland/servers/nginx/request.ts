@@ -1,5 +1,5 @@
-import { headerOf } from "../../../machine/http/message.ts"
-import type { AppRequest } from "../../../machine/http/request.ts"
+import { headerOf } from "../../../sim/docker/http/message.ts"
+import type { AppRequest } from "../../../sim/docker/http/request.ts"
 import { uriOf } from "../web.ts"
 import { type Directive, named } from "./config.ts"
 

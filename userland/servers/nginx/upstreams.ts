@@ -1,6 +1,6 @@
-import { parseUrl, type Url } from "../../../machine/http/url.ts"
-import { addressesOf } from "../../../machine/kernel/connect.ts"
-import type { Process } from "../../../machine/kernel/process.ts"
+import { parseUrl, type Url } from "../../../sim/docker/http/url.ts"
+import { addressesOf } from "../../../sim/docker/kernel/connect.ts"
+import type { Process } from "../../../sim/docker/kernel/process.ts"
 import { ConfigError, type Directive, descendants, named } from "./config.ts"
 
 interface Peer {

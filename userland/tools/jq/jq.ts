@@ -1,6 +1,6 @@
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
-import { parseOptions } from "../../../machine/engine/options.ts"
-import type { Process, Run } from "../../../machine/kernel/process.ts"
+import { parseOptions } from "../../../sim/docker/engine/options.ts"
+import type { Process, Run } from "../../../sim/docker/kernel/process.ts"
 import { checkOptions } from "../known-options.ts"
 import { fail, guarded, hasOption, optionOf, readInputs } from "../tool.ts"
 import { builtins, prelude } from "./builtins.ts"

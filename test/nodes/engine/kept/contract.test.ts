@@ -5,8 +5,6 @@ import fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { folder } from "../../../../core/files/entry.ts"
 import { complete } from "../../../../core/files/work.ts"
-import { SimulatedFiles } from "../../../../machine/engine/volume-files.ts"
-import { Disks } from "../../../../machine/files/disks.ts"
 import { DiskFiles } from "../../../../nodes/daemon/copier/disk-files.ts"
 import { HostDisk } from "../../../../nodes/daemon/copier/host-disk.ts"
 import { commitRenewal, enterCopy } from "../../../../nodes/engine/kept/copies.ts"
@@ -17,6 +15,8 @@ import { packAside, unpackAside } from "../../../../nodes/engine/kept/set-aside.
 import { mergeStray } from "../../../../nodes/engine/kept/strays.ts"
 import { dataOf, entriesOf, parentOf, type VolumeFiles } from "../../../../nodes/engine/kept/volume-files.ts"
 import { checkCopy } from "../../../../nodes/engine/kept/writes.ts"
+import { SimulatedFiles } from "../../../../sim/docker/engine/volume-files.ts"
+import { Disks } from "../../../../sim/docker/files/disks.ts"
 
 type Tree = Record<string, string>
 

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { envOf } from "../../../../machine/engine/container.ts"
 import { type ClusterScheduleOptions, type ClusterStep, clusterSchedules } from "../../../../sim/chaos/index.ts"
+import { envOf } from "../../../../sim/docker/engine/container.ts"
 import { Cluster } from "../../../../sim/index.ts"
 import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
 

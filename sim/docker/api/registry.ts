@@ -1,0 +1,17 @@
+import { repositoryOf } from "../../../core/image-name.ts"
+import { accessDenied } from "../engine/registry-client.ts"
+import { isLocalName, official } from "../images/official.ts"
+import { imageTable } from "../images/table.ts"
+import type { LocalEngine } from "./local-engine.ts"
+
+/** Why a client cannot pull an image. Tasks may pull more: a stack that is tested names images that were never built. */
+export const clientPullError = (engine: LocalEngine, image: string, auth?: string): string | undefined =>
+  engine.pullError(image, auth) ??
+  (isLocalName(image) && !engine.isDescribed(image) ? accessDenied(repositoryOf(image)) : undefined)
+
+/** `docker search` finds the official images, and the others of which something is known. */
+export const search = (term: string, limit: number): ReadonlyArray<object> =>
+  [...new Set([...official, ...imageTable.keys()])]
+    .filter((name) => name.includes(term))
+    .slice(0, limit)
+    .map((name) => ({ name, description: "", star_count: 0, is_official: official.has(name), is_automated: false }))

@@ -1,0 +1,159 @@
+import { dirname, join } from "node:path"
+import { type Folder, folder } from "../../../core/files/entry.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { readPrivateFile, writePrivateFile } from "../../../nodes/daemon/private-file.ts"
+import { imageOf } from "../engine/image.ts"
+import { LayerStore } from "../engine/layer-store.ts"
+import type { DurableEngine, SimulatedEngine } from "../engine/simulated-engine.ts"
+import type { StoredFiles } from "../files/disks.ts"
+import { layerBetween, merge } from "../files/layer.ts"
+import { engineMigrations } from "./engine-migrations.ts"
+import { EngineRecord, engineFormat, type FilesRecord } from "./engine-record.ts"
+import { LayerFiles } from "./layer-files.ts"
+import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
+
+type Lists = ReadonlyArray<ReadonlyArray<unknown>>
+
+const listsOf = ({ images, containers, volumes, networks, plugins = [] }: DurableEngine): Lists => [
+  images,
+  containers,
+  volumes,
+  networks,
+  plugins,
+]
+
+/**
+ * The simulated engine's state in a file, so that its containers survive a restart of the daemon, as a real engine's
+ * do. It is not flushed, so it does not survive a crash of the host. Secrets are encrypted, and registry
+ * credentials are left out.
+ */
+export class EngineFile {
+  readonly #path: string
+  readonly #layers: LayerFiles
+  readonly #refused: (error: unknown) => void
+  readonly #secrets = new SealedSecrets()
+  #written: Lists | undefined
+  /** The IDs of the loaded containers whose secrets could not be read again. */
+  withLostSecrets: ReadonlySet<string> = new Set()
+
+  /** `refused` is called when a save fails. The engine keeps running, and the next save writes everything. */
+  constructor(path: string, refused: (error: unknown) => void) {
+    this.#path = path
+    this.#layers = new LayerFiles(join(dirname(path), "layers"))
+    this.#refused = refused
+  }
+
+  /** Undefined when there is none. */
+  load(): DurableEngine | undefined {
+    const kept = readPrivateFile(
+      this.#path,
+      { format: engineFormat, schema: EngineRecord, migrations: engineMigrations },
+      "Remove it to start with an empty engine",
+    )
+    if (kept === undefined) return undefined
+    const { files, images, layers, sealed, ...lists } = kept
+    const { containers, lost } = this.#secrets.unseal(kept.containers, sealed)
+    this.withLostSecrets = lost
+    const advice = `Remove ${this.#path} to start with an empty engine`
+    const held: Held = {
+      images: images.flatMap(({ Text, Sizes, ...more }) => {
+        const image = imageOf(Text, Sizes, more)
+        return typeof image === "string" ? [] : [image]
+      }),
+      layers: layers.map((layer) => this.#layers.read(layer, advice)),
+    }
+    return {
+      ...lists,
+      ...held,
+      containers,
+      outputs: new Map(kept.outputs),
+      ...(files && { files: storedFiles(files, filesOf({ ...held, containers: kept.containers })) }),
+    }
+  }
+
+  /** Writes it if anything but the containers' output is another than before; `always`: if that alone is, too. */
+  save(engine: SimulatedEngine, always = false): void {
+    const durable = engine.durable()
+    const lists = listsOf(durable)
+    if (!always && this.#written?.every((list, at) => isSame(list, lists[at]))) return
+    const { images, layers = [], containers, volumes, networks, plugins = [], outputs, files } = durable
+    const kept: typeof EngineRecord.Type = {
+      format: engineFormat,
+      release: drydockVersion,
+      images: images.map(({ Text, Layers, References, Digests, Parent }) => ({
+        Text,
+        Sizes: Layers.map(({ Size }) => Size),
+        References,
+        Digests,
+        Parent,
+      })),
+      layers: layers.map(({ DiffID, Size }) => ({ DiffID, Size })),
+      containers: containers.map(withoutSecrets),
+      volumes,
+      volumeMarks: durable.volumeMarks ?? [],
+      networks,
+      plugins,
+      outputs: [...outputs],
+      ...(files && { files: filesRecord(files, (id) => engine.imageFiles(engine.container(id)?.ImageID ?? "")) }),
+    }
+    try {
+      this.#layers.add(layers)
+      const sealed = this.#secrets.seal(containers)
+      writePrivateFile(this.#path, JSON.stringify({ ...kept, sealed }), { flush: false })
+      this.#layers.keep(layers)
+      this.#written = lists
+    } catch (error) {
+      this.#refused(error)
+    }
+  }
+}
+
+/** The engine's objects never change: others take their place. */
+const isSame = (a: ReadonlyArray<unknown>, b: ReadonlyArray<unknown> = []): boolean =>
+  a.length === b.length && a.every((one, at) => one === b[at])
+
+type Held = Pick<DurableEngine, "images" | "layers">
+
+/** The files of a container's image, by the container's ID. */
+function filesOf({ images, layers, containers }: Held & Pick<DurableEngine, "containers">): (id: string) => Folder {
+  const store = new LayerStore(layers)
+  const byId = new Map(images.map((image) => [image.Id, image]))
+  const byContainer = new Map(containers.map(({ Id, ImageID }) => [Id, byId.get(ImageID)]))
+  return (id) => {
+    const image = byContainer.get(id)
+    return image ? store.files(image) : folder()
+  }
+}
+
+export const changesOf = (before: Folder, after: Folder): FilesRecord =>
+  [...layerBetween(before, after)].map(([path, change]) => {
+    if (change?.type !== "folder") return [path, change ?? null] as const
+    const { entries: _, ...kept } = change
+    return [path, kept] as const
+  })
+
+export const merged = (changes: FilesRecord, before: Folder): Folder =>
+  merge(
+    [new Map(changes.map(([path, entry]) => [path, entry?.type === "folder" ? folder(entry) : (entry ?? undefined)]))],
+    before,
+  )
+
+function filesRecord(
+  { containers, volumes, host }: StoredFiles,
+  imageOf: (id: string) => Folder,
+): NonNullable<typeof EngineRecord.Type.files> {
+  return {
+    containers: [...containers].map(([id, root]) => [id, changesOf(imageOf(id), root)]),
+    volumes: [...volumes].map(([name, root]) => [name, changesOf(folder(), root)]),
+    host: changesOf(folder(), host),
+  }
+}
+
+const storedFiles = (
+  record: NonNullable<typeof EngineRecord.Type.files>,
+  imageOf: (id: string) => Folder,
+): StoredFiles => ({
+  containers: new Map(record.containers.map(([id, changes]) => [id, merged(changes, imageOf(id))])),
+  volumes: new Map(record.volumes.map(([name, changes]) => [name, merged(changes, folder())])),
+  host: merged(record.host, folder()),
+})

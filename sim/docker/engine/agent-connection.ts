@@ -1,0 +1,196 @@
+import { textOf } from "../../../core/files/bytes.ts"
+import type { Instant } from "../../../core/instant.ts"
+import { type EngineCommand, type EngineOp, type EngineReply, hookOutput_max } from "../../../nodes/engine/engine.ts"
+import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
+import type { ContainerRuntime } from "./container-runtime.ts"
+import type { ExecResult, Execs } from "./exec.ts"
+import type { ImageRequestHandler } from "./image-request-handler.ts"
+import type { LatencyModel, LaterCommand } from "./latency-model.ts"
+import type { LogReaders } from "./log-readers.ts"
+import type { Outbox } from "./outbox.ts"
+import { type FileStores, ProjectFiles } from "./project-files.ts"
+import type { RequestHandler } from "./request-handler.ts"
+import { withVolumesFrom } from "./volumes-from.ts"
+
+/** A command that is to be carried out later. */
+export interface CommandDue {
+  readonly kind: "finish"
+  readonly number: number
+  readonly command: LaterCommand
+}
+
+interface EngineParts extends FileStores {
+  readonly imageRequests: ImageRequestHandler
+  readonly requests: RequestHandler
+  readonly runtime: ContainerRuntime
+  readonly execs: Execs
+  readonly readers: LogReaders
+  readonly latency: LatencyModel
+  readonly outbox: Outbox
+  readonly timers: { add(at: Instant, item: CommandDue): void }
+}
+
+/** The agent's connection to the engine. Its requests take time and can be made to fail; it also lists tasks and streams their logs. */
+export class AgentConnection {
+  readonly projectFiles: ProjectFiles
+  readonly #engine: EngineParts
+  /** Errors that are to come, whatever is asked. */
+  readonly #failNext = new Map<EngineOp, Array<string>>()
+  /** The hooks that run, by the number of their command. */
+  readonly #hooks = new Map<number, ExecResult>()
+
+  constructor(engine: EngineParts) {
+    this.#engine = engine
+    this.projectFiles = new ProjectFiles(engine)
+  }
+
+  /** The next command of this kind fails with these words. */
+  failNext(op: EngineOp, error: string): void {
+    this.#failNext.set(op, [...(this.#failNext.get(op) ?? []), error])
+  }
+
+  failNone(): void {
+    this.#failNext.clear()
+  }
+
+  get failsNext(): boolean {
+    return [...this.#failNext.values()].some((errors) => errors.length > 0)
+  }
+
+  begin(now: Instant, number: number, command: EngineCommand): void {
+    const { readers, outbox, timers, latency, imageRequests } = this.#engine
+    const refused = (this.#failNext.get(command.op)?.length ?? 0) > 0
+    if (command.op === "stop" && !refused && this.#signal(now, number, command)) return
+    if (command.op === "hook") {
+      this.#exec(now, number, command)
+      return
+    }
+    if (command.op === "logs-stop" || command.op === "logs-pause") {
+      if (command.op === "logs-stop") outbox.emitAll(readers.stop(command.command))
+      else if (command.isPaused) outbox.emitAll(readers.cut(command.command))
+      outbox.emit({ type: "done", command: number, reply: { op: command.op } })
+      return
+    }
+    if (command.op === "logs") readers.expect(number)
+    timers.add(now + latency.of(command, imageRequests), { kind: "finish", number, command })
+  }
+
+  finish(now: Instant, { number, command }: CommandDue): void {
+    const { outbox } = this.#engine
+    const error = this.#failNext.get(command.op)?.shift()
+    const result = error ?? this.#execute(now, number, command)
+    if (typeof result === "string") outbox.emit({ type: "failed", command: number, error: result })
+    else if (result !== undefined) outbox.emit({ type: "done", command: number, reply: result })
+  }
+
+  /** Reports first writes, and replies for the hooks that have exited, or have been killed with their container. */
+  settle(): void {
+    this.projectFiles.reportWrites()
+    for (const [number, { containerId, prints, exitCode }] of this.#hooks) {
+      const container = this.#engine.containers.get(containerId)
+      if (exitCode === undefined && container && isUp(container.State)) continue
+      this.#hooks.delete(number)
+      const output = textOf(
+        prints
+          .map(({ data }) => data)
+          .join("")
+          .slice(-hookOutput_max),
+      )
+      this.#engine.outbox.emit({
+        type: "done",
+        command: number,
+        reply: { op: "hook", exitCode: exitCode ?? 137, output },
+      })
+    }
+  }
+
+  #exec(now: Instant, number: number, { containerId, hook }: Extract<EngineCommand, { readonly op: "hook" }>): void {
+    const { execs, outbox } = this.#engine
+    const {
+      Cmd: argv = [],
+      Env: env = [],
+      User: user = "",
+      WorkingDir: directory = "",
+      Privileged: privileged = false,
+    } = hook
+    const execId = `hook ${containerId} ${now} ${number}`
+    const refusal = this.#failNext.get("hook")?.shift()
+    if (refusal === undefined)
+      execs.run(now, { op: "exec", execId, containerId, argv, env, user, directory, privileged })
+    const result = execs.get(execId)
+    if (result) this.#hooks.set(number, result)
+    else outbox.emit({ type: "failed", command: number, error: refusal ?? `container ${containerId} is not running` })
+  }
+
+  /** The reply, an error, or nothing when the answer comes later. */
+  #execute(now: Instant, number: number, command: LaterCommand): EngineReply | string | undefined {
+    const { containers, requests, runtime, readers, outbox } = this.#engine
+    switch (command.op) {
+      case "create": {
+        const { volumesFrom, ...request } = command.container
+        if (volumesFrom === undefined)
+          return this.projectFiles.create(request, (container) => requests.execute(now, { op: "create", container }))
+        const container = withVolumesFrom(request, [volumesFrom], (id) => containers.get(id))
+        return this.projectFiles.renew(volumesFrom, "start") ?? requests.execute(now, { op: "create", container })
+      }
+      case "pull": {
+        const reply = requests.execute(now, command)
+        return command.orLocal && this.#engine.imageRequests.has(command.image) ? { op: "pull" } : reply
+      }
+      case "unpack":
+        // Simulated files take no time to copy.
+        return { op: "unpack" }
+      case "retime":
+        this.projectFiles.retime(command.containerId, command.mounts)
+        return { op: "retime" }
+      case "start":
+        return this.projectFiles.renew(command.containerId, "start") ?? requests.execute(now, command)
+      case "stop":
+        return this.#signal(now, number, command) ? undefined : this.#stopped(command.containerId)
+      case "remove":
+        return this.#remove(now, command)
+      case "list":
+        return {
+          op: "list",
+          containers: containers
+            .list()
+            .filter(isOfTask)
+            .map((container) => ({ ...summaryOf(container), ...this.projectFiles.observe(container) })),
+        }
+      case "logs": {
+        const container = containers.get(command.containerId)
+        if (container === undefined) return `No such container: ${command.containerId}`
+        outbox.emitAll(readers.begin(number, command, runtime.has(container.Id)))
+        return undefined
+      }
+    }
+  }
+
+  /** An anonymous volume that the managers have adopted has a mark, and stays. */
+  #remove(
+    now: Instant,
+    { containerId, keepsVolumes }: Extract<EngineCommand, { readonly op: "remove" }>,
+  ): EngineReply | string | undefined {
+    const { containers, requests, lifecycle } = this.#engine
+    const container = containers.get(containerId)
+    const isAdopted = container && anonymousVolumes(container).some((name) => lifecycle.volumeMarks.has(name))
+    const reply = requests.execute(now, { op: "remove", containerId, volumes: !isAdopted && !keepsVolumes })
+    if (container) this.projectFiles.sweep(container)
+    return reply
+  }
+
+  /** Sends the stop signal to a container that runs; false when it does not run. */
+  #signal(now: Instant, number: number, command: Extract<EngineCommand, { readonly op: "stop" }>): boolean {
+    const { containerId, signal, grace_ms } = command
+    return this.#engine.runtime.stop(now, number, containerId, signal, grace_ms)
+  }
+
+  #stopped(id: string): EngineReply | string {
+    const container = this.#engine.containers.get(id)
+    if (container === undefined) return `No such container: ${id}`
+    return { op: "stop", exitCode: container.State.ExitCode }
+  }
+}
+
+const isOfTask = (container: SimulatedContainer): boolean =>
+  container.Request.labels["com.docker.swarm.task.id"] !== undefined

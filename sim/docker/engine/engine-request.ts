@@ -1,0 +1,102 @@
+import type { Millis } from "../../../core/instant.ts"
+import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
+import type { AppRequest, AppResponse } from "../http/request.ts"
+import type { ContainerSettings } from "./container.ts"
+import type { EngineFault } from "./fault.ts"
+import type { ImageOutcome, ImageRequest } from "./image-request.ts"
+import type { LocalVolume } from "./mounts.ts"
+import type { LocalNetwork } from "./networks.ts"
+import type { InstalledPlugin } from "./plugin.ts"
+
+/**
+ * A request to a simulated engine from its agent or an API client, as plain JSON. Each has one `Outcome`. The caller
+ * chooses the IDs.
+ */
+export type EngineRequest =
+  /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
+  | {
+      readonly op: "create"
+      readonly containerId?: string
+      readonly container: ContainerRequest
+      /** Absent: it is a task's. */
+      readonly settings?: ContainerSettings
+      readonly files?: Readonly<Record<string, string>>
+    }
+  | { readonly op: "kill"; readonly containerId: string; readonly signal: string }
+  /** Answered when the container has ended. */
+  | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: Millis }
+  | { readonly op: "start"; readonly containerId: string }
+  | { readonly op: "pause" | "unpause"; readonly containerId: string }
+  | { readonly op: "rename"; readonly containerId: string; readonly name: string }
+  | {
+      readonly op: "update"
+      readonly containerId: string
+      readonly container: ContainerRequest
+      readonly settings: ContainerSettings
+    }
+  /** The engine's own networks that a container is on from now on. */
+  | {
+      readonly op: "networks"
+      readonly containerId: string
+      readonly networks: ReadonlyArray<ContainerNetwork>
+      readonly settings?: ContainerSettings
+    }
+  /** Starts a process, which `engine.execResult` shows from then on. */
+  | {
+      readonly op: "exec"
+      readonly execId: string
+      readonly containerId: string
+      readonly argv: ReadonlyArray<string>
+      readonly tty?: boolean
+      readonly stdin?: boolean
+      readonly privileged?: boolean
+      readonly user?: string
+      readonly directory?: string
+      readonly env?: ReadonlyArray<string>
+    }
+  /** Injects a fault. */
+  | { readonly op: "fault"; readonly fault: EngineFault }
+  /** An outside client sends a request to an application. Only recordings before version 3 have this and the next three. */
+  | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
+  /** Opens a TCP connection from outside to a container. */
+  | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
+  /** It writes (bytes as latin1); "" is its half-close. */
+  | { readonly op: "send"; readonly id: string; readonly data: string }
+  | { readonly op: "disconnect"; readonly id: string }
+  /** Input for a container or an exec (bytes as latin1). `ends`: close its stdin. */
+  | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
+  | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
+  /** Unpacks an archive (tar, base64) into a folder of a container; without one, of the host. `appends`: it has the next piece of a file. */
+  | {
+      readonly op: "extract"
+      readonly containerId?: string
+      readonly path: string
+      readonly archive: string
+      readonly appends?: boolean
+    }
+  /** `volumes`: also remove its anonymous volumes. */
+  | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
+  | ImageRequest
+  /** Replaces the list of installed plugins. */
+  | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
+  /** `archive`: its files, as tar in base 64. */
+  | { readonly op: "create-volume"; readonly volume: LocalVolume; readonly archive?: string }
+  | { readonly op: "remove-volume"; readonly name: string }
+  | { readonly op: "create-network"; readonly network: LocalNetwork }
+  | { readonly op: "remove-network"; readonly id: string }
+
+type ImageOp = Exclude<ImageRequest["op"], "pull" | "tag-image">
+
+/** Replies that say more than that the request was carried out. */
+type Results =
+  | EngineReply
+  | ({ readonly op: ImageOp } & Omit<ImageOutcome, "error">)
+  | { readonly op: "visit"; readonly response: AppResponse }
+
+/** The reply to a request has the request's `op`. */
+export type Reply<Op = unknown> = (Results | { readonly op: Exclude<EngineRequest["op"], Results["op"]> }) & {
+  readonly op: Op
+}
+
+/** A reply, or an error in Docker's words. */
+export type Outcome = Reply | string

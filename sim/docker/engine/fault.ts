@@ -1,0 +1,71 @@
+import type { Instant } from "../../../core/instant.ts"
+import type { EngineOp, Health } from "../../../nodes/engine/engine.ts"
+import type { ExitOutcome } from "./container.ts"
+
+/** A fault that a user or a test injects into an engine. Faults of stopped containers have no effect. */
+export type EngineFault =
+  /** The container ends by itself. */
+  | { readonly kind: "exit"; readonly containerId: string; readonly exitCode: number; readonly error?: string }
+  | { readonly kind: "out-of-memory"; readonly containerId: string }
+  /** Its program stops working without exiting. */
+  | { readonly kind: "hang"; readonly containerId: string }
+  /** Ends "hang". */
+  | { readonly kind: "resume"; readonly containerId: string }
+  | { readonly kind: "health"; readonly containerId: string; readonly health: "healthy" | "unhealthy" }
+  /** The next command of this kind fails with these words. */
+  | { readonly kind: "fail-next"; readonly op: EngineOp; readonly error: string }
+  /** Cancels every "fail-next" that has not happened yet. */
+  | { readonly kind: "fail-none" }
+  /** Everything takes this many times as long; 1 ends it. */
+  | { readonly kind: "slow"; readonly factor: number }
+  /** The engine itself ends. `runs`: its containers do not, as under live-restore, or where it only hangs. */
+  | { readonly kind: "down"; readonly runs?: boolean }
+  | { readonly kind: "up" }
+  /** Whether pulls reach a registry. */
+  | { readonly kind: "registry"; readonly reachable: boolean }
+
+/** The parts of an engine that faults act on. */
+interface FaultParts {
+  readonly runtime: {
+    end(now: Instant, containerId: string, how: ExitOutcome): void
+    setHung(containerId: string, isHung: boolean): void
+    setHealth(now: Instant, containerId: string, health: Health): void
+  }
+  readonly agent: { failNext(op: EngineOp, error: string): void; failNone(): void }
+  readonly latency: { factor: number }
+  readonly registries: { isOnline: boolean }
+}
+
+/** "down" and "up" concern the engine's process, which its host stops and starts. */
+export function injectFault(
+  { runtime, agent, latency, registries }: FaultParts,
+  now: Instant,
+  fault: EngineFault,
+): void {
+  switch (fault.kind) {
+    case "exit":
+      runtime.end(now, fault.containerId, fault)
+      break
+    case "out-of-memory":
+      runtime.end(now, fault.containerId, { exitCode: 137, outOfMemory: true })
+      break
+    case "hang":
+    case "resume":
+      runtime.setHung(fault.containerId, fault.kind === "hang")
+      break
+    case "health":
+      runtime.setHealth(now, fault.containerId, fault.health)
+      break
+    case "fail-next":
+      agent.failNext(fault.op, fault.error)
+      break
+    case "fail-none":
+      agent.failNone()
+      break
+    case "slow":
+      latency.factor = fault.factor
+      break
+    case "registry":
+      registries.isOnline = fault.reachable
+  }
+}

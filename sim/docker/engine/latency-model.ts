@@ -1,0 +1,35 @@
+import type { Millis } from "../../../core/instant.ts"
+import type { Random } from "../../../core/random.ts"
+import type { EngineCommand } from "../../../nodes/engine/engine.ts"
+import type { ImageRequestHandler } from "./image-request-handler.ts"
+import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
+
+/** Commands that take time: all but `hook`, which takes as long as its program, `logs-pause` and `logs-stop`. */
+export type LaterCommand = Exclude<EngineCommand, { readonly op: "logs-pause" | "logs-stop" | "hook" }>
+
+/** Draws the duration of each operation from the engine's latencies. A slow engine has a factor above 1. */
+export class LatencyModel {
+  readonly #random: Random
+  readonly #latencies: Latencies
+  /** A factor; 1 is its ordinary pace. */
+  factor = 1
+
+  constructor(random: Random, latencies?: Partial<Latencies>) {
+    this.#random = random
+    this.#latencies = { ...defaultLatencies, ...latencies }
+  }
+
+  /** From the acceptance of a command to its result. */
+  of(command: LaterCommand, images: ImageRequestHandler): Millis {
+    if (command.op !== "pull") return this.draw(latencyOf(command.op))
+    return this.draw(images.needsDownload(command.image) ? "pull" : "pullCached")
+  }
+
+  draw(what: keyof Latencies): Millis {
+    return Math.round(drawSpan(this.#random, this.#latencies[what]) * this.factor)
+  }
+}
+
+/** What takes as long as what. */
+const latencyOf = (op: Exclude<LaterCommand["op"], "pull">): keyof Latencies =>
+  op === "stop" || op === "logs" || op === "unpack" || op === "retime" ? "list" : op

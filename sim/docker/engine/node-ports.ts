@@ -1,0 +1,47 @@
+import type { Instant } from "../../../core/instant.ts"
+import { type IngressTarget, ingressRoutes } from "../../../nodes/network/ingress/routes.ts"
+import type { NetworkView } from "../../../nodes/network/view.ts"
+import { isUp, type SimulatedContainer } from "./container.ts"
+import { listedPorts } from "./container-ports.ts"
+import { publisherOf } from "./local-sandbox.ts"
+import type { SimulatedEngine } from "./simulated-engine.ts"
+
+/** What has a TCP port of a host: one of its containers, or the routing mesh. */
+export type PortOwner =
+  | { readonly kind: "standalone" | "task"; readonly container: SimulatedContainer; readonly port: number }
+  | { readonly kind: "mesh"; readonly targets: ReadonlyArray<IngressTarget> }
+
+const isBound = (container: SimulatedContainer, address: string, port: number): boolean =>
+  listedPorts(container).some(({ IP, PublicPort }) => PublicPort === port && (IP === "0.0.0.0" || IP === address))
+
+/**
+ * Undefined: the port is closed at `address`, or without one at all of the host's addresses. The mesh has the routes that a real
+ * node computes from the same view.
+ */
+export function ownerOfPort(
+  { engine, view }: { readonly engine: SimulatedEngine; readonly view: NetworkView | undefined },
+  port: number,
+  now: Instant,
+  address?: string,
+): PortOwner | undefined {
+  const containers = engine.containers()
+  const bound = publisherOf(
+    containers.filter((container) => address === undefined || isBound(container, address, port)),
+    port,
+  )
+  if (bound?.container.Settings) {
+    // The server may be in another container that shares this one's network.
+    return { kind: "standalone", container: engine.servers.published(port) ?? bound.container, port: bound.target }
+  }
+  if (bound) return { kind: "task", container: bound.container, port: bound.target }
+
+  const routes = view ? ingressRoutes(view) : []
+  const route = routes.find(({ protocol, publishedPort }) => protocol === "tcp" && publishedPort === port)
+  if (route) return { kind: "mesh", targets: route.targets }
+
+  // A placeholder may accept every port, so on the host's network only servers with sockets count.
+  const container = containers
+    .filter(({ State, Request }) => isUp(State) && Request.networks?.some(({ name }) => name === "host"))
+    .find((candidate) => engine.servers.listens(now, candidate.Id, port, []) && engine.servers.at(candidate, port).open)
+  return container && { kind: container.Settings ? "standalone" : "task", container, port }
+}

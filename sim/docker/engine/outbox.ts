@@ -1,0 +1,78 @@
+import type { Instant } from "../../../core/instant.ts"
+import { withFields } from "../../../core/with-fields.ts"
+import type { EngineEvent } from "../../../nodes/engine/engine.ts"
+import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
+import type { SimulatedContainer } from "./container.ts"
+import type { Outcome } from "./engine-request.ts"
+
+export type EngineOutput =
+  | { readonly type: "event"; readonly event: EngineEvent }
+  | { readonly type: "reply"; readonly number: number; readonly outcome: Outcome }
+  /** For observers: a line of `docker events`. */
+  | { readonly type: "message"; readonly message: EngineMessage }
+
+/** Collects the output of one step: events for the agent, replies for clients, and messages for `docker events`. */
+export class Outbox {
+  #outputs: Array<EngineOutput> = []
+
+  emit(event: EngineEvent): void {
+    this.#outputs.push({ type: "event", event })
+  }
+
+  /** For what a container did in this step, which is noticed only at its end. */
+  emitBeforeExits(event: EngineEvent): void {
+    const exit = this.#outputs.findIndex((output) => output.type === "event" && output.event.type === "exited")
+    this.#outputs.splice(exit < 0 ? this.#outputs.length : exit, 0, { type: "event", event })
+  }
+
+  reply(number: number, outcome: Outcome): void {
+    this.#outputs.push({ type: "reply", number, outcome })
+  }
+
+  emitAll(events: ReadonlyArray<EngineEvent>): void {
+    for (const event of events) this.emit(event)
+  }
+
+  /** A message with the attributes that Docker gives to those about a container: its labels, its image and its name. */
+  emitContainerMessage(
+    at: Instant,
+    container: SimulatedContainer,
+    Action: string,
+    more: Readonly<Record<string, string>> = {},
+  ): void {
+    const { Id, Image: image, Name: name, Request } = container
+    this.emitMessage(at, {
+      Type: "container",
+      Action,
+      Actor: { ID: Id, Attributes: Object.assign(withFields(Request.labels, { image, name }), more) },
+    })
+  }
+
+  /** A container that was made by hand gets an address in networks, or gives it back. */
+  emitNetworkMessages(
+    at: Instant,
+    { Id, Settings, State }: SimulatedContainer,
+    Action: "connect" | "disconnect",
+    addresses = State.Addresses ?? [],
+  ): void {
+    for (const { Network: name, NetworkID: ID } of Settings ? addresses : []) {
+      const type = name === "none" ? "null" : name === "host" ? "host" : "bridge"
+      this.emitMessage(at, { Type: "network", Action, Actor: { ID, Attributes: { container: Id, name, type } } })
+    }
+  }
+
+  emitImageMessage(at: Instant, Action: string, ID: string, name = ID): void {
+    this.emitMessage(at, { Type: "image", Action, Actor: { ID, Attributes: { name } } })
+  }
+
+  emitMessage(at: Instant, { Type, Action, Actor }: Pick<EngineMessage, "Type" | "Action" | "Actor">): void {
+    this.#outputs.push({ type: "message", message: { Type, Action, Actor, scope: "local", at } })
+  }
+
+  /** All that was said since the last time. */
+  take(): ReadonlyArray<EngineOutput> {
+    const outputs = this.#outputs
+    this.#outputs = []
+    return outputs
+  }
+}

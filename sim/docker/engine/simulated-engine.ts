@@ -1,0 +1,445 @@
+import { type Folder, folder } from "../../../core/files/entry.ts"
+import type { Work } from "../../../core/files/work.ts"
+import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
+import type { CopyMark } from "../../../core/model/volume-mark.ts"
+import type { Random } from "../../../core/random.ts"
+import type { StateMachine, Wake } from "../../../core/state-machine.ts"
+import { TimerQueue } from "../../../core/timer-queue.ts"
+import type { ContainerRequest, EngineCommand } from "../../../nodes/engine/engine.ts"
+import type { VolumeFiles } from "../../../nodes/engine/kept/volume-files.ts"
+import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
+import { Disks, type StoredFiles } from "../files/disks.ts"
+import type { FileSystem } from "../files/file-system.ts"
+import { type Layer, layerBetween } from "../files/layer.ts"
+import type { Kernel } from "../kernel/kernel.ts"
+import type { HostAccess } from "../kernel/system.ts"
+import { AgentConnection, type CommandDue } from "./agent-connection.ts"
+import { ImageCatalogue } from "./catalogue.ts"
+import { afterCrash, type SimulatedContainer } from "./container.ts"
+import { containerFiles } from "./container-kernel.ts"
+import { ContainerLifecycle } from "./container-lifecycle.ts"
+import { ContainerLogs } from "./container-logs.ts"
+import type { RuntimeEvent } from "./container-run.ts"
+import { ContainerRuntime } from "./container-runtime.ts"
+import { ContainerServers } from "./container-servers.ts"
+import { Containers } from "./containers.ts"
+import type { HostSize } from "./description.ts"
+import type { EngineRequest } from "./engine-request.ts"
+import { type ExecResult, Execs } from "./exec.ts"
+import { type EngineFault, injectFault } from "./fault.ts"
+import type { HealthProbe } from "./health.ts"
+import { hostAccess } from "./host-access.ts"
+import type { SimulatedImage } from "./image.ts"
+import type { ImageBehaviour } from "./image-behaviour.ts"
+import { ImageRequestHandler } from "./image-request-handler.ts"
+import { ImageStore } from "./image-store.ts"
+import type { Latencies } from "./latencies.ts"
+import { LatencyModel } from "./latency-model.ts"
+import type { StoredLayer } from "./layer-store.ts"
+import { LogReaders } from "./log-readers.ts"
+import { type EngineBudget, MemoryBudget } from "./memory-budget.ts"
+import { defaultHostPath, type LocalVolume } from "./mounts.ts"
+import { type LocalNetwork, localNetworks } from "./networks.ts"
+import { type EngineOutput, Outbox } from "./outbox.ts"
+import type { InstalledPlugin } from "./plugin.ts"
+import type { TaskRules } from "./policy.ts"
+import type { Print } from "./program.ts"
+import { RegistryClient } from "./registry-client.ts"
+import { RequestHandler } from "./request-handler.ts"
+import type { ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
+
+export type EngineInput =
+  | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
+  | { readonly type: "fault"; readonly fault: EngineFault }
+  /** From a client of the API. The reply has its number. */
+  | { readonly type: "request"; readonly request: EngineRequest; readonly number?: number }
+
+export type { EngineOutput }
+
+/** Everything that the engine has on disk. It survives a crash. */
+export interface DurableEngine {
+  readonly images: ReadonlyArray<SimulatedImage>
+  readonly layers?: ReadonlyArray<StoredLayer>
+  readonly containers: ReadonlyArray<SimulatedContainer>
+  readonly volumes: ReadonlyArray<LocalVolume>
+  readonly volumeMarks?: ReadonlyArray<readonly [string, CopyMark]>
+  readonly networks: ReadonlyArray<LocalNetwork>
+  readonly outputs: ReadonlyMap<string, ReadonlyArray<LogEntry>>
+  readonly files?: StoredFiles
+  readonly plugins?: ReadonlyArray<InstalledPlugin>
+}
+
+export interface SimulatedEngineOptions {
+  readonly random: Random
+  readonly now: Instant
+  /** Of its host. */
+  readonly hostname?: string
+  /** Images whose behaviour is to differ from what the catalogue knows. */
+  readonly images?: ReadonlyArray<ImageBehaviour>
+  /** References of images that are there from the start. */
+  readonly cached?: ReadonlyArray<string>
+  readonly rules?: TaskRules
+  readonly latencies?: Partial<Latencies>
+  /** Whether a path of the host is there, for bind mounts. */
+  readonly hostPath?: (path: string) => boolean
+  /** Of the host that it runs on. */
+  readonly size?: HostSize
+  /** Default: it shares the real computer with no other engine. */
+  readonly budget?: EngineBudget
+  /** What a crash left: its containers that ran are found exited with 137. */
+  readonly restored?: DurableEngine
+  /** A container's network. Without one, network programs succeed silently. */
+  readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
+  /** How standalone containers reach the ports of hosts. */
+  readonly connectToHost?: ConnectToHost
+  /** Finds the server at a host's port. Undefined if there is no such host. By default only "localhost" exists. */
+  readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
+  /** For sockets to other hosts, which are written between its steps: the time, and how to ask for a step. */
+  readonly driver?: { readonly now: () => Instant; readonly wakeAfter: (delay_ms: Millis) => void }
+  /** How far its host's wall clock is ahead. Containers see it; the engine's own timestamps do not. */
+  readonly wallOffset?: () => Millis
+  /** When to repeat a health check that has passed. Default: when it is due. */
+  readonly postponeCheck?: (due: Instant) => Instant
+  /** Restored containers have kept running in the meantime. */
+  readonly liveRestore?: boolean
+}
+
+/** What the engine has to do later. */
+type Due = RuntimeEvent | CommandDue
+
+/**
+ * A deterministic container engine that runs nothing: images, latencies, exit codes and errors are like a real engine's
+ * and follow from a seed.
+ */
+export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> {
+  readonly #registries: RegistryClient
+  readonly #catalogue: ImageCatalogue
+  readonly #images: ImageStore
+  readonly #imageRequests: ImageRequestHandler
+  readonly #latency: LatencyModel
+  readonly #containers = new Containers()
+  readonly #logs: ContainerLogs
+  readonly #runtime: ContainerRuntime
+  readonly #timers = new TimerQueue<Due>()
+  readonly #outbox = new Outbox()
+  readonly #execs: Execs
+  readonly #agent: AgentConnection
+  readonly #requests: RequestHandler
+  readonly #lifecycle: ContainerLifecycle
+  readonly #disks: Disks
+  readonly servers: ContainerServers
+  #now: Instant
+  #isStepping = false
+
+  constructor(options: SimulatedEngineOptions) {
+    this.#now = options.now
+    const {
+      machine = (name, port) =>
+        name === "localhost" ? this.servers.answering(this.servers.published(port)) : undefined,
+    } = options
+    const registryAt = (name: string, port: number) => machine(name.replace(/^127(\.\d+){3}$/, "localhost"), port)
+    const { restored, rules = {}, budget = new MemoryBudget().share(this) } = options
+    const catalogue = ImageCatalogue.of(options.images)
+    this.#catalogue = catalogue
+    this.#registries = new RegistryClient(catalogue, registryAt, rules)
+    this.#images = new ImageStore(
+      { containers: this.#containers, catalogue, outbox: this.#outbox },
+      restored?.images,
+      restored?.layers,
+      budget.layers,
+    )
+    this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files)
+    this.#latency = new LatencyModel(options.random, options.latencies)
+    const at = toRfc3339(options.now)
+    this.#logs = new ContainerLogs(restored?.outputs, budget)
+    const clock = options.driver?.now ?? (() => this.#now)
+    // One object that all parts share, and that grows with them: a large cluster has thousands of engines.
+    const base = {
+      random: options.random,
+      containers: this.#containers,
+      catalogue,
+      images: this.#images,
+      registries: this.#registries,
+      disks: this.#disks,
+      heap: budget.heap,
+      logs: this.#logs,
+      readers: new LogReaders(this.#logs),
+      outbox: this.#outbox,
+      latency: this.#latency,
+      timers: this.#timers,
+      hostPath: options.hostPath ?? defaultHostPath,
+      rules,
+      size: options.size ?? {},
+      taskSandbox: options.sandbox,
+      connectToHost: options.connectToHost,
+      hostname: options.hostname ?? "localhost",
+      host: (container: SimulatedContainer): HostAccess => hostAccess(parts, container),
+      now: () => this.#now,
+      clock,
+      wallOffset: options.wallOffset,
+      postponeCheck: options.postponeCheck,
+      after: (delay_ms: Millis, item: RuntimeEvent) => {
+        this.#timers.add(clock() + delay_ms, item)
+        if (!this.#isStepping) options.driver?.wakeAfter(delay_ms)
+      },
+      fault: (fault: EngineFault) => this.#fault(fault),
+      files: (container: SimulatedContainer) => this.files(container),
+      sandbox: (container: SimulatedContainer) => this.servers.sandbox(container),
+      changes: (id: string) => {
+        const container = this.container(id)
+        return container ? this.changes(container) : new Map()
+      },
+      started: (now: Instant, id: string) => this.#requests.started(now, id),
+      ended: (container: SimulatedContainer) => this.#lifecycle.ended(this.#now, container, container.State.ExitCode),
+    }
+    this.#imageRequests = new ImageRequestHandler(base)
+    this.#runtime = new ContainerRuntime(base)
+    this.#execs = new Execs(this.#outbox, this.#runtime)
+    const running = Object.assign(base, {
+      runtime: this.#runtime,
+      imageRequests: this.#imageRequests,
+      execs: this.#execs,
+    })
+    this.servers = new ContainerServers(running)
+    const networks = restored?.networks ?? localNetworks(options.random, at)
+    this.#lifecycle = new ContainerLifecycle(running, restored?.volumes ?? [], networks)
+    for (const [name, mark] of restored?.volumeMarks ?? []) this.volumeMarks.set(name, mark)
+    this.#lifecycle.plugins = restored?.plugins ?? []
+    const parts = Object.assign(running, { servers: this.servers, lifecycle: this.#lifecycle })
+    this.#requests = new RequestHandler(parts)
+    this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
+    for (const image of options.cached ?? []) this.#images.addKnown(image)
+    // A program that is played again may look for any of them.
+    if (options.liveRestore) for (const container of restored?.containers ?? []) this.#containers.add(container)
+    for (const container of restored?.containers ?? []) {
+      const isRunning = container.State.Status === "running" || container.State.Status === "restarting"
+      const now = options.liveRestore ? container : afterCrash(container, at)
+      this.#containers.add(now)
+      if (options.liveRestore && container.State.Status === "running") this.#runtime.resume(options.now, container)
+      if (!options.liveRestore && isRunning) this.#runtime.recover(options.now, now)
+    }
+  }
+
+  step(now: Instant, input: EngineInput | Wake): ReadonlyArray<EngineOutput> {
+    this.#isStepping = true
+    for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) {
+      this.#now = now
+      if (due.item.kind === "finish") this.#agent.finish(now, due.item)
+      else this.#runtime.handle(now, due.item)
+    }
+    this.#now = now
+    if (input.type === "command") this.#agent.begin(now, input.number, input.command)
+    else if (input.type === "fault") this.#fault(input.fault)
+    else if (input.type === "request") this.#requests.handle(now, input.request, input.number)
+    this.#requests.settle()
+    this.#agent.settle()
+    this.#isStepping = false
+    return this.#outbox.take()
+  }
+
+  nextWake(): Instant | undefined {
+    return this.#timers.next()
+  }
+
+  durable(): DurableEngine {
+    return {
+      images: this.#images.held(),
+      layers: this.#images.layers.list(),
+      containers: this.containers(),
+      volumes: this.volumes(),
+      volumeMarks: [...this.volumeMarks],
+      networks: this.#lifecycle.networks,
+      outputs: this.#logs.stored(),
+      files: this.#disks.stored(),
+      plugins: this.plugins(),
+    }
+  }
+
+  images(): ReadonlyArray<SimulatedImage> {
+    return this.#images.list().filter(({ IsCache }) => !IsCache)
+  }
+
+  /** What BuildKit keeps of builds, the oldest first. */
+  buildCache(): ReadonlyArray<SimulatedImage> {
+    return this.#images.list().filter(({ IsCache }) => IsCache)
+  }
+
+  containers(): ReadonlyArray<SimulatedContainer> {
+    return this.#containers.list()
+  }
+
+  container(id: string): SimulatedContainer | undefined {
+    return this.#containers.get(id)
+  }
+
+  /** Whether a container does its work: its server accepts connections, or it has none and runs. */
+  works(now: Instant, containerId: string): boolean {
+    return this.#runtime.works(now, containerId)
+  }
+
+  /** The image of a reference, an ID or the beginning of one. */
+  image(name: string): SimulatedImage | undefined {
+    return this.#images.find(name)
+  }
+
+  hasLayer(diffId: string): boolean {
+    return this.#images.layers.get(diffId) !== undefined
+  }
+
+  imageFiles(id: string): Folder {
+    return this.#images.files(id)
+  }
+
+  /** The archive of one of an image's layers. */
+  unpackImage(image: SimulatedImage): Work<Folder> {
+    return this.#images.layers.unpack(image)
+  }
+
+  layerPieces(image: SimulatedImage, diffId: string): Iterable<Buffer> {
+    return this.#images.layers.pieces(image, diffId)
+  }
+
+  layerArchive(image: SimulatedImage, diffId: string): Buffer {
+    return this.#images.layers.archive(image, diffId)
+  }
+
+  /** The error of a pull with this X-Registry-Auth header, if it would fail. */
+  pullError(image: string, auth?: string): string | undefined {
+    return this.#registries.pullError(image, auth)
+  }
+
+  /** The error if the registry refuses the login. */
+  loginError(server: string, auth: string): string | undefined {
+    return this.#registries.loginError(server, auth)
+  }
+
+  /** What its registry calls an image that can be pulled: "sha256:...". */
+  digest(image: string, auth?: string): string {
+    return this.#registries.digest(image, auth)
+  }
+
+  /** A container's log: since a time, its tail, or after a number of lines. */
+  logs(
+    containerId: string,
+    options: { readonly since?: Instant | undefined; readonly tail?: number | undefined; readonly after?: number },
+  ): ReadonlyArray<LogEntry> {
+    if (options.after !== undefined) return this.#logs.after(containerId, options.after)
+    return this.#logs.read(containerId, options.since, options.tail)
+  }
+
+  logLineCount(containerId: string): number {
+    return this.#logs.count(containerId)
+  }
+
+  /** What became of a command that was run by hand. */
+  execResult(execId: string): ExecResult | undefined {
+    return this.#execs.get(execId)
+  }
+
+  /**
+   * Subscribes to the output of a container or an exec, without affecting the run. Returns a function that
+   * unsubscribes.
+   */
+  listen(id: string, listener: (print: Print) => void): () => void {
+    return this.#runtime.listen(id, listener)
+  }
+
+  /** A running container's kernel. Undefined until something needs it. */
+  kernel(containerId: string): Kernel | undefined {
+    return this.#runtime.kernel(containerId)
+  }
+
+  /** Of a container that was made by hand and may be gone. */
+  exitCode(containerId: string): number | undefined {
+    return this.#lifecycle.exitCodes.get(containerId)
+  }
+
+  /** Why no container can be made of a request, in the engine's words. */
+  createError(request: ContainerRequest): string | undefined {
+    return this.#lifecycle.createError(request)
+  }
+
+  /** "80/tcp" */
+  imagePorts(image: string): ReadonlyArray<string> {
+    return Object.keys(this.#images.find(image)?.Settings.ExposedPorts ?? {})
+  }
+
+  /** What is wrong with a running container although its state does not show it. */
+  hiddenState(containerId: string): "hangs" | "is being stopped" | undefined {
+    const run = this.#runtime.run(containerId)
+    if (run?.isHung) return "hangs"
+    return run !== undefined && run.stops.length > 0 ? "is being stopped" : undefined
+  }
+
+  /** The injected faults that last. */
+  get faults(): { readonly isSlow: boolean; readonly isOffline: boolean; readonly failsNext: boolean } {
+    return {
+      isSlow: this.#latency.factor !== 1,
+      isOffline: !this.#registries.isOnline,
+      failsNext: this.#agent.failsNext,
+    }
+  }
+
+  healthLog(containerId: string): HealthProbe["log"] {
+    return this.#runtime.healthLog(containerId)
+  }
+
+  /** The files of a container, with what is mounted there. */
+  files(container: SimulatedContainer): FileSystem {
+    const kernel = this.#runtime.kernel(container.Id)
+    return kernel?.files ?? containerFiles(container, this.#disks, () => this.#now)
+  }
+
+  /** What a container has changed in the files of its image. */
+  changes(container: SimulatedContainer): Layer {
+    return layerBetween(this.#images.files(container.ImageID), this.#disks.container(container).snapshot())
+  }
+
+  isDescribed(image: string): boolean {
+    return this.#catalogue.has(image)
+  }
+
+  plugins(): ReadonlyArray<InstalledPlugin> {
+    return this.#lifecycle.plugins
+  }
+
+  volumes(): ReadonlyArray<LocalVolume> {
+    return [...this.#lifecycle.volumes.values()]
+  }
+
+  /** What the daemon keeps beside each volume's files, by the volume's name. */
+  get volumeMarks(): Map<string, CopyMark> {
+    return this.#lifecycle.volumeMarks
+  }
+
+  /** All volumes, with what the daemon keeps beside them. */
+  get volumeFolder(): VolumeFiles {
+    return this.#agent.projectFiles.files
+  }
+
+  volumeFiles(name: string): Folder {
+    return this.#lifecycle.volumes.has(name) ? this.#disks.volume(name).snapshot() : folder()
+  }
+
+  /** Creates a volume with these files, or replaces its files. */
+  putVolume(volume: LocalVolume, files: Folder): void {
+    this.#lifecycle.volumes.set(volume.Name, volume)
+    this.#disks.volume(volume.Name).set("", files)
+  }
+
+  removeVolume(name: string): void {
+    this.#lifecycle.removeVolume(name)
+  }
+
+  networks(): ReadonlyArray<LocalNetwork> {
+    return this.#lifecycle.networks
+  }
+
+  #fault(fault: EngineFault): void {
+    injectFault(
+      { runtime: this.#runtime, agent: this.#agent, latency: this.#latency, registries: this.#registries },
+      this.#now,
+      fault,
+    )
+  }
+}

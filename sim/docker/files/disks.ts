@@ -1,0 +1,78 @@
+import { type Folder, folder } from "../../../core/files/entry.ts"
+import type { SimulatedContainer } from "../engine/container.ts"
+import { defaultLimits, FileTree, type TreeLimits } from "./file-tree.ts"
+import type { Quota } from "./quota.ts"
+
+/** What is on the disks of a machine: by container, by volume, and the host's own files. */
+export interface StoredFiles {
+  readonly containers: ReadonlyMap<string, Folder>
+  readonly volumes: ReadonlyMap<string, Folder>
+  readonly host: Folder
+}
+
+/** An engine's writable files. The tree of a container or volume is created on first access. */
+export class Disks {
+  readonly imageFiles: (id: string) => Folder
+  readonly #containers = new Map<string, FileTree>()
+  readonly #volumes = new Map<string, FileTree>()
+  readonly #limits: TreeLimits
+  /** What bind mounts show. */
+  readonly host: FileTree
+
+  /** `imageFiles`: the files of an image, by its ID. */
+  constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles, quota?: Quota) {
+    this.#limits = quota ? { ...defaultLimits, quota } : defaultLimits
+    this.imageFiles = imageFiles
+    for (const [id, root] of stored?.containers ?? []) this.#containers.set(id, new FileTree(root, this.#limits))
+    for (const [name, root] of stored?.volumes ?? []) this.#volumes.set(name, new FileTree(root, this.#limits))
+    this.host = new FileTree(stored?.host ?? folder(), { ...this.#limits, bytes: 2 * defaultLimits.bytes })
+  }
+
+  container({ Id, ImageID }: Pick<SimulatedContainer, "Id" | "ImageID">): FileTree {
+    return this.#made(this.#containers, Id, () => this.imageFiles(ImageID))
+  }
+
+  volume(name: string): FileTree {
+    return this.#made(this.#volumes, name, () => folder())
+  }
+
+  /** What the daemon keeps beside a volume's files. */
+  besideVolume(name: string): FileTree {
+    return this.volume(`${name}/..`)
+  }
+
+  /** Restores the stored files that are still in use. */
+  restore({ containers, volumes, host }: StoredFiles): void {
+    for (const [id, root] of containers) this.#containers.get(id)?.set("", root)
+    for (const [name, root] of volumes) this.#volumes.get(name)?.set("", root)
+    this.host.set("", host)
+  }
+
+  removeContainer(id: string): void {
+    this.#remove(this.#containers, id)
+  }
+
+  removeVolume(name: string): void {
+    this.#remove(this.#volumes, name)
+    this.#remove(this.#volumes, `${name}/..`)
+  }
+
+  stored(): StoredFiles {
+    return { containers: snapshots(this.#containers), volumes: snapshots(this.#volumes), host: this.host.snapshot() }
+  }
+
+  #made(trees: Map<string, FileTree>, key: string, root: () => Folder): FileTree {
+    const tree = trees.get(key) ?? new FileTree(root(), this.#limits)
+    trees.set(key, tree)
+    return tree
+  }
+
+  #remove(trees: Map<string, FileTree>, key: string): void {
+    const tree = trees.get(key)
+    if (tree) this.#limits.quota?.hold(tree, 0)
+    trees.delete(key)
+  }
+}
+
+const snapshots = (trees: ReadonlyMap<string, FileTree>): ReadonlyMap<string, Folder> =>
+  new Map([...trees].map(([key, tree]) => [key, tree.snapshot()]))

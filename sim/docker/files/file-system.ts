@@ -1,0 +1,275 @@
+import { type Attributes, type Entry, type Folder, file, folder, partsOf, symlink } from "../../../core/files/entry.ts"
+import { wholeData, withAttributes } from "../../../core/files/large-file.ts"
+import type { Instant } from "../../../core/instant.ts"
+import { isCapable } from "../engine/capabilities.ts"
+import { SystemError } from "./error.ts"
+import type { FileTree } from "./file-tree.ts"
+
+/** A tree, or a part of it, that is seen at a path: a volume, a tmpfs, a folder of the host. */
+export interface Mount {
+  /** Absolute, without links. "/" for the root. */
+  readonly path: string
+  readonly tree: FileTree
+  /** The part of the tree that is mounted; all of it by default. */
+  readonly source?: string
+  readonly readOnly?: boolean
+  /** It is a tmpfs, with these options. */
+  readonly tmpfs?: string
+}
+
+export interface User {
+  readonly uid: number
+  readonly gid: number
+  /** Supplementary groups. */
+  readonly groups?: ReadonlyArray<number>
+  /** What he may do as root; by default what containers ordinarily may. */
+  readonly capabilities?: ReadonlySet<string>
+}
+
+const root: User = { uid: 0, gid: 0 }
+
+/** Where a path leads: an entry of one mounted tree, or a place in it where there is none yet. */
+interface Location {
+  /** Absolute, without links. */
+  readonly path: string
+  readonly mount: Mount
+  readonly inner: string
+  readonly entry: Entry | undefined
+}
+
+/** Links followed on the way to one path, and bytes of a path, as Linux has them. */
+const links_max = 40
+const path_max = 4_096
+
+/**
+ * The files of a container as its processes see them: mounts, symbolic links and permissions. All paths are absolute. Every method throws SystemError.
+ *
+ * @example new FileSystem([{ path: "/", tree: new FileTree() }], () => 0).write("/motd", "hello\n")
+ */
+export class FileSystem {
+  readonly #mounts: ReadonlyArray<Mount>
+  readonly #now: () => Instant
+  readonly #user: User
+
+  /** The mount at "/" is needed; those further down hide what is below them. */
+  constructor(mounts: ReadonlyArray<Mount>, now: () => Instant, user = root) {
+    this.#mounts = [...mounts].sort((a, b) => b.path.length - a.path.length)
+    this.#now = now
+    this.#user = user
+  }
+
+  /** The same files, with the permissions of another user. */
+  as(user: User): FileSystem {
+    return new FileSystem(this.#mounts, this.#now, user)
+  }
+
+  /** A folder as if it were all there is, as chroot shows it: neither links nor ".." lead out of it. */
+  below(path: string): FileSystem {
+    const { path: root, mount, inner, entry } = this.#existing(path, true)
+    if (entry.type !== "folder") throw new SystemError("ENOTDIR")
+    const before = root === "/" ? "" : root
+    const within = this.#mounts.filter((one) => one.path !== root && one.path.startsWith(`${before}/`))
+    const mounts = within.map((one) => ({ ...one, path: one.path.slice(before.length) }))
+    return new FileSystem([{ ...mount, path: "/", source: inner }, ...mounts], this.#now, this.#user)
+  }
+
+  /** What is mounted, the root first. */
+  mounts(): ReadonlyArray<Mount> {
+    return this.#mounts.toSorted((a, b) => (a.path < b.path ? -1 : 1))
+  }
+
+  /** The entry at a path; `follow`: the one that a link leads to. Undefined when there is none. */
+  find(path: string, follow = true): Entry | undefined {
+    try {
+      return this.#locate(path, follow).entry
+    } catch (error) {
+      if (error instanceof SystemError) return undefined
+      throw error
+    }
+  }
+
+  /** As `find`, but an error when there is none. */
+  get(path: string, follow = true): Entry {
+    return this.#existing(path, follow).entry
+  }
+
+  /** The path without links, which need not exist, but for its last name. */
+  realPath(path: string): string {
+    return this.#locate(path, true).path
+  }
+
+  read(path: string): string {
+    const { entry } = this.#existing(path, true)
+    if (entry.type === "folder") throw new SystemError("EISDIR")
+    this.#check(entry, 4)
+    return entry.type === "file" ? wholeData(entry) : ""
+  }
+
+  /** Names and entries of a folder, by name. */
+  list(path: string): ReadonlyArray<readonly [name: string, entry: Entry]> {
+    const { entry } = this.#existing(path, true)
+    if (entry.type !== "folder") throw new SystemError("ENOTDIR")
+    this.#check(entry, 4)
+    return [...entry.entries].sort(([a], [b]) => (a < b ? -1 : 1))
+  }
+
+  /** Writes a file, a new one where there is none. `append`: after what it has. */
+  write(path: string, data: string, { append = false, mode = 0o644 } = {}): void {
+    const location = this.#locate(path, true)
+    const { entry } = location
+    if (entry === undefined) this.#create(location, file(data, { ...this.#own(), mode }))
+    else if (entry.type === "folder") throw new SystemError("EISDIR")
+    else {
+      this.#check(entry, 2)
+      if (entry.type !== "file") return
+      this.#put(location, { ...entry, data: append ? entry.data + data : data, time: this.#now() })
+    }
+  }
+
+  makeFolder(path: string, mode = 0o755): void {
+    this.#createNew(path, folder({ ...this.#own(), mode }))
+  }
+
+  link(path: string, target: string): void {
+    this.#createNew(path, symlink(target, this.#own()))
+  }
+
+  /** Puts an entry that was taken from elsewhere, in the place of another one that is no folder. */
+  put(path: string, entry: Entry): void {
+    const location = this.#locate(path, false)
+    if (location.entry === undefined) this.#create(location, entry)
+    else if (location.entry.type === "folder") throw new SystemError("EISDIR")
+    else this.#put(location, entry)
+  }
+
+  /** Changes the attributes of an entry, which its owner and root may. Only root gives it to others. */
+  change(path: string, attributes: Partial<Attributes>, follow = true): void {
+    const location = this.#existing(path, follow)
+    const { uid, gid } = location.entry
+    const changesOwner = attributes.uid !== undefined || attributes.gid !== undefined
+    const isGiven = (attributes.uid ?? uid) !== uid || ![gid, this.#user.gid].includes(attributes.gid ?? gid)
+    const isAllowed =
+      (uid === this.#user.uid && !isGiven) || isCapable(this.#user, changesOwner ? "CAP_CHOWN" : "CAP_FOWNER")
+    if (!isAllowed) throw new SystemError("EPERM")
+    this.#put(location, withAttributes(location.entry, attributes))
+  }
+
+  /** Removes a file, a link, or a folder that is empty. */
+  remove(path: string): void {
+    const location = this.#existing(path, false)
+    if (this.#mounts.some((mount) => mount.path === location.path)) throw new SystemError("EBUSY")
+    if (location.entry.type === "folder" && location.entry.entries.size > 0) throw new SystemError("ENOTEMPTY")
+    this.#change(location, () => location.mount.tree.delete(location.inner, this.#now()))
+  }
+
+  /** Moves an entry with all below it to a path in the same mount; what is there is replaced. False: it is in another mount. */
+  rename(from: string, to: string): boolean {
+    const source = this.#existing(from, false)
+    const target = this.#locate(to, false)
+    if (source.path === target.path) return true
+    if (`${target.path}/`.startsWith(`${source.path}/`)) throw new SystemError("EINVAL")
+    if (source.mount !== target.mount) return false
+    if (this.#mounts.some(({ path }) => path === source.path)) throw new SystemError("EBUSY")
+    if (target.entry?.type === "folder") {
+      if (source.entry.type !== "folder") throw new SystemError("EISDIR")
+      if (target.entry.entries.size > 0) throw new SystemError("ENOTEMPTY")
+    } else if (target.entry !== undefined && source.entry.type === "folder") throw new SystemError("ENOTDIR")
+    this.#change(source, () => source.mount.tree.delete(source.inner, this.#now()))
+    this.#change(target, () => target.mount.tree.set(target.inner, source.entry, this.#now()))
+    return true
+  }
+
+  /** Whether the user may read (4), write (2) or execute (1) what is at a path. */
+  may(path: string, bits: number): boolean {
+    const location = this.#locate(path, true)
+    if (location.entry === undefined) return false
+    if (bits & 1 && location.entry.type === "file" && location.mount.tmpfs?.includes("noexec")) return false
+    return !(bits & 2 && location.mount.readOnly) && this.#allows(location.entry, bits)
+  }
+
+  #own(): Attributes {
+    const { uid, gid } = this.#user
+    return { uid, gid, mode: 0o644, time: this.#now() }
+  }
+
+  #createNew(path: string, entry: Entry): void {
+    const location = this.#locate(path, false)
+    if (location.entry !== undefined) throw new SystemError("EEXIST")
+    this.#create(location, entry)
+  }
+
+  #create(location: Location, entry: Entry): void {
+    this.#change(location, () => location.mount.tree.set(location.inner, entry, this.#now()))
+  }
+
+  /** A change of an entry itself, not of the folder that it is in. */
+  #put({ mount, inner }: Location, entry: Entry): void {
+    if (mount.readOnly) throw new SystemError("EROFS")
+    mount.tree.set(inner, entry)
+  }
+
+  /** A change of the folder above an entry. */
+  #change({ path, mount, inner }: Location, act: () => void): void {
+    if (mount.readOnly) throw new SystemError("EROFS")
+    if (inner === "") throw new SystemError("EBUSY")
+    const above = path.slice(0, path.lastIndexOf("/"))
+    this.#check(this.get(above === "" ? "/" : above), 3)
+    act()
+  }
+
+  #check(entry: Entry, bits: number): void {
+    if (!this.#allows(entry, bits)) throw new SystemError("EACCES")
+  }
+
+  #allows({ mode, uid, gid, type }: Entry, bits: number): boolean {
+    if (isCapable(this.#user, "CAP_DAC_OVERRIDE")) return !(bits & 1) || type === "folder" || (mode & 0o111) !== 0
+    const shift = this.#user.uid === uid ? 6 : this.#user.gid === gid || this.#user.groups?.includes(gid) ? 3 : 0
+    return ((mode >> shift) & bits) === bits
+  }
+
+  #existing(path: string, follow: boolean): Location & { readonly entry: Entry } {
+    const location = this.#locate(path, follow)
+    if (location.entry === undefined) throw new SystemError("ENOENT")
+    return { ...location, entry: location.entry }
+  }
+
+  #locate(path: string, follow: boolean): Location {
+    if (path === "" || path.length > path_max) throw new SystemError("ENOENT")
+    const left = [...partsOf(path)].reverse()
+    const mustBeFolder = /\/\.?$/.test(path)
+    let location = this.#at("/")
+    let links = 0
+    for (let part = left.pop(); part !== undefined; part = left.pop()) {
+      if (location.entry === undefined) throw new SystemError("ENOENT")
+      if (location.entry.type !== "folder") throw new SystemError("ENOTDIR")
+      const { path } = location
+      const above = path.slice(0, path.lastIndexOf("/"))
+      const next = this.#at(part === ".." ? above || "/" : path === "/" ? `/${part}` : `${path}/${part}`)
+      if (next.entry?.type === "symlink" && (follow || left.length > 0 || mustBeFolder)) {
+        if (++links > links_max) throw new SystemError("ELOOP")
+        left.push(...[...partsOf(next.entry.target)].reverse())
+        if (next.entry.target.startsWith("/")) location = this.#at("/")
+      } else location = next
+    }
+    if (mustBeFolder && location.entry !== undefined && location.entry.type !== "folder")
+      throw new SystemError("ENOTDIR")
+    return location
+  }
+
+  /** What is at a path without links. */
+  #at(path: string): Location {
+    const mount = this.#mounts.find((one) => one.path === "/" || path === one.path || path.startsWith(`${one.path}/`))
+    if (mount === undefined) throw new SystemError("ENOENT")
+    const below = mount.path === "/" ? path : path.slice(mount.path.length)
+    const inner = `${mount.source ?? ""}${below === "/" ? "" : below}`
+    return { path, mount, inner, entry: mount.tree.get(inner) }
+  }
+}
+
+/** The tree below a folder, for an archive: paths from it, folders before what is in them. */
+export function* walk(from: Folder, path = ""): Generator<readonly [path: string, entry: Entry]> {
+  for (const [name, entry] of from.entries) {
+    yield [`${path}/${name}`, entry]
+    if (entry.type === "folder") yield* walk(entry, `${path}/${name}`)
+  }
+}

@@ -1,0 +1,104 @@
+import type { Instant, Millis } from "../../../core/instant.ts"
+import type { Ulimit } from "../../../core/model/container-spec.ts"
+import type { Random } from "../../../core/random.ts"
+import type { NetworkSandbox } from "../engine/sandbox.ts"
+import type { FileSystem, User } from "../files/file-system.ts"
+import type { Quota } from "../files/quota.ts"
+import type { OpenFile } from "./open-file.ts"
+import type { PortTable } from "./socket.ts"
+
+/**
+ * A process as a coroutine. To block, it yields its wake-up time, or undefined to wait until it is woken. It may be
+ * woken early, so it must check its condition again.
+ */
+export type Run<A> = Generator<Instant | undefined, A, void>
+
+/** What a new process begins with. */
+export interface ProcessOptions {
+  readonly argv: ReadonlyArray<string>
+  readonly env: ReadonlyMap<string, string>
+  readonly directory: string
+  readonly user: User
+  readonly descriptors: ReadonlyMap<number, OpenFile>
+  /** It runs its parent's program. */
+  readonly isFork?: boolean
+}
+
+/** The kernel as its processes, of type P, see it. */
+export interface System<P> {
+  /** Monotonic: for sleeps and timeouts. */
+  readonly now: Instant
+  /** For dates and timestamps. It jumps when the host's clock is set. */
+  readonly wallClock: Instant
+  /** The engine's present time. */
+  readonly clock: Instant
+  readonly random: Random
+  readonly files: FileSystem
+  readonly hostname: string
+  readonly ulimits: ReadonlyArray<Ulimit>
+  readonly network: NetworkSandbox | undefined
+  readonly cpus: number
+  readonly memory: number
+  readonly memoryLimit: number
+  /** What the interpreters of all containers of its host may hold together. */
+  readonly heap: Quota | undefined
+  readonly processes: ReadonlyArray<P>
+  /** False if the real container may have files that this one lacks. A missing script is then no error. */
+  readonly hasAllFiles: boolean
+  /** Each server's configured port, by process. Undefined means the image's default ports. */
+  readonly serverPorts: Map<number, number | undefined>
+  /** What stands for a program that is not simulated. */
+  readonly unsimulated: LoadedProgram<P>["program"]
+  /** The program for which a placeholder server runs. */
+  standsFor: string | undefined
+  readonly ports: PortTable
+  /** Those of its processes, and those at which a server listens that has no socket. */
+  readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>
+  readonly policy: Policy
+  /** A part of its server that is not simulated may listen at any port. */
+  hasUnknownPorts: boolean
+  /** Set by a server that goes on although the real one may have exited. Returns the real one's error, if any. */
+  forgiven?: () => string | undefined
+  readonly isBuildStep: boolean
+  readonly host: HostAccess | undefined
+  /** There is room for another process. */
+  readonly canFork: boolean
+  ready(process: P, isRemote?: boolean): void
+  wakeAt(at: Instant, process: P): void
+  create(parent: P | undefined, options: ProcessOptions): P
+  load(process: P, argv: ReadonlyArray<string>): LoadedProgram<P>
+  which(process: P, name: string): string
+  kill(sender: P, pid: number, signal: number): void
+  deliver(process: P, signal: number): void
+  exit(process: P, exitCode: number): void
+  listen(port: number | true): void
+  stopExitCode(signal: number): number
+  timeToOverflow(process: P): Millis | undefined
+  outOfMemory(process: P): void
+}
+
+/** What a command line runs, with the words that it gets. */
+export interface LoadedProgram<P> {
+  readonly program: (process: P, args: ReadonlyArray<string>) => Run<number>
+  readonly argv: ReadonlyArray<string>
+}
+
+/** What a container reaches of its simulated host. */
+export interface HostAccess {
+  /** With `--pid host`. */
+  readonly namespaces?: {
+    readonly hostname: string
+    readonly files: () => FileSystem
+    readonly processes: () => ReadonlyArray<readonly [pid: number, command: string]>
+  }
+  /** With the engine's socket mounted. Labels are "key=value", and all have to match. */
+  readonly engine?: { readonly removeLabelled: (labels: ReadonlyArray<string>) => void }
+}
+
+/** How a container's programs deal with doubt. */
+export interface Policy {
+  /** It has all that its real counterpart has, so its errors are real ones. */
+  readonly isExact: boolean
+  /** What is not simulated is reported and counts as done, so that no correct task fails for it. */
+  readonly skipsGaps: boolean
+}

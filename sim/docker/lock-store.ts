@@ -1,0 +1,31 @@
+import type { Instant, Millis } from "../../core/instant.ts"
+import type { Socket } from "./kernel/socket.ts"
+
+export const lockStoreNames = ["redis", "postgres"] as const
+
+export type LockStoreName = (typeof lockStoreNames)[number]
+
+/** What a server needs of a client's connection. Bytes are latin1. */
+export type ClientSocket = Pick<Socket, "send" | "close">
+
+/** The process in which a lock store runs. */
+export interface LockStoreHost {
+  now(): Instant
+  after(delay_ms: Millis, act: () => void): void
+  /** A client has asked for something to which a real server might answer differently. */
+  notSimulated(what: string): void
+}
+
+/** Takes a connection, and returns what takes its data; "" is the end. */
+export type LockServer = (socket: ClientSocket) => (data: string) => void
+
+/** The data of a Redis or Postgres that runs without a container, and accepts any login. */
+export interface LockStore {
+  /** Starts a server on the data. Sessions and cached scripts of earlier ones are gone. */
+  start(host: LockStoreHost): LockServer
+  /** The commands between two offsets of all that a client has sent on a connection, in words. */
+  describeRequest(stream: string, from: number, to: number): string
+}
+
+/** Each creates an empty store. */
+export type LockStores = Readonly<Record<LockStoreName, () => LockStore>>
