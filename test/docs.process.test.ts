@@ -35,7 +35,7 @@ describe("the documentation", () => {
 
   it.each(pages)("names only files that exist in %s", (page) => {
     const named =
-      /`((?:core|raft|scheduler|compose|nodes|client|userland|sim|rehearsal|cli|web|test|testbed|bench|tools|packaging|examples)\/[\w./-]+)`/g
+      /`((?:core|raft|scheduler|compose|nodes|client|sim|rehearsal|cli|web|test|testbed|bench|tools|packaging|examples)\/[\w./-]+)`/g
     const missing = [...readFileSync(page, "utf8").matchAll(named)].filter(([, path = ""]) => !existsSync(path))
     expect(missing.map(([path]) => path)).toEqual([])
   })

@@ -3,7 +3,7 @@
 import fc from "fast-check"
 import * as chaos from "../../sim/chaos/index.ts"
 import { useUserland } from "../../sim/docker/userland.ts"
-import userland from "../../userland/index.ts"
+import userland from "../../sim/programs/index.ts"
 
 export interface SearchOptions {
   readonly property: string

@@ -5,7 +5,7 @@ import type { Process, Program, Run } from "./kernel/process.ts"
 import { loadUserland } from "./load-userland.ts"
 import type { LockStores } from "./lock-store.ts"
 
-/** Everything the simulated engine knows about the software inside containers. `userland/` implements it. */
+/** Everything the simulated engine knows about the software inside containers. `sim/programs/` implements it. */
 export interface Userland {
   /** The simulated program with this name, if there is one. */
   knownProgram(name: string): Program | undefined

@@ -5,7 +5,7 @@ import { contentsOf } from "../../../sim/docker/images/contents.ts"
 import { factsOf } from "../../../sim/docker/images/look-up.ts"
 import { isLocalName } from "../../../sim/docker/images/official.ts"
 import { imageTable } from "../../../sim/docker/images/table.ts"
-import { isDebianPackage } from "../../../userland/packages/names.ts"
+import { isDebianPackage } from "../../../sim/programs/packages/names.ts"
 import { ByHand } from "./by-hand.ts"
 
 const sh = (image: string, script: string, body: object = {}): string =>

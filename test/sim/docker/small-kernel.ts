@@ -5,7 +5,7 @@ import { contentsOf } from "../../../sim/docker/images/contents.ts"
 import { Kernel, type KernelOptions } from "../../../sim/docker/kernel/kernel.ts"
 import { type OpenFile, Sink, TextFile } from "../../../sim/docker/kernel/open-file.ts"
 import { systemMounts } from "../../../sim/docker/kernel/system-files.ts"
-import { knownProgram, unsimulated } from "../../../userland/tools/programs.ts"
+import { knownProgram, unsimulated } from "../../../sim/programs/tools/programs.ts"
 
 export interface Outcome {
   readonly stdout: string

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
-import { nginxMistake } from "../../../userland/servers/nginx/config.ts"
+import { nginxMistake } from "../../../sim/programs/servers/nginx/config.ts"
 import { ByHand } from "../docker/by-hand.ts"
 
 it.each([
