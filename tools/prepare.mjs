@@ -27,7 +27,7 @@ if (process.env.DRYDOCK_PREPARE !== "no" && !isCalledAgain) {
   const env = { ...process.env, NODE_ENV: "production" }
   for (const script of [
     // A fresh clone has no packages, and yarn installs others than the lock file names.
-    "tools/ensure.mjs sqlite",
+    "tools/ensure.mjs optimized-sqlite",
     "tools/build.mjs --clean",
     "tools/package/declarations.mjs",
     "tools/package/sqlite.mjs",

@@ -3,11 +3,9 @@ import { fileURLToPath } from "node:url"
 
 const root = fileURLToPath(new URL("..", import.meta.url))
 
-/** Brings the clone up to date, or exits. `more`: parts of tools/ensure.mjs beyond its default. */
-export function ensure(more = []) {
-  const { status } = spawnSync(process.execPath, [`${root}tools/ensure.mjs`, "build", "sqlite", ...more], {
-    stdio: "inherit",
-  })
+/** Brings these parts of tools/ensure.mjs up to date, or exits. */
+export function ensure(...parts) {
+  const { status } = spawnSync(process.execPath, [`${root}tools/ensure.mjs`, ...parts], { stdio: "inherit" })
   if (status !== 0) process.exit(status ?? 1)
 }
 
@@ -27,14 +25,14 @@ export async function runBuilt(usage, [name = "", ...given], programs) {
     console.error(`Usage: ${usage}\n\n${rows.join("\n")}`)
     process.exit(name === "" || name === "--help" ? 0 : 2)
   }
-  const { file, through, node = [], args = [], needs, requires = [] } = programs[name]
+  const { file, through, node = [], args = [], needs = [], requires = [] } = programs[name]
   const missing = requires.filter(({ isMet }) => !isMet()).map(({ what }) => `  ${what}`)
   if (missing.length > 0) {
     console.error(`"${name}" cannot run on this machine. It needs:\n${missing.join("\n")}`)
     process.exit(1)
   }
 
-  ensure(needs)
+  ensure("build", "optimized-sqlite", ...needs)
   const paths = (through ? [through, file] : [file]).map((path) => `${root}dist/${path}`)
   process.exitCode = await runNode([...node, ...paths, ...args, ...given])
 }

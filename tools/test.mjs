@@ -1,5 +1,7 @@
 // Builds, then runs tiers of tests: npm test -- [--tier NAME,...] [VITEST'S ARGUMENTS]
 // test/tiers.ts says which tests each tier has.
+import { spawn } from "node:child_process"
+import { once } from "node:events"
 import { ensure, runNode } from "./run-built.mjs"
 
 const installing = "--config=test/install/vitest.config.ts"
@@ -41,25 +43,35 @@ if (unknown !== undefined) {
 }
 
 const isCi = process.env.CI === "true"
-// CI's log keeps the time of each file. Elsewhere only failures are printed.
-const reporters = args.some((arg) => arg.startsWith("--reporter"))
-  ? []
-  : [`--reporter=${isCi ? "default" : "minimal"}`, "--reporter=./test/support/not-run-reporter.ts"]
+// CI's log keeps the time of each file. Elsewhere only progress and failures are printed.
+const usualReporters = isCi ? ["default"] : ["./test/support/progress-reporter.ts", "minimal"]
+const hasReporter = args.some((arg) => arg.startsWith("--reporter"))
+const reporters = hasReporter ? [] : usualReporters.map((name) => `--reporter=${name}`)
 
-ensure()
+ensure("packages")
+// SQLite is compiled beside the build, and beside the tests that do not need it (test/support/sqlite.ts).
+const compiler = spawn(process.execPath, ["tools/ensure.mjs", "sqlite"], { stdio: "inherit" })
+const compiled = once(compiler, "exit")
+const built = await runNode(["tools/ensure.mjs", "build"])
+if (built !== 0) {
+  await compiled
+  process.exit(built)
+}
+
 for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   const chosen = tiers.filter((tier) => argumentsOf[tier] === own)
   const hasEngines = chosen.some((tier) => ["engines", "conformance", "seeds", "hosts"].includes(tier))
   const env = {
     DRYDOCK_TIERS: chosen.join(),
     DRYDOCK_ENGINES: hasEngines ? "real" : "simulated",
+    ...(compiler.exitCode === null && { DRYDOCK_SQLITE: "compiling" }),
     ...(chosen.includes("seeds") && { DRYDOCK_ALL_SEEDS: "1" }),
   }
   const code = await runNode([...vitest, ...(own ? [own] : []), ...reporters, ...args], env)
   if (code !== 0) process.exitCode = code
 }
 
-const others = Object.keys(argumentsOf).filter((tier) => !tiers.includes(tier))
-if (!isCi && others.length > 0) console.log(`Tiers that did not run: npm test -- --tier ${others.join()}`)
-if (!isCi && !tiers.includes("seeds") && !process.env.DRYDOCK_SEEDS && !process.env.DRYDOCK_ALL_SEEDS)
-  console.log('Randomized tests ran a fifth of their seeds; the tier "seeds" runs all.')
+if (!isCi && at < 0) {
+  console.log('Skipped tests need real engines, or what a line "skipped:" above names.')
+  console.log("More scenarios: npm test -- --tier slow. CONTRIBUTING.md describes the other tiers.")
+}

@@ -8,7 +8,7 @@ import { configYaml, loadStack, renderErrors } from "../../compose/index.ts"
 // The docker CLI is asked about files that were broken at random: `stack config` needs no engine.
 const hasDocker = spawnSync("docker", ["--version"]).status === 0
 if (!hasDocker) {
-  console.log("skipped: no docker CLI here to compare with")
+  process.stderr.write("skipped: no docker CLI here to compare with\n")
   if (process.env.CI === "true") throw new Error("CI needs the docker CLI")
 }
 

@@ -47,7 +47,7 @@ const compose = composeMissing()
 if (missing !== undefined && process.env.CI === "true") {
   test("the docker command line can be compared here", () => expect.unreachable(missing))
 } else if (missing !== undefined) {
-  console.warn(`conformance is not tested: ${missing}`)
+  process.stderr.write(`skipped: conformance is not tested: ${missing}\n`)
 }
 
 if (compose !== undefined) console.warn(`docker-compose is not compared: ${compose}`)

@@ -12,7 +12,7 @@ import { nodesOf, type TaskView, tasksOf } from "../../testbed/views.ts"
 import { eventually } from "../support/eventually.ts"
 
 const cannot = missingFakeClock()
-if (cannot) console.warn(`tests of wall clocks are skipped: ${cannot}`)
+if (cannot) process.stderr.write(`skipped: tests of wall clocks: ${cannot}\n`)
 
 describe.skipIf(cannot !== undefined)("daemons whose wall clocks are set", () => {
   let cluster: LiveCluster

@@ -12,7 +12,7 @@ const notCopied = [".git", "dist", "release", "node_modules"]
  */
 export function packCheckout(work) {
   // The manual page is made from the checkout's own build.
-  run(process.execPath, ["tools/ensure.mjs", "demo", "sqlite"])
+  run(process.execPath, ["tools/ensure.mjs", "demo", "optimized-sqlite"])
 
   const source = join(work, "source")
   const packed = join(work, "packed")

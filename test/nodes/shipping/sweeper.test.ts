@@ -7,7 +7,7 @@ import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import type { Done, EngineImages } from "../../../nodes/shipping/host.ts"
 import { ImageServer } from "../../../nodes/shipping/image-server.ts"
-import * as hostShipping from "../../../sim/cluster/host-shipping.ts"
+import { SimulatedPlatform } from "../../../sim/cluster/platform.ts"
 import { Shop, webSpec } from "./shop.ts"
 
 const shippedOn = (shop: Shop, host = "worker1"): ReadonlyArray<string> =>
@@ -28,10 +28,13 @@ async function withOldImage(managers = 1) {
 /** Gives the hosts that start from now on a common log. */
 function withLog(images: Partial<EngineImages> = {}): ReadonlySet<string> {
   const lines = new Set<string>()
-  const { simulatedShipping } = hostShipping
-  const spy = vi.spyOn(hostShipping, "simulatedShipping").mockImplementation((...args) => {
-    const host = simulatedShipping(...args)
-    return { ...host, images: { ...host.images, ...images }, warn: (what, reason) => lines.add(`${what}: ${reason}`) }
+  const warn = (what: string, reason: string) => lines.add(`${what}: ${reason}`)
+  const { receive } = SimulatedPlatform.prototype
+  // A host keeps its platform to itself. Its node receives messages before it gets any image.
+  const spy = vi.spyOn(SimulatedPlatform.prototype, "receive")
+  spy.mockImplementation(function (this: SimulatedPlatform, ...args) {
+    Object.assign(this.shipping, { warn, images: { ...this.shipping.images, ...images } })
+    return receive.apply(this, args)
   })
   onTestFinished(() => spy.mockRestore())
   return lines
