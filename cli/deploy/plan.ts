@@ -10,6 +10,7 @@ import { descope } from "../../core/model/stack.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import { changeRows, planLines, type Row } from "../stack/plan/rows.ts"
+import { rollbackRows } from "../stack/rollback-notes.ts"
 import { counted } from "../watch/words.ts"
 import { adviceRows, rowFor, unnamedVolumes } from "./advice.ts"
 import type { BuiltDeployment } from "./shipments.ts"
@@ -30,6 +31,7 @@ export function projectPlanLines(built: BuiltDeployment, plan: Deployed, isCompl
       ...rowFor("updates", stoppingFirst(built, plan), "each task stops before its replacement starts"),
       ...adviceRows(built, plan, isComplete),
       ...groupRows(namespace, plan, isComplete),
+      ...rollbackRows(built.specs, plan, nodes, isComplete),
       ...writeCostRows(built),
     ],
   )

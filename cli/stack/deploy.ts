@@ -13,6 +13,7 @@ import { describeIgnoredKeys, silentlyIgnored } from "./ignored-keys.ts"
 import { type ResolveImage, resolutions } from "./images.ts"
 import { checkStackName } from "./namespace.ts"
 import { linesOf, showDryRun } from "./output.ts"
+import { rollbackNoteLines } from "./rollback-notes.ts"
 import { submitStack } from "./submit.ts"
 import { volumesAtRisk } from "./volumes-at-risk.ts"
 import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
@@ -76,6 +77,7 @@ export const command = define({
       const created = specs.services.filter((spec) => creations.some(({ Name }) => Name === spec.Name))
       cli.err(linesOf(lossWarnings(deployed).map((line) => `Warning: ${line}`)))
       if (deployed.Refusals.length === 0) cli.err(await volumesAtRisk(cli, created, specs.services))
+      cli.err(linesOf(await rollbackNoteLines(cli, specs, deployed, flags["dry-run"])))
       if (flags["dry-run"]) return showDryRun(cli, deployed)
 
       const hintsFor = (service: string): ReadonlyArray<string> => describeIgnoredKeys(loaded, specs, service)

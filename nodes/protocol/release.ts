@@ -147,6 +147,14 @@ export interface ReleasedService {
   readonly Digest: string
 }
 
+/** What a later rollback will do with a job that fills a volume for others, or that has the label `drydock.rollback`. */
+export interface RollbackNote {
+  readonly Service: string
+  readonly Text: string
+  /** It did not hold before this deploy. */
+  readonly IsNew: boolean
+}
+
 export interface Deployed extends StackPlan {
   /** The release that the stack is at. Absent in a preview, after a refusal, and where the cluster keeps none. */
   readonly Release?: number
@@ -159,6 +167,8 @@ export interface Deployed extends StackPlan {
   readonly Effects?: Plan
   /** Only in a preview: the services that belong on one node. Leaders before 0.7.0 do not say. */
   readonly Groups?: ReadonlyArray<ShownGroup>
+  /** Only in a deploy and its preview. Leaders before 0.8.0 do not say. */
+  readonly RollbackNotes?: ReadonlyArray<RollbackNote>
 }
 
 /** A service that a release waits for. */

@@ -3,6 +3,7 @@ import { dependsOnLabel } from "../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../core/model/carried/hooks.ts"
 import type { Driver, Labels } from "../../core/model/common.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
+import { isRollbackChoice, rollbackLabel } from "../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isVolumePolicy } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
@@ -79,6 +80,7 @@ export function ownLabels(labels: Labels): Labels {
       name.startsWith("com.docker.stack.") ||
       name === dependsOnLabel.name ||
       name === volumeLabel ||
+      (name === rollbackLabel && isRollbackChoice(value)) ||
       (name.startsWith("drydock.") && (value === "true" || isVolumePolicy(value))),
   )
 }

@@ -5,6 +5,7 @@ import { type Hooks, hooksLabel, hooksOf, type InitStep } from "../../../core/mo
 import { initStepSpec } from "../../../core/model/carried/init-step.ts"
 import { needsOfHooks } from "../../../core/model/carried/needs.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { labelledPolicy } from "../../../core/model/volume-labels.ts"
 import { defined } from "../../decoder.ts"
@@ -96,13 +97,20 @@ export function withInitJobs(
   return [...jobs, { ...spec, Labels }]
 }
 
-function initJob({ Labels = {}, TaskTemplate }: ServiceSpec, step: InitStep, Name: string): ServiceSpec {
+function initJob(spec: ServiceSpec, step: InitStep, Name: string): ServiceSpec {
+  const { Labels = {}, TaskTemplate } = spec
+  // A step has no labels of its own.
+  const choice = rollbackChoiceOf(spec)
   const template = initStepSpec(TaskTemplate, step)
   const stack = { [namespaceLabel]: Labels[namespaceLabel] ?? "" }
   const { Constraints } = TaskTemplate.Placement ?? {}
   return {
     Name,
-    Labels: { [imageLabel]: step.Image ?? Labels[imageLabel] ?? "", ...stack },
+    Labels: {
+      [imageLabel]: step.Image ?? Labels[imageLabel] ?? "",
+      ...stack,
+      ...(choice && { [rollbackLabel]: choice }),
+    },
     TaskTemplate: {
       ...template,
       ContainerSpec: { ...template.ContainerSpec, Labels: { ...template.ContainerSpec?.Labels, ...stack } },

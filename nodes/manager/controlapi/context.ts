@@ -32,6 +32,8 @@ export interface ControlContext {
   readonly judging?: Judging | undefined
   /** The write is one step of a release, which checks published ports and keeps its records as a whole. */
   readonly isRelease?: boolean
+  /** The write is one step of a stack's rollback. */
+  readonly isRollback?: boolean
   /** The write is part of a deploy's preview, which comes before its images are uploaded. */
   readonly isBeforeUpload?: boolean
 }

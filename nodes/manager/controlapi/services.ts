@@ -39,7 +39,7 @@ import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 import { networkMoveError, withNetworkIds } from "./service-networks.ts"
 import { normalizeSpec } from "./service-spec.ts"
-import { carriedLabelsError } from "./validate-labels.ts"
+import { carriedLabelsError, jobLabelError } from "./validate-labels.ts"
 import { conversionError, modeChange, sctpError, serviceNameTaken, serviceSpecError } from "./validate-service.ts"
 import { missingReferences } from "./validate-task.ts"
 import { volumeLabelsError, volumeWarnings } from "./volume-checks.ts"
@@ -116,7 +116,7 @@ function checkedSpec(reader: Reader, asked: ServiceSpec, name: string): Answer<S
 
 /** The error for a port that is unsupported or another service's, or for a missing ingress network, secret or config. */
 function needsError(
-  { tx: reader, isRelease, isBeforeUpload }: ControlContext,
+  { tx: reader, isRelease, isRollback, isBeforeUpload }: ControlContext,
   spec: ServiceSpec,
   serviceId: string | undefined,
 ): ApiError | undefined {
@@ -125,6 +125,8 @@ function needsError(
     sctpError(spec, before) ??
     volumeLabelsError(reader, spec, before) ??
     carriedLabelsError(reader, spec) ??
+    // An older leader may have stored a wrong label, which must not keep a rollback from restoring that release.
+    (isRollback ? undefined : jobLabelError(reader, spec, before)) ??
     (isRelease ? undefined : portError(reader, spec, serviceId)) ??
     ingressError(reader, spec) ??
     (isBeforeUpload ? undefined : unheldImageError(reader, spec, before)) ??

@@ -4,6 +4,7 @@ import { containerKeysOf, containerLabel, isAddressOf } from "../../../core/mode
 import { dependenciesOf, dependsOnLabel, isRunOnce, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
+import { rollbackLabelError } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -13,6 +14,12 @@ import { isIngressPort } from "../../../scheduler/allocator/ports.ts"
 export function carriedLabelsError(reader: Reader, spec: ServiceSpec): ApiError | undefined {
   if (!policyOf(reader).honoursComposeKeys) return undefined
   const error = malformedError(spec) ?? misplacedError(spec) ?? conflictError(spec) ?? cycleError(reader, spec)
+  return error === undefined ? undefined : rpcError("InvalidArgument", error)
+}
+
+/** Refuses a wrong `drydock.rollback`. Docker's swarm takes any label. */
+export function jobLabelError(reader: Reader, spec: ServiceSpec, before?: ServiceSpec): ApiError | undefined {
+  const error = policyOf(reader).honoursComposeKeys ? rollbackLabelError(spec, before) : undefined
   return error === undefined ? undefined : rpcError("InvalidArgument", error)
 }
 

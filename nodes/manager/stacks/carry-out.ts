@@ -7,12 +7,12 @@ import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
-import { fillsVolumeForOthers } from "./job-outputs.ts"
-import { awaitMigrations, hasNewRun, type Migration, runningMigrations, skipRun } from "./migrations.ts"
+import { awaitMigrations, type Migration, runningMigrations } from "./migrations.ts"
 import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
 import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
+import { settleJobs } from "./settle-jobs.ts"
 import { refusalOf, type Step, servicesWith } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
 
@@ -92,7 +92,8 @@ export function* takeSteps(
   request: ReleaseRequest,
   steps: ReadonlyArray<Step>,
 ): Work<Remarks> {
-  const { tx, by } = context
+  const { tx, stack, by } = context
+  const left = specsOf(tx, stack)
   const Warnings: Array<string> = []
   const isChange = steps.some(changesStack)
   const serviceOf = ({ Kind, Name }: Step): Service | undefined =>
@@ -122,23 +123,6 @@ export function* takeSteps(
     if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)
   }
 
-  // After all steps, because the other services' mounts decide too.
-  for (const step of request.op === "stack.rollback" && !request.rerunJobs ? steps : []) {
-    const job = serviceOf(step)
-    if (job === undefined || !hasNewRun(tx, job)) continue
-    yield specWork + tx.count("services")
-    Warnings.push(settleRun(context, step, job))
-  }
+  if (request.op === "stack.rollback" && !request.rerunJobs) Warnings.push(...(yield* settleJobs(context, steps, left)))
   return { Warnings, Refusals: [] }
-}
-
-/** Decides whether a job runs in a rollback, and returns the sentence that says so. */
-function settleRun(context: ReleaseContext, { Action, Name }: Step, job: Service): string {
-  const isChanged = Action !== "keep" && Action !== "retry"
-  if (job.JobStatus && isChanged && fillsVolumeForOthers(context.tx, job)) {
-    context.tx.update("services", { ...job, RollbackRun: job.JobStatus.JobIteration })
-    return `job ${Name} runs again, because it writes to a volume that the other services only read`
-  }
-  skipRun(context, job)
-  return `job ${Name} does not run again. To run it: --rerun-jobs`
 }

@@ -1,25 +1,50 @@
-// A job that fills a volume for others to read, such as with a release's assets, belongs to that release.
+// What a job does with data, as far as its mounts show it.
 
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
-import type { Service } from "../../../core/model/service.ts"
-import type { Reader } from "../../../core/store/reader.ts"
-import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
+import { filesImageOf } from "../../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+
+/** Whether a container has written to a project's shared path, which is data from then on. */
+export type IsWritten = (path: string) => boolean
 
 /** The name by which services share a volume, a host folder or a path of their project. */
-function sharedNameOf(reader: Reader, { kind, volume }: MountUse): string | undefined {
+function sharedNameOf({ kind, volume = "" }: MountUse, isWritten: IsWritten): string | undefined {
   // A migration often mounts the project's sources writable, and only reads them. The nodes report a write.
-  const isUnwritten = kind === "path" && dataOfPath(reader, volume ?? "") === undefined
-  return kind === "system" || isUnwritten ? undefined : volume
+  const isUnwritten = kind === "path" && !isWritten(volume)
+  return kind === "system" || isUnwritten ? undefined : volume || undefined
 }
 
-/** Whether a job writes to a volume that other services mount, and all of them read-only. */
-export function fillsVolumeForOthers(reader: Reader, job: Service): boolean {
-  const written = usesOf(job.Spec).flatMap((use) => (use.isWritable && sharedNameOf(reader, use)) || [])
-  if (written.length === 0) return false
+export const writtenBy = (spec: ServiceSpec, isWritten: IsWritten): ReadonlyArray<string> =>
+  usesOf(spec).flatMap((use) => (use.isWritable && sharedNameOf(use, isWritten)) || [])
 
-  const others = [...reader.all("services")].filter(({ ID }) => ID !== job.ID).flatMap(({ Spec }) => usesOf(Spec))
-  return written.some((name) => {
-    const uses = others.filter((use) => sharedNameOf(reader, use) === name)
+/** The volumes that a job fills for others: it writes to them, and other services mount them, all read-only. */
+export function outputsOf(
+  job: ServiceSpec,
+  services: ReadonlyArray<ServiceSpec>,
+  isWritten: IsWritten,
+): ReadonlyArray<string> {
+  const written = new Set(writtenBy(job, isWritten))
+  if (written.size === 0) return []
+
+  const others = services.filter(({ Name }) => Name !== job.Name).flatMap(usesOf)
+  return [...written].filter((name) => {
+    const uses = others.filter((use) => sharedNameOf(use, isWritten) === name)
     return uses.length > 0 && uses.every(({ isWritable }) => !isWritable)
   })
+}
+
+/** Whether a job mounts data besides its outputs. Each of its tasks gets new anonymous volumes, so those have none. */
+export const mountsOtherData = (job: ServiceSpec, outputs: ReadonlyArray<string>, isWritten: IsWritten): boolean =>
+  usesOf(job).some((use) => {
+    if (use.kind === "system") return use.isOnHostDisk
+    const name = use.kind === "anchor" ? undefined : sharedNameOf(use, isWritten)
+    return name !== undefined && !outputs.includes(name)
+  })
+
+/** The job's image, and the versions of its shipped files. A seed is left out, since it fills its volume only once. */
+export function sourcesOf(job: ServiceSpec): ReadonlyArray<string> {
+  const files = usesOf(job).flatMap(
+    ({ kind, mount }) => ((kind === "files" || kind === "path") && filesImageOf(mount)) || [],
+  )
+  return [job.TaskTemplate.ContainerSpec?.Image ?? "", ...[...new Set(files)].sort()]
 }

@@ -29,6 +29,7 @@ import { planStack } from "./plan.ts"
 import { specWork } from "./plan-services.ts"
 import { releasesOf, setOutcome, specsOf } from "./records.ts"
 import { removedFiles, rollbackTarget, wantedBy } from "./rollback.ts"
+import { rollbackNotes } from "./settle-jobs.ts"
 import type { ClusterState } from "./state.ts"
 import { previewedStep, type Step, servicesWith, shownStep } from "./steps.ts"
 import { isStuck } from "./stuck.ts"
@@ -50,8 +51,9 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   const { by, preview, after } = request
   const stack = request.op === "stack.deploy" ? request.stack.Name : request.name
   const isPreview = preview !== undefined
-  const isBeforeUpload = isPreview && request.op === "stack.deploy"
-  const context: ReleaseContext = { ...control, isRelease: true, stack, by, isPreview, isBeforeUpload }
+  const isRollback = request.op === "stack.rollback"
+  const isBeforeUpload = isPreview && !isRollback
+  const context: ReleaseContext = { ...control, isRelease: true, isRollback, stack, by, isPreview, isBeforeUpload }
   const unseen = releasesOf(tx, stack).filter(({ Release }) => after !== undefined && Release.Number > after)
   const digest = after === undefined ? undefined : digestOf(request)
   // A client that got no answer asks again, perhaps through another manager.
@@ -62,11 +64,18 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   const groupsBefore = isPreview ? previewGroups(tx, stack) : []
   tx.rollback(start)
   const guarded = guardedServices(tx, stack)
+  const notesBefore = isRollback ? [] : yield* rollbackNotes(tx, stack)
   const { Commit = request.commit, ...planned } = yield* planFor(context, request)
   const Refusals = [...conflicts(request, planned, unseen), ...planned.Refusals]
   const origin = { guarded, ...(Commit && { Commit }), ...(digest && { Request: digest }) }
   const plan = yield* commit(context, request, { ...planned, Refusals }, origin)
-  const shown = { ...plan, Steps: plan.Steps.map(preview ? previewedStep : shownStep), Services: [] }
+  const RollbackNotes = isRollback || plan.Refusals.length > 0 ? [] : yield* rollbackNotes(tx, stack, notesBefore)
+  const shown = {
+    ...plan,
+    Steps: plan.Steps.map(preview ? previewedStep : shownStep),
+    Services: [],
+    ...(RollbackNotes.length > 0 && { RollbackNotes }),
+  }
   if (preview === undefined && plan.Refusals.length === 0) {
     const Release = releasesOf(tx, stack).at(-1)?.Release.Number
     const Services = yield* releasedServices(tx, request, specsOf(tx, stack))
@@ -97,7 +106,14 @@ export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Wo
 
   const start = tx.savepoint()
   conclude({ State: "committed", Release: Release.Number + 1 })
-  const context: ReleaseContext = { ...control, isRelease: true, stack, by: undefined, isPreview: false }
+  const context: ReleaseContext = {
+    ...control,
+    isRelease: true,
+    isRollback: true,
+    stack,
+    by: undefined,
+    isPreview: false,
+  }
   const request = { op: "stack.rollback", name: stack, undo: true } as const
   const origin = { Undoes: Release.Number, ...(Commit && { Commit }) }
   const [refusal] = (yield* commit(context, request, { ...plan, Restores }, origin)).Refusals

@@ -5,8 +5,6 @@ import { endOf, startOf } from "../stack/project.ts"
 
 interface Variant {
   readonly source?: string
-  /** How `web` mounts what the job writes; undefined: not at all. */
-  readonly mode?: "ro" | "rw" | undefined
   readonly isBroken?: boolean
   readonly deploy?: object
   /** The job's. */
@@ -15,7 +13,7 @@ interface Variant {
 
 /** A job copies each release's assets to where `web` reads them. It fails while they contain a file named "lock". */
 function projectOf(V: number, variant: Variant = {}): readonly [object, object] {
-  const { source, mode, isBroken, restart, deploy } = { source: "static", mode: "ro", ...variant }
+  const { source = "static", isBroken, restart, deploy } = variant
   const copy = `test ! -e /out/lock && sleep 2 && echo ${V} >/out/version && { [ $$LOCK != ${V} ] || touch /out/lock; }`
   const assets = {
     ...sleeper,
@@ -31,7 +29,7 @@ function projectOf(V: number, variant: Variant = {}): readonly [object, object] 
     restart: "always",
     deploy,
     environment: { V },
-    volumes: mode ? [`${source}:/html:${mode}`] : [],
+    volumes: [`${source}:/html:ro`],
     depends_on: { assets: { condition: "service_completed_successfully" } },
   }
   return [{ assets, web }, { volumes: { static: {} } }]
@@ -101,24 +99,12 @@ describe("a job that writes to a volume which the others only read", () => {
   })
 })
 
-it.each([
-  ["another service writes there too", "rw"],
-  ["no other service mounts its volume", undefined],
-] as const)("a rollback runs no job if %s", async (_, mode) => {
-  const shop = await deployed([1, 2], { mode })
-  const runs = shop.started("assets").length
-  const { code, text } = await shop.run("stack", "rollback", "shop")
-  expect(code, text).toBe(0)
-  expect(text).toContain("job shop_assets does not run again")
-  expect(shop.started("assets")).toHaveLength(runs)
-})
-
-it.each(["./tracked", "/dev/null"])("a rollback runs no migration that only could write to %s", async (source) => {
+it("a rollback runs no migration that only could write to the project's sources", async () => {
   const shop = await deployed([])
   for (const V of [1, 2]) {
-    const migrate = { ...sleeper, command: `echo ${V}`, volumes: [`${source}:/shared`] }
+    const migrate = { ...sleeper, command: `echo ${V}`, volumes: ["./tracked:/shared"] }
     const depends_on = { migrate: { condition: "service_completed_successfully" } }
-    shop.save({ migrate, web: { ...sleeper, depends_on, volumes: [`${source}:/shared:ro`] } })
+    shop.save({ migrate, web: { ...sleeper, depends_on, volumes: ["./tracked:/shared:ro"] } })
     await shop.deploys()
   }
   expect(await shop.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })

@@ -1,0 +1,84 @@
+// Whether a rollback runs a job again. A job that copies a release's assets has to run, and one that dumps a database
+// must not. Both fill a volume for others, so only the label tells them apart for certain.
+
+import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
+import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
+import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { type IsWritten, mountsOtherData, outputsOf, sourcesOf, writtenBy } from "./job-outputs.ts"
+
+export interface JobFacts {
+  /** The cluster's services once the release is committed. */
+  readonly services: ReadonlyArray<ServiceSpec>
+  readonly isWritten: IsWritten
+}
+
+export interface RollbackFacts extends JobFacts {
+  /** The stack's services in the release that is being left. */
+  readonly left: ReadonlyArray<ServiceSpec>
+  /** Those of its kept releases, the newest first. */
+  readonly released: ReadonlyArray<ServiceSpec>
+}
+
+export type JobRun = "skipped" | "runs by its label" | "runs for its output"
+
+/** Decides for a job that a rollback changes. `job` is its restored spec. */
+export function runInRollback(job: ServiceSpec, { services, isWritten, left, released }: RollbackFacts): JobRun {
+  const present = left.find(({ Name }) => Name === job.Name)
+  // The release being left comes first, so that a label that was added since protects the data.
+  const choice = rollbackChoiceOf(present) ?? rollbackChoiceOf(job)
+  if (choice !== undefined) return choice === "rerun" ? "runs by its label" : "skipped"
+
+  const outputs = outputsOf(job, services, isWritten)
+  if (outputs.length === 0) return "skipped"
+  if (!mayCopyData(job, outputs, isWritten) && dependenciesOf(present ?? {}).length === 0) return "runs for its output"
+
+  // With the same image and files, such a job could only replace its output by a copy of today's data.
+  // A job that was removed or renamed is compared with the last one that wrote there.
+  const wroteOutput = (spec: ServiceSpec): boolean =>
+    isJobMode(modeOf(spec)) && writtenBy(spec, isWritten).some((name) => outputs.includes(name))
+  const last = present ?? [...left, ...released].find(wroteOutput) ?? job
+  return isEqualSpec(sourcesOf(last), sourcesOf(job)) ? "skipped" : "runs for its output"
+}
+
+const mayCopyData = (job: ServiceSpec, outputs: ReadonlyArray<string>, isWritten: IsWritten): boolean =>
+  dependenciesOf(job).length > 0 || mountsOtherData(job, outputs, isWritten)
+
+export function describeRun(name: string, run: JobRun): string {
+  switch (run) {
+    case "skipped":
+      return `job ${name} does not run again. To run it: --rerun-jobs`
+    case "runs by its label":
+      return `job ${name} runs again, because it has the label ${rollbackLabel}=rerun`
+    case "runs for its output":
+      return `job ${name} runs again, because it writes to a volume that the other services only read`
+  }
+}
+
+/** What a later rollback will do with a service, for a deploy's plan. Undefined if it has no label and no output. */
+export function forecastFor(spec: ServiceSpec, { services, isWritten }: JobFacts): string | undefined {
+  const choice = rollbackChoiceOf(spec)
+  if (!isJobMode(modeOf(spec))) {
+    // These jobs inherit the label.
+    const hasInitJobs = dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`))
+    if (choice === undefined || hasInitJobs) return undefined
+    return `${rollbackLabel} has no effect, because this is not a job. To make it one, set deploy.mode to replicated-job`
+  }
+  if (choice === "rerun") return `a rollback that changes this job runs it again (${rollbackLabel}: rerun)`
+  if (choice === "skip") return `a rollback does not run this job again (${rollbackLabel}: skip)`
+
+  // A new job has not written to a project's path yet.
+  const certain = outputsOf(spec, services, isWritten)
+  const outputs = certain.length > 0 ? certain : outputsOf(spec, services, () => true)
+  if (outputs.length === 0) return undefined
+
+  const names = outputs.join(", ")
+  const start =
+    certain.length > 0
+      ? `this job fills ${names} for other services, so a rollback`
+      : `once this job has written to ${names}, which other services only read, a rollback`
+  if (mayCopyData(spec, outputs, isWritten))
+    return `${start} runs it again, but only if its image or shipped files change. To decide yourself, add "${rollbackLabel}: skip" (for a dump) or "${rollbackLabel}: rerun" to its deploy.labels`
+  return `${start} that changes it runs it again. To keep what it wrote, add "${rollbackLabel}: skip" to its deploy.labels`
+}
