@@ -3,6 +3,7 @@
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
 import { filesImageOf } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isShipped } from "../../../core/model/shipped-image.ts"
 
 /** Whether a container has written to a project's shared path, which is data from then on. */
 export type IsWritten = (path: string) => boolean
@@ -41,10 +42,14 @@ export const mountsOtherData = (job: ServiceSpec, outputs: ReadonlyArray<string>
     return name !== undefined && !outputs.includes(name)
   })
 
+/** A shipped image is named after one of the services that use it, so only a digest shows whether it is another. */
+const digestOrName = (image: string): string =>
+  isShipped(image) || image.includes("@") ? image.slice(image.lastIndexOf(":") + 1) : image
+
 /** The job's image, and the versions of its shipped files. A seed is left out, since it fills its volume only once. */
 export function sourcesOf(job: ServiceSpec): ReadonlyArray<string> {
   const files = usesOf(job).flatMap(
     ({ kind, mount }) => ((kind === "files" || kind === "path") && filesImageOf(mount)) || [],
   )
-  return [job.TaskTemplate.ContainerSpec?.Image ?? "", ...[...new Set(files)].sort()]
+  return [digestOrName(job.TaskTemplate.ContainerSpec?.Image ?? ""), ...[...new Set(files)].sort()]
 }

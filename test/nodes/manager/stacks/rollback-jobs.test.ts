@@ -80,6 +80,14 @@ describe("without the label, a rollback", () => {
     ["also mounts the node's time zone", { both: beside(host("/etc/localtime")) }],
     ["also mounts an anchor", { both: beside({ ...volume("anchor"), Target: "/.drydock-host/srv" }) }],
     ["has depends_on, and gets another image", { both: dump, left: { image: "app:2" } }],
+    [
+      "has depends_on, and gets another shipped image",
+      {
+        both: dump,
+        restored: { image: "drydock.invalid/shop/job:1f" },
+        left: { image: "drydock.invalid/shop/job:2f" },
+      },
+    ],
     ["has depends_on, and gets another digest", { both: dump, left: { image: "app:1@sha256:2" } }],
     ["has depends_on, and gets other files", { both: dump, restored: beside(files("v1")), left: beside(files("v2")) }],
     [
@@ -109,6 +117,18 @@ describe("without the label, a rollback", () => {
     ["has depends_on only in the release being left", { left: dump }],
     ["has depends_on, and keeps its shipped files", { both: { ...dump, ...beside(files("v1")) } }],
     ["has depends_on, and only another seed", { both: dump, restored: beside(seed("v1")), left: beside(seed("v2")) }],
+    [
+      "has depends_on, and the same shipped image under another name",
+      {
+        both: dump,
+        restored: { image: "drydock.invalid/shop/job:1f" },
+        left: { image: "drydock.invalid/shop/web:1f" },
+      },
+    ],
+    [
+      "has depends_on, and the same digest under another tag",
+      { both: dump, restored: { image: "app:1@sha256:1f" }, left: { image: "app:1.0@sha256:1f" } },
+    ],
     ["has depends_on, and was renamed", { both: dump, left: { name: "new" } }],
     ["has depends_on, and was removed", { both: dump, left: "absent" }],
     ["reads another volume", { both: beside(readOnly(volume("data"))) }],
