@@ -57,7 +57,7 @@ const election = (saves: boolean): ElectionSpec<Message> => ({
 
 const kept = (name: string) => JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
 
-it.each(["0.5.0", "0.6.0"])(
+it.each(["0.5.0", "0.6.0", "0.7.0"])(
   "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
   async (release) => {
     const { schedule } = kept(`${release}/chaos-election.json`)
@@ -65,6 +65,11 @@ it.each(["0.5.0", "0.6.0"])(
     await assertElection(fc, election(true), { schedule })
   },
 )
+
+it("an election's schedule of 0.7.0 with slow links, a stop and a rolling restart passes with the same counts", async () => {
+  const { schedule, saving } = kept("0.7.0/chaos-election-stop.json")
+  expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
+})
 
 const acquire = `local holder = redis.call("get", KEYS[1])
   if not holder or holder == ARGV[1] then return redis.call("set", KEYS[1], ARGV[1], "PX", 3000) end`
@@ -86,9 +91,14 @@ const lease = (isCareful: boolean): ElectionSpec => ({
   },
 })
 
-it("a lease's schedules of 0.6.0 still find the late reply, and pass with the same counts once it is fixed", async () => {
-  const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept("0.6.0/chaos-election-redis.json")
-  await expect(assertElection(fc, lease(false), { schedule })).rejects.toThrow(careless)
-  expect(await assertElection(fc, lease(true), { schedule })).toMatchObject(careful)
-  expect(await assertElection(fc, lease(true), { schedule: storeFaults })).toMatchObject(carefulUnderStoreFaults)
-})
+it.each(["0.6.0", "0.7.0"])(
+  "a lease's schedules of %s still find the late reply, and pass with the same counts once it is fixed",
+  async (release) => {
+    const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept(
+      `${release}/chaos-election-redis.json`,
+    )
+    await expect(assertElection(fc, lease(false), { schedule })).rejects.toThrow(careless)
+    expect(await assertElection(fc, lease(true), { schedule })).toMatchObject(careful)
+    expect(await assertElection(fc, lease(true), { schedule: storeFaults })).toMatchObject(carefulUnderStoreFaults)
+  },
+)

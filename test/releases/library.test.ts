@@ -13,6 +13,7 @@ import {
   runSchedule,
   type Schedule,
 } from "../../sim/chaos/index.ts"
+import type { Cluster } from "../../sim/index.ts"
 import { freeMembers } from "../raft/storage/sqlite/machine/worlds.ts"
 import { hang_ms } from "../support/eventually.ts"
 import { unpack } from "./stored-cluster.ts"
@@ -22,13 +23,24 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
   const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
   const checks = [oneLeaderPerTerm(), noLostWrites(), linearizable(), leaderWithin("10s"), invariants()]
   const { failure, steps } = runSchedule(schedule, checks)
+  expect(failure).toBeUndefined()
+  expect(steps).toHaveLength(outcome.steps.length)
+})
+
+it("a kept schedule of 0.7.0 with deploys and rollbacks runs all its steps and passes", () => {
+  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync("test/releases/0.7.0/chaos-releases.json", "utf8"))
+  const setup = (cluster: Cluster): void => {
+    cluster.deploy({ path: "test/releases/0.7.0/chaos-releases.yml" }, "shop")
+    cluster.converge()
+  }
+  const { failure, steps } = runSchedule(schedule, [invariants()], { setup, strict: true })
   expect(failure).toBeUndefined()
   expect(steps).toHaveLength(outcome.steps.length)
 })

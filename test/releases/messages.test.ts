@@ -44,6 +44,12 @@ const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "x-drydock-release": "0.6.0",
     "x-drydock-format": "4",
   },
+  "0.7.0": {
+    "x-drydock-instance": instanceId,
+    "x-drydock-life": instanceId,
+    "x-drydock-release": "0.7.0",
+    "x-drydock-format": "4",
+  },
 }
 const releases = Object.keys(hellos)
 

@@ -15,6 +15,7 @@ async function managersOf(release: string, day: string): Promise<StoredManagers>
 it.each([
   { release: "0.5.0", day: "2026-12-29", Home: "manager2", more: [] },
   { release: "0.6.0", day: "2026-12-30", Home: "manager1", more: ["themes-3c3e2c_b6f8d0a2", "app.1_scratch-ad8614"] },
+  { release: "0.7.0", day: "2027-01-01", Home: "manager1", more: ["themes-3c3e2c_1a824c94", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -27,10 +28,13 @@ it.each([
   },
 )
 
-it("the releases of 0.6.0 keep their outcomes, commits and users", async () => {
-  const managers = await managersOf("0.6.0", "2026-12-30")
+it.each([
+  ["0.6.0", "2026-12-30"],
+  ["0.7.0", "2027-01-01"],
+])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
+  const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {
-    const shown = JSON.parse(readFileSync(`test/releases/0.6.0/releases-${name}.json`, "utf8"))
+    const shown = JSON.parse(readFileSync(`test/releases/${release}/releases-${name}.json`, "utf8"))
     expect(managers.ask({ op: "stack.history", name })).toMatchObject(shown)
   }
 })
@@ -38,6 +42,7 @@ it("the releases of 0.6.0 keep their outcomes, commits and users", async () => {
 it.each([
   ["0.5.0", { id: "1ifuf8a2xzas2b5effu91vfmy" }],
   ["0.6.0", { id: "6gdr4bpb5df4w3y6l1il6zco0", revision: 2 }],
+  ["0.7.0", { id: "6rirwh33f3isyxbfthotp4kb1", revision: 2 }],
 ])("the marks that %s wrote in a move still show which copy is the newer one", async (release, newer) => {
   const folder = await unpacked(release, "marks")
   const older = { id: newer.id, generation: 1, left: expect.anything() }

@@ -41,8 +41,8 @@ it("the shipped layers of 0.5.0 are read as format 1, and get that number with t
   expect(JSON.parse(readFileSync(join(folder, "manager1/shipped/version.json"), "utf8"))).toMatchObject({ format: 1 })
 })
 
-it("the shipped layers of every manager of 0.6.0 are whole", async () => {
-  await unpack("0.6.0", folder)
+it.each(["0.6.0", "0.7.0"])("the shipped layers of every manager of %s are whole", async (release) => {
+  await unpack(release, folder)
   for (const name of ["manager1", "manager2", "manager3"]) await expectWhole(join(folder, name))
   expect(ownImagesFile(join(folder, "worker2")).read()?.images).toContainEqual(expect.stringContaining("notes/site:"))
 })
@@ -57,9 +57,13 @@ it.each([
   await expect(start(folder)).rejects.toThrow("has format 3, written by Drydock 9.1.0")
 })
 
-it("a node's list of shipped images of format 1 is read, and written again", () => {
-  const own = ownImagesFile("test/releases/0.6.0").read() ?? expect.unreachable()
-  expect(own.images).toEqual(["drydock.invalid/shop/app:918f"])
+it.each([
+  ["0.6.0", "drydock.invalid/shop/app:918f", 1],
+  ["0.7.0", "drydock.invalid/blog/web:adcbef77", 4],
+])("a node's list of shipped images of %s is read, and written again", (release, image, count) => {
+  const own = ownImagesFile(`test/releases/${release}`).read() ?? expect.unreachable()
+  expect(own.images).toHaveLength(count)
+  expect(own.images).toContainEqual(expect.stringContaining(image))
   ownImagesFile(folder).write(own)
   expect(ownImagesFile(folder).read()).toEqual(own)
 })

@@ -16,6 +16,7 @@ const releases = [
   { release: "0.4.0", day: "2026-12-28" },
   { release: "0.5.0", day: "2026-12-29" },
   { release: "0.6.0", day: "2026-12-30" },
+  { release: "0.7.0", day: "2027-01-01" },
 ]
 
 let folder = ""

@@ -104,6 +104,11 @@ export const differences: Readonly<Record<string, Difference>> = {
     holds: { "version of the assets": "1" },
     why: "As in 0.5.0. A volume that all others only read holds the job's output, which belongs to the release.",
   },
+  "rollback-with-dump": {
+    holds: { "dump after the rollback": "rows of 1" },
+    says: { rollback: "_dump does not run again" },
+    why: "As in 0.6.0. 0.5.0 and 0.7.0 ran the job again, which overwrote the only dump from before the release.",
+  },
   "rollback-with-failing-assets": {
     holds: { rollback: "exit 2", "version of web": "1" },
     why: "The failure is reported as in 0.5.0. The app rolls back as in 0.6.0, because a job must not keep a bad release running.",
@@ -118,8 +123,8 @@ export const differences: Readonly<Record<string, Difference>> = {
     why: "As in 0.5.0. The leader has already undone the release, so the stack is where the script wants it.",
   },
   "rollback-after-failure": {
-    overrules: { rollback: "exit 0" },
-    why: "A rollback succeeds after any automatic rollback, whether or not the deploy had waited. The deploy still exits with 4.",
+    holds: { rollback: "exit 0" },
+    why: "As in 0.7.0. A rollback succeeds after any automatic rollback, whether or not the deploy had waited. The deploy still exits with 4.",
   },
 
   // Output

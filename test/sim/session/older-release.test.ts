@@ -63,6 +63,7 @@ describe("a recording of another release", () => {
   it.each([
     ["0.5.0", "recording-project.jsonl", "47d906155d2"],
     ["0.6.0", "recording.jsonl", "10f87dc6ec13"],
+    ["0.7.0", "recording.jsonl", "7ee7971c983a"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -71,6 +72,13 @@ describe("a recording of another release", () => {
       notes_site: "nginx:1.27",
       shop_vote: "nginx:1.26",
     })
+  })
+
+  it("of 0.7.0 with requests to a published port ends with its rollback", async () => {
+    const { services } = (await replayFile("test/releases/0.7.0/recording-ports.jsonl")).end.status
+    expect(services).toMatchObject([
+      { Spec: { Name: "site_web", TaskTemplate: { ContainerSpec: { Image: "nginx:1.26" } } } },
+    ])
   })
 
   it("of 0.4.0 ends with the services, the rollback and the drained node that its screen showed", async () => {
