@@ -3,14 +3,3 @@ const secretName =
 
 /** Whether what stands under this name is secret, whatever it looks like. `DB_PASSWORD_FILE` says only where it is. */
 export const isSecretName = (name: string): boolean => !/[-_](file|path|dir)$/i.test(name) && secretName.test(name)
-
-/** Matches the password in `postgres://user:password@host`. */
-export const urlPassword = /(?<=:\/\/[^\s/:@]{0,200}:)[^\s/]{1,500}(?=@)/g
-
-const setting = /(?<![\w.-])([\w.-]{1,100})=([^\s"'\\,&]+)/g
-
-/** Hides what a text itself shows to be secret: passwords in URLs, and values as in `--password=value`. */
-export const maskSecrets = (text: string): string =>
-  text
-    .replace(urlPassword, "***")
-    .replace(setting, (whole, name: string) => (isSecretName(name) ? `${name}=***` : whole))

@@ -2,7 +2,7 @@ import { type Cause, detail_max, type FailedTask, type Incident } from "../core/
 import { type Node, nodeName } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
-import { maskSecrets } from "../core/secret-name.ts"
+import { maskSecrets } from "../core/redaction/mask.ts"
 import { shortened } from "../core/shown-text.ts"
 import type { Reader } from "../core/store/reader.ts"
 

@@ -1,13 +1,9 @@
 import { escapeSequence } from "../../core/escape-sequence.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { maskSecrets } from "../../core/redaction/mask.ts"
+import { secretLength_min } from "../../core/redaction/values.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import {
-  failureWithDetail,
-  type Secrets,
-  secretLength_min,
-  withoutSecrets,
-  withoutSecretValues,
-} from "../agent/failure.ts"
+import { failureWithDetail, redactorOf, type Secrets } from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
@@ -15,6 +11,10 @@ import type { LogEntry } from "../protocol/log-entry.ts"
 export const logLinesRead_max = 200
 
 const lines_max = 10
+
+/** A manager searches the log for secrets on its only thread. */
+const logLength_max = 65_536
+const lineLength_max = 16_384
 
 /** All that has to be removed from a task's log. Undefined if a value is unknown or too short, so that the log must not be quoted. */
 export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
@@ -41,9 +41,18 @@ export const textOf = (entries: ReadonlyArray<LogEntry>): string =>
 const withShortTraces = (log: string): string =>
   log.replace(/^(([ \t]+)at .*\r?\n)(?:[ \t]+at .*\r?\n){2,}(?=\s*\S)/gm, "$1$2...\n")
 
-/** An escape sequence can stand within a secret, and a broken one can take its first letter. So secrets go before and after. */
+/** The end of a log, in whole lines: a line that is cut could show the start of a secret. */
+function endOf(log: string): string {
+  const lines = log
+    .split("\n")
+    .map((line) => (line.length > lineLength_max ? `[a line of ${line.length} characters]` : line))
+    .join("\n")
+  return lines.length > logLength_max ? lines.slice(lines.indexOf("\n", lines.length - logLength_max) + 1) : lines
+}
+
+/** Escape sequences go after the secrets, because a broken one can take a secret's first letter. */
 const cleaned = (log: string, secrets: Secrets): string =>
-  withoutSecrets(withoutSecretValues(log, secrets).replace(new RegExp(escapeSequence, "g"), ""), secrets)
+  maskSecrets(redactorOf(secrets).redact(endOf(log)).replace(new RegExp(escapeSequence, "g"), ""))
 
 /** The end of a task's log, without passwords and secrets. */
 export const lastLinesOf = (log: string, secrets: Secrets): ReadonlyArray<string> =>

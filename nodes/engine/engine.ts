@@ -94,8 +94,8 @@ export interface KeptVolumes {
   readonly ownerUid: number
 }
 
-/** How many of a hook's last bytes of output are kept, for its error. */
-export const hookOutput_max = 250
+/** How many of a hook's last bytes of output are kept. Its error quotes fewer, so that no secret in those is cut off. */
+export const hookOutput_max = 4_096
 
 /** A swarm network (with `spec`), or a predefined local one (without `spec`; its ID is its name). */
 export interface ContainerNetwork {

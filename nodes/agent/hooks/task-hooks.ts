@@ -3,9 +3,12 @@ import { hooksLabel, hooksOf } from "../../../core/model/carried/hooks.ts"
 import type { EngineCommand, EngineOp, EngineReply } from "../../engine/engine.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { stopGrace } from "../container-request.ts"
-import { failureWithDetail } from "../failure.ts"
+import { failureWithDetail, withoutSecrets } from "../failure.ts"
 import { ExecHooks } from "./exec-hooks.ts"
 import { InitSteps, type StepContext } from "./init-steps.ts"
+
+/** How many of the last characters of a hook's output its error quotes. */
+const quotedOutput_max = 250
 
 /** With a grace period of 0, `pre_stop` would not get to run at all. */
 const preStop_ms_min = seconds(1)
@@ -90,7 +93,7 @@ export class TaskHooks {
   done(reply: EngineReply): void {
     const by = this.#take(reply.op)
     if (by instanceof InitSteps) by.done(reply)
-    else if (reply.op === "hook") by?.exited(reply.exitCode, reply.output)
+    else if (reply.op === "hook") by?.exited(reply.exitCode, this.#endOf(reply.output))
   }
 
   /** Returns whether the command is to be repeated. */
@@ -111,6 +114,11 @@ export class TaskHooks {
     const { by } = this.#busy
     this.#busy = undefined
     return by
+  }
+
+  /** Secrets go first: the cut could leave a part of one, which would not be recognized. */
+  #endOf(output: string): string {
+    return output && withoutSecrets(output, this.#assignment).slice(-quotedOutput_max)
   }
 
   /** A hook may print a password. */

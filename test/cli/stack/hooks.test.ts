@@ -51,6 +51,13 @@ pre_stop: [{ ${logs("stopping")} }]`)
       expect(world.started("app").filter(({ Name }) => !Name.includes("pre_start"))).toHaveLength(1)
   })
 
+  it("show no part of a password that stands where their output is cut", async () => {
+    const hook = `post_start: [{ command: sh -c 'echo $$DB_PASSWORD ${"x".repeat(240)}; exit 4' }]`
+    const { text } = await single().deploy(app(hook))
+    expect(text).toContain("exited with code 4: *** xxx")
+    expect(text).not.toContain("hunter2")
+  })
+
   it("cannot keep a task from being stopped", async () => {
     const world = single()
     const { cluster } = world

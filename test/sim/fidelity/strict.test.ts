@@ -55,6 +55,13 @@ it("a script in a host's folder runs as a placeholder", () => {
   expect(cluster.placeholders()).toContainEqual({ service: "strict_db", reason: expect.stringContaining("/srv/app") })
 })
 
+it("a placeholder that quotes a log hides the task's password", () => {
+  const cluster = clusterWith(true)
+  const command = ["sh", "-c", "echo not simulated: LOGIN $$PASSWORD; exec sleep 1d"]
+  deploy(cluster, { image: "alpine", command, environment: ["PASSWORD=hünter22"] })
+  expect(cluster.placeholders()).toEqual([{ service: "strict_db", reason: "not simulated: LOGIN ***" }])
+})
+
 async function buildAndRunEverywhere(image: string, strict?: boolean): Promise<ProjectCluster> {
   const shop = new ProjectCluster({ strict })
   shop.write("Dockerfile", 'FROM alpine\nCMD ["sleep", "1d"]')

@@ -1,0 +1,64 @@
+// Credentials in URLs and in the data source names of databases. Standard URL parsers are of no use here: a password
+// with a slash breaks them, and that is just when a program crashes and prints the URL.
+
+/** Where a credential is in a text. */
+export interface Credential {
+  readonly start: number
+  readonly end: number
+  /** A token in the place of the user's name may also be just a name. */
+  readonly kind: "password" | "token"
+}
+
+/** The scheme, and all up to the last `@` before the next URL or the next member of a JSON object. */
+const urlInLog = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/|",)\S){1,500})@/gi
+
+/** In a setting, no other words follow the URL, so its password can have spaces. */
+const urlInSetting = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/).){1,500})@/gi
+
+/** Go's `user:password@tcp(host)/db`. */
+const goInLog = /(?<=\w:)(?!\/\/)(?:(?!:\/\/|":)\S){1,500}(?=@(?:tcp[46]?|unix)\()/g
+
+/** The same with the parts that it may leave out, and Oracle's `jdbc:oracle:thin:user/password@host`. */
+const dataSourceNames = [/^[^:]*:(?!\/\/)(.+)@\w*(?:\([^()]*\))?\//d, /^jdbc:oracle:\w+:[^/@]+\/(.+)@/d]
+
+/** With these schemes, a user without a password is usually a token. */
+const takesToken = /(^|\+)(https?|wss?|nats|rediss?)$/i
+
+/** A user's name of this length is more likely a token, with any scheme. */
+const tokenLength_min = 20
+
+/** The credentials in a program's output. */
+export function* credentialsInLog(text: string): Generator<Credential> {
+  for (const { index, 1: scheme = "", 2: userinfo = "" } of text.matchAll(urlInLog))
+    yield* inUserinfo(scheme, userinfo, index + scheme.length + "://".length)
+  for (const { index, 0: password } of text.matchAll(goInLog))
+    yield { start: index, end: index + password.length, kind: "password" }
+}
+
+/** The credentials in one line of a secret or a variable. Where it can be read in several ways, those of each. */
+export function* credentialsInSetting(line: string): Generator<Credential> {
+  for (const { index, 1: scheme = "", 2: userinfo = "" } of line.matchAll(urlInSetting)) {
+    // An `@` before the last one ends the password if a host follows it: `u:p@db/app?from=me@example.com`.
+    const ends = [userinfo.search(/@[\w.-]+[:/?,\s]/), userinfo.search(/@[\w.:-]+(?:\/[\w.-]*)?\?/), userinfo.length]
+    for (const end of new Set(ends.filter((at) => at > 0)))
+      yield* inUserinfo(scheme, userinfo.slice(0, end), index + scheme.length + "://".length)
+  }
+
+  for (const pattern of dataSourceNames) {
+    const [start, end] = pattern.exec(line)?.indices?.[1] ?? []
+    if (start !== undefined && end !== undefined) yield { start, end, kind: "password" }
+  }
+}
+
+function* inUserinfo(scheme: string, userinfo: string, start: number): Generator<Credential> {
+  const [, user, password] = /^([^\s/:?#[]*)(?::(.*))?$/s.exec(userinfo) ?? []
+  if (user === undefined || isPortAndPath(scheme, password ?? "")) return
+
+  if (user !== "" && (user.length >= tokenLength_min || (!password && takesToken.test(scheme))))
+    yield { start, end: start + user.length, kind: "token" }
+  if (password) yield { start: start + user.length + 1, end: start + userinfo.length, kind: "password" }
+}
+
+/** `http://registry:4873/@scope/name` and `postgres://db:5432/app?user=me@example.com` have no password. */
+const isPortAndPath = (scheme: string, afterColon: string): boolean =>
+  /^\d{2,5}(\/[\w./-]*)?\?\w+=/.test(afterColon) || (/^http/i.test(scheme) && /^\d{2,5}\//.test(afterColon))

@@ -1,0 +1,85 @@
+// Which parts of a secret or a variable are to be hidden.
+import { isSecretName } from "../secret-name.ts"
+import { credentialsInSetting } from "./credentials.ts"
+import { connectionSettings, fieldsOf, jsonSettings, lineSettings, type Setting } from "./settings.ts"
+
+/** Shorter values would match ordinary words and numbers. */
+export const secretLength_min = 4
+
+/** Within a secret, any value of this length may be the password, whatever its name. */
+export const unnamedLength_min = 8
+
+/** The length from which a text is hidden, by what is known about it. */
+const length_min = { secret: secretLength_min, partOfSecret: unnamedLength_min, ordinary: Number.POSITIVE_INFINITY }
+
+type Secrecy = keyof typeof length_min
+
+/** Enough for a connection string in JSON in an env file. It keeps the work linear. */
+const depth_max = 4
+
+/** The settings of a connection string that say where it leads. An error is of little use without them. */
+const addressName = "host|hostname|server|data source|port|dbname|database|initial catalog|driver|sslmode"
+const isAddressName = new RegExp(`^(${addressName})$`, "i")
+const addresses = new RegExp(String.raw`://\S*|@\w*\([^()]*\)/\S*|\b(${addressName}) ?= ?[^\s;,]*`, "gi")
+
+/** What a secret consists of: itself, its lines, and the values in it. */
+export const valuesOfSecret = (text: string): Iterable<string> => valuesIn(text, "secret", depth_max)
+
+/** The same for a variable or an option with a secret name. Of others, only the passwords within. */
+export const valuesOfSetting = (setting: Setting): Iterable<string> =>
+  valuesIn(setting.value, secrecyOf(setting, "ordinary"), depth_max)
+
+function secrecyOf({ name }: Setting, outer: Secrecy): Secrecy {
+  if (isSecretName(name)) return "secret"
+  return outer === "ordinary" ? "ordinary" : "partOfSecret"
+}
+
+function* valuesIn(untrimmed: string, secrecy: Secrecy, depth: number): Generator<string> {
+  const text = untrimmed.trim()
+  if (text.length < secretLength_min) return
+  yield* ifHidden(text, secrecy)
+  if (depth === 0) return
+
+  const members = jsonSettings(text)
+  for (const member of members ?? []) yield* valuesIn(member.value, secrecyOf(member, secrecy), depth - 1)
+  if (members === undefined) for (const line of text.split("\n")) yield* valuesInLine(line.trim(), secrecy, depth)
+}
+
+function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator<string> {
+  // The name of a section, such as `database:` in YAML.
+  if (/^[\w-]+:$/.test(line)) return
+  yield* ifHidden(line, secrecy)
+
+  for (const { start, end, kind } of credentialsInSetting(line)) {
+    const credential = line.slice(start, end)
+    if (kind === "token") yield* ifHidden(credential, "partOfSecret")
+    else for (const part of partsOfPassword(credential)) yield* ifHidden(part, "secret")
+  }
+  for (const setting of connectionSettings(line))
+    if (!isAddressName.test(setting.name)) yield* ifHidden(setting.value, secrecyOf(setting, secrecy))
+  for (const setting of lineSettings(line))
+    if (!isAddressName.test(setting.name)) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
+
+  if (secrecy === "secret") for (const field of unnamedValuesIn(line)) yield* ifHidden(field, "partOfSecret")
+}
+
+/** A URL parser takes what is before a slash for the port, and what is after an `@` for the host. Its error quotes that. */
+const partsOfPassword = (password: string): ReadonlyArray<string> => [
+  password,
+  /^[^/?#]*/.exec(password)?.[0] ?? "",
+  /^[^/?#@]*@([^/?#]*)$/.exec(password)?.[1] ?? "",
+]
+
+function unnamedValuesIn(line: string): ReadonlyArray<string> {
+  // No program prints single words of a comment or of a passphrase, and errors have the same words.
+  if (/^(#|;|\/\/) /.test(line)) return []
+  if (/^[a-z]+ [a-z]+ [a-z ]+$/i.test(line)) return /\bpassword (\w+)/.exec(line)?.slice(1) ?? []
+
+  // The URL of a webhook has its key in its path.
+  const keys = line.includes("://") ? (line.match(/(?<=\/)[\w-]{20,}/g) ?? []) : []
+  return [...keys, ...fieldsOf(line.replace(addresses, ":"))]
+}
+
+/** `COOKIE_SECURE=true` has a secret name, but is only a switch. */
+const ifHidden = (value: string, secrecy: Secrecy): ReadonlyArray<string> =>
+  value.length >= length_min[secrecy] && !/^(true|false|null|none)$/i.test(value) ? [value] : []
