@@ -57,3 +57,9 @@ describe("the levels of CI", () => {
     },
   )
 })
+
+it("the release workflow bundles the newest Node 24", () => {
+  const { node, hosts } = workflow("release").jobs
+  expect(node.steps[0].with).toMatchObject({ "node-version": 24, "check-latest": true })
+  expect(JSON.stringify(hosts.steps)).toMatch(/"node-version":"\S+ needs\.node\.outputs\.version /)
+})

@@ -12,11 +12,11 @@ jobs:
   package:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       # The package carries SQLite for the Node that it is built with, and only Node 20 has none of its own.
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 20.20.2
           package-manager-cache: false
@@ -24,14 +24,28 @@ jobs:
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
       - run: npm run release -- package windows page
       - run: tar -tzf release/drydock-*.tgz | grep better_sqlite3.node
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: package
           path: release/drydock*
 
+  # Hosts get the newest Node 24, for its security updates. It is chosen once, so that both processors get the same.
+  node:
+    runs-on: ubuntu-24.04
+    outputs:
+      version: ${{ steps.newest.outputs.node-version }}
+    steps:
+      - id: newest
+        uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          # Otherwise it takes the version that the runner's image has.
+          check-latest: true
+          package-manager-cache: false
+
   # The archive, the Debian package and the image, each built and tried on its own processor, from the same package.
   hosts:
-    needs: package
+    needs: [package, node]
     strategy:
       matrix:
         include:
@@ -39,15 +53,14 @@ jobs:
           - { architecture: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # Hosts get a Node that has security updates.
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
-          node-version: 24.16.0
+          node-version: ${{ needs.node.outputs.version }}
           package-manager-cache: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: package
           path: ${{ runner.temp }}/package
@@ -59,7 +72,7 @@ jobs:
           sudo apt-get install --yes ./release/*.deb
           sudo systemctl start drydock
           docker -H unix:///run/drydock.sock swarm init --advertise-addr 127.0.0.1
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.architecture }}
           path: release/drydock*
@@ -74,10 +87,10 @@ jobs:
       options: --privileged --init
       volumes: [/tmp]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -96,15 +109,15 @@ jobs:
       - run: .ci/run hosts
 
   publish:
-    needs: [full, hosts, upgrade]
+    needs: [full, node, hosts, upgrade]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           path: release
           merge-multiple: true
@@ -113,6 +126,8 @@ jobs:
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
+          BUNDLED_NODE: ${{ needs.node.outputs.version }}
         run: |
           awk '/^## / { sections++; next } sections == 1' CHANGELOG.md > "$RUNNER_TEMP/notes.md"
+          printf '\nThe archives, Debian packages and images include Node %s.\n' "$BUNDLED_NODE" >> "$RUNNER_TEMP/notes.md"
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" release/*

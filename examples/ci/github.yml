@@ -12,10 +12,10 @@ jobs:
   rehearse:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.DRYDOCK_REPOSITORY }}
           ref: v0.7.0

@@ -26,6 +26,12 @@ describe("a release", () => {
     expect(readFileSync(join(out, "SHA256SUMS"), "utf8")).toBe(readFileSync(released("SHA256SUMS"), "utf8"))
   })
 
+  it("records the version of the Node that it bundles", async () => {
+    const archive = released(`-linux-${process.arch}.tar.gz`)
+    await project.run(`mkdir bundled; tar -xf ${archive} -C bundled --strip-components=2 --wildcards '*/lib/node*'`)
+    expect(await project.run("cat bundled/node.VERSION")).toBe(await project.run("bundled/node --version"))
+  })
+
   it("has the page with relative addresses, for any folder of a web server, and with its licences", async () => {
     const html = await project.run(`tar -xf ${released("-page.tar.gz")} --strip-components=1; cat index.html`)
     const files = [...html.matchAll(/(?:src|href)="([^":#]+)"/g)].map(([, file]) => file)

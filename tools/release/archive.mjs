@@ -19,7 +19,7 @@ export const makeArchive = (release) =>
 /** Makes the folder that archive, deb and image consist of. */
 export async function hostTree(release) {
   const tree = join(release.work, `drydock-${release.version}-linux-${release.architecture.node}`)
-  addNode(release.node, tree)
+  addNode(release, tree)
   copy(release.package, join(tree, "lib/drydock"))
   removeForeignSqlite(tree, release.architecture)
   checkSqlite(tree, release.architecture)
@@ -37,7 +37,7 @@ export async function hostTree(release) {
   return tree
 }
 
-function addNode(node, tree) {
+function addNode({ node, architecture }, tree) {
   const remedy = "name one of Node's own builds for Linux with --node"
   const needed = [...run("readelf", ["--dynamic", node]).matchAll(/\(NEEDED\).*\[(lib\S+)\]/g)].map(([, name]) => name)
   const foreign = needed.filter((name) => !systemLibrary.test(name))
@@ -47,6 +47,8 @@ function addNode(node, tree) {
   if (licence === undefined) throw new ReleaseError(`${node} has no LICENSE beside its folder: ${remedy}`)
   copy(file, join(tree, "lib/node"))
   copy(licence, join(tree, "lib/node.LICENSE"))
+  // Each release takes the newest Node, so the commit does not say which it has.
+  write(join(tree, "lib/node.VERSION"), runOn(architecture, file, ["--version"]))
 }
 
 /** The package carries SQLite for the processor that it was built on. */
