@@ -17,7 +17,8 @@ function onFullDisk(args: ReadonlyArray<string>, what: "stdout" | "stderr"): Chi
   return child
 }
 
-const ended = (child: ChildProcess) => new Promise((resolve) => child.once("exit", resolve))
+/** Not "exit", which can come before the last output. */
+const ended = (child: ChildProcess) => new Promise((resolve) => child.once("close", resolve))
 
 const answers = (socketPath: string): Promise<boolean> =>
   new Promise((resolve) => {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { reservePorts } from "../support/ports.ts"
 import { hasRequirement } from "../support/requirement.ts"
 import { parseTranscript, Shell, withoutChance } from "../support/transcript.ts"
 import { main, mustBeBuilt } from "../support/watched-simulation.ts"
@@ -15,11 +16,8 @@ const installed = ["docker buildx version", "curl --version"].every((line) =>
 )
 
 /** Ports of the page and those that are used here: the page's may be taken. */
-const ports = [
-  ["8080", "28080"],
-  ["8081", "28081"],
-  ["5000", "25000"],
-] as const
+const firstPort = await reservePorts()
+const ports = ["8080", "8081", "5000"].map((there, at) => [there, String(firstPort + at)] as const)
 const toHere = (text: string): string =>
   ports.reduce(
     (all, [there, here]) => all.replaceAll(new RegExp(`(?<=localhost:|manager1:|-p )${there}`, "g"), here),

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { expect } from "vitest"
+import { reserveNetwork } from "../support/ports.ts"
 import { isRoot, root, stack, stackEnv } from "./testbed.ts"
 
 export interface Outcome {
@@ -72,9 +73,9 @@ export class EmptyProject {
   }
 
   /** Starts a daemon on a simulated engine, runs a script with DOCKER_HOST leading to it, and ends it. Its log is daemon.log. */
-  withDaemon(script: string, command = "drydock"): Promise<Outcome> {
-    // The port of a swarm is the same everywhere, so each test process takes a loopback address of its own.
-    const address = `127.${128 + (process.pid >> 16)}.${(process.pid >> 8) & 255}.${process.pid & 255}`
+  async withDaemon(script: string, command = "drydock"): Promise<Outcome> {
+    // The port of a swarm is the same everywhere, so each daemon takes a loopback address of its own.
+    const address = `${await reserveNetwork()}.1`
     return this.try(`
       export DOCKER_HOST=unix://$HOME/api.sock
       set -m

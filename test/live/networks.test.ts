@@ -3,7 +3,7 @@ import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { answering } from "../../testbed/cluster.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
-import { eventually } from "../../testbed/eventually.ts"
+import { eventually, hang_ms } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { hostState } from "../../testbed/host-state.ts"
 import { within } from "../../testbed/lan.ts"
@@ -125,13 +125,14 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     const mirror = ["busybox", "chroot", "/host", process.execPath, "-e", mirrorScript]
     const mount = ["--mount", "type=bind,source=/,target=/host,readonly"]
     await create("mirror", ...quick, "--mode", "global", "-p", "5000:80", "-p", "5001:81/udp", ...mount, ...mirror)
-    const ask = async ({ address }: NodeProcess) => {
+    const ask = async ({ address }: NodeProcess, timeout = hang_ms) => {
       const [file, args] = within(fleet.outside.namespace, process.execPath, ["-e", askScript, address])
-      return (await promisify(execFile)(file, args, { timeout: 5_000 })).stdout.trim().split("\n").sort()
+      return (await promisify(execFile)(file, args, { timeout })).stdout.trim().split("\n").sort()
     }
     const own = [`tcp ${fleet.outside.address}`, `udp ${fleet.outside.address}`]
+    // Until the tasks listen, a datagram is lost and the script waits for ever.
     for (const node of fleet.cluster.nodes)
-      await eventually("it answers", async () => expect(await ask(node)).toEqual(own))
+      await eventually("it answers", async () => expect(await ask(node, 5_000)).toEqual(own))
     // As often as there are tasks: on this node, and on others.
     for (const node of fleet.cluster.nodes) for (let i = 0; i < 3; i++) expect(await ask(node)).toEqual(own)
   })

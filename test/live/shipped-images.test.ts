@@ -144,7 +144,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       const format = "{{.Spec.TaskTemplate.ContainerSpec.Image}}"
       const { text } = await drydock("service", "inspect", "--format", format, "remote_web")
       expect(await pagesOf({ image: text.trim() })).toEqual(["remote", "remote"])
-      expect(await docker("images")).not.toMatch(/127.0.0.1|drydock-build/)
+      expect(await docker("images")).not.toMatch(/127\.0\.0\.1|drydock-build/)
     })
 
     it("a load finds the layers of the engine's own build, also beside an earlier version", async () => {
@@ -234,7 +234,7 @@ describe.skipIf(missingDockerd() !== undefined)(
         const args = [main, "deploy", "-p", "shop", "--build-on", `unix://${proxyPath}`]
         const deploy = spawn(process.execPath, args, { cwd: folder, env, stdio: "ignore" })
         await once(deploy, "exit")
-        expect(await docker("images")).not.toMatch(/127.0.0.1|drydock-build/)
+        expect(await docker("images")).not.toMatch(/127\.0\.0\.1|drydock-build/)
         expect(deploy.exitCode).toBe(130)
       },
     )

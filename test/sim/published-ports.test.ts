@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Scope from "effect/Scope"
@@ -13,14 +12,8 @@ import { Replay } from "../../sim/session/replay.ts"
 import { Session } from "../../sim/session/session.ts"
 import { http } from "../nodes/api/http.ts"
 import { until } from "../support/eventually.ts"
-import { isPortFree } from "../support/ports.ts"
+import { reservePorts } from "../support/ports.ts"
 import { serveSimulation } from "../support/served-simulation.ts"
-
-/** Below the ports that swarms and kernels hand out, so that no other test is given it meanwhile. */
-async function freePort(): Promise<number> {
-  const port = randomInt(27_000, 29_000)
-  return (await isPortFree(port)) ? port : await freePort()
-}
 
 test("a container's port answers once it has started, though no manager is up", async () => {
   const simulation = await serveSimulation("published ports")
@@ -30,7 +23,7 @@ test("a container's port answers once it has started, though no manager is up", 
       servePublishedPorts(paced, (_, reason) => expect.unreachable(reason)).pipe(Scope.provide(scope)),
     )
     cluster.act({ do: "crash", host: "manager1" })
-    const port = await freePort()
+    const port = await reservePorts()
     const ask = (path: string, body?: unknown) =>
       http(hosts.get("worker1")?.replace("tcp:", "http:") ?? "", "POST", path, { body })
     expect(await ask("/images/create?fromImage=nginx&tag=alpine")).toMatchObject({ status: 200 })
@@ -79,7 +72,7 @@ test("a program that was built with a large layer answers at its port, and a rep
     }
     const body = new Uint8Array(pack(Object.entries(context).map(([name, text]) => [name, file(text)])))
     expect(await (await fetch(`${api}/build?t=own`, { method: "POST", body })).text()).toContain("Successfully")
-    const port = await freePort()
+    const port = await reservePorts()
     const HostConfig = { PortBindings: { "80/tcp": [{ HostPort: `${port}` }] } }
     await http(api, "POST", "/containers/create?name=own", { body: { Image: "own", HostConfig } })
     await http(api, "POST", "/containers/own/start")

@@ -1,15 +1,13 @@
 import { spawn } from "node:child_process"
-import { randomInt } from "node:crypto"
+import { once } from "node:events"
 import { readFileSync } from "node:fs"
 import { connect, createServer } from "node:net"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { until } from "../../support/eventually.ts"
+import { reservePorts } from "../../support/ports.ts"
 import { missingTmux, Tmux } from "../../support/tmux.ts"
 import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
-
-/** The first of eight, one for each machine, where no port is that the system gives to others. */
-const freePort = (): number => 10_000 + 8 * randomInt(2_000)
 
 const listens = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
@@ -42,7 +40,7 @@ describe.skipIf(missingTmux() !== undefined)("a simulation on a screen", () => {
     moments.map(([moment, wait]) => [signal, moment, wait] as const),
   )
   it.each(endings)("is ended by %s %s, and gives the terminal back", async (signal, _, wait) => {
-    const port = freePort()
+    const port = await reservePorts()
     const file = join(terminal.folder, `pid-${port}`)
     await terminal.type(`clear; sh -c 'echo $$ > ${file}; exec node ${main} sim --port ${port}'; echo ended ${port}`)
     await until(() => listens(port))
@@ -84,8 +82,9 @@ describe("a simulation without a screen", () => {
   })
 
   it("takes no other port than the one that was named", async () => {
-    const port = freePort()
+    const port = await reservePorts()
     const other = createServer().listen(port, "127.0.0.1")
+    await once(other, "listening")
     const { shell, said } = started({}, `node ${main} sim --port ${port} --no-screen 2>&1`)
     const code = await new Promise((resolve) => shell.on("close", resolve))
     other.close()

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { promisify } from "node:util"
 import { expect, it, onTestFinished } from "vitest"
 import { StateFolder } from "../../../cli/up/state.ts"
-import { isPortFree } from "../../support/ports.ts"
+import { reservePorts } from "../../support/ports.ts"
 import { main } from "../../support/watched-simulation.ts"
 
 it("a daemon with a simulated engine runs the guestbook, which answers at its published port", async () => {
@@ -18,8 +18,7 @@ it("a daemon with a simulated engine runs the guestbook, which answers at its pu
     rmSync(parent, { recursive: true })
   })
 
-  let port = 18_090
-  while (!(await isPortFree(port))) port++
+  const port = await reservePorts()
   const file = join(parent, "book/compose.yaml")
   cpSync("examples/guestbook", join(parent, "book"), { recursive: true })
   writeFileSync(file, readFileSync(file, "utf8").replace(/\d+:80\b/, `${port}:80`))

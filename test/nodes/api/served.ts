@@ -25,6 +25,7 @@ export interface Served {
 }
 
 export interface ServeOptions {
+  readonly port?: number
   readonly world?: World
   readonly local?: Partial<LocalView>
   readonly gateway?: Partial<Gateway>
@@ -42,7 +43,10 @@ export async function serve(options: ServeOptions = {}): Promise<Served> {
     swarm: noSwarm,
     ...options.gateway,
   }
-  const base = makeApi({ port: 0 }).pipe(Effect.provideService(ClusterBackend, gateway), Scope.provide(scope))
+  const base = makeApi({ port: options.port ?? 0 }).pipe(
+    Effect.provideService(ClusterBackend, gateway),
+    Scope.provide(scope),
+  )
   const made = options.simulation ? Effect.provideService(base, SimulationBackend, options.simulation) : base
   const { port } = await Effect.runPromise(made)
   return {

@@ -1,5 +1,7 @@
 import { connect } from "node:net"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { until } from "../../support/eventually.ts"
+import { isPortFree, reservePorts } from "../../support/ports.ts"
 import { http, type Send } from "./http.ts"
 import { type Served, serve } from "./served.ts"
 
@@ -173,12 +175,14 @@ describe("bodies", () => {
 })
 
 test("when the scope ends open connections are cut and new ones refused", async () => {
-  const other = await serve()
+  const other = await serve({ port: await reservePorts() })
   const socket = connect(Number(new URL(other.url).port), "127.0.0.1")
   await new Promise((resolve) => socket.once("connect", resolve))
   const cut = new Promise((resolve) => socket.once("close", resolve))
   await other.close()
   await cut
+  // A child that another test is starting may hold the socket for a moment, and then resets its connections.
+  await until(() => isPortFree(Number(new URL(other.url).port)))
   await expect(http(other.url, "GET", "/_ping")).rejects.toMatchObject({ code: "ECONNREFUSED" })
   expect((await ask("GET", "/_ping")).status).toBe(200)
 })

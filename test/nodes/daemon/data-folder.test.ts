@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto"
 import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,6 +7,7 @@ import { defaultClusterSpec } from "../../../core/model/cluster.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import { until } from "../../support/eventually.ts"
+import { reserveNetwork } from "../../support/ports.ts"
 import { LiveMachine } from "./live-world.ts"
 
 /** Stands in every place of a service, a secret and a config that may hold what is nobody else's business. */
@@ -15,7 +15,7 @@ const marker = "q7Zk2vXw9Lr4Tn8B"
 const encoded = Buffer.from(marker).toString("base64").slice(0, 20)
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-data-"))
-const address = `127.${randomInt(1, 250)}.${randomInt(0, 250)}.1`
+const address = `${await reserveNetwork()}.1`
 const machine = (name: string): LiveMachine => new LiveMachine(name, address, join(folder, name), {})
 
 const ask = (on: LiveMachine, request: ControlRequest): Promise<unknown> =>

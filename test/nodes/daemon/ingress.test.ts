@@ -12,6 +12,7 @@ import type { IngressRoute } from "../../../nodes/network/ingress/routes.ts"
 import type { LinkTable } from "../../../nodes/transport/links/link-table.ts"
 import type { StreamHeader } from "../../../nodes/transport/links/links.ts"
 import { until } from "../../support/eventually.ts"
+import { reservePorts } from "../../support/ports.ts"
 import { MemoryNetwork } from "../transport/memory-network.ts"
 
 interface Node {
@@ -115,14 +116,6 @@ afterEach(async () => {
   three = undefined
 })
 
-const freePort = async (): Promise<number> => {
-  const server = createServer()
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))
-  const address = server.address()
-  await new Promise((resolve) => server.close(resolve))
-  return typeof address === "object" && address !== null ? address.port : 0
-}
-
 /** Ends, however it does: with what came, or with the error. */
 const said = (stream: Duplex): Promise<string> =>
   new Promise((resolve) => {
@@ -137,15 +130,15 @@ const said = (stream: Duplex): Promise<string> =>
 describe("published ports across nodes", () => {
   it("lead from a worker over the leader to the container on another worker", async () => {
     three = await Three.start()
-    const port = await freePort()
+    const port = await reservePorts()
     for (const { ingress } of three.nodes.values()) ingress.set([])
     three.node("leader").ingress.set([three.route(port)])
-    three.node("b").ingress.set([three.route(await freePort())])
+    three.node("b").ingress.set([three.route(await reservePorts())])
     await until(() => three?.node("leader").ingress.ports()[0]?.listening === true)
     // From the leader, straight over its link.
     expect(await (await fetch(`http://127.0.0.1:${port}/one`)).text()).toBe("container /one")
     // From the other worker, by way of the leader.
-    const other = await freePort()
+    const other = await reservePorts()
     three.node("a").ingress.set([three.route(other)])
     await until(() => three?.node("a").ingress.ports()[0]?.listening === true)
     expect(await (await fetch(`http://127.0.0.1:${other}/two`)).text()).toBe("container /two")
@@ -155,8 +148,8 @@ describe("published ports across nodes", () => {
 
   it("lead a peer to nothing else: not to other ports of a task, nor to other streams, nor in circles", async () => {
     three = await Three.start()
-    const route = three.route(await freePort())
-    for (const { ingress } of three.nodes.values()) ingress.set([{ ...route, publishedPort: await freePort() }])
+    const route = three.route(await reservePorts())
+    for (const { ingress } of three.nodes.values()) ingress.set([{ ...route, publishedPort: await reservePorts() }])
     const header = { type: "ingress", protocol: "tcp", taskId: "task", port: three.containerPort, to: "b" }
     const { links } = three.node("a")
     for (const wrong of [

@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -9,6 +8,7 @@ import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
 import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
 import { openSimulatedEngine } from "../../../sim/docker/daemon/open.ts"
+import { reserveNetwork } from "../../support/ports.ts"
 
 /** A thread runs no TypeScript, so it comes from the build (npm test builds it). */
 export const builtStorageProgram = new URL("../../../dist/nodes/daemon/storage/main.js", import.meta.url)
@@ -102,6 +102,10 @@ export class LiveMachine {
   }
 }
 
+/** The test files of one thread run in turn, so an address is free again long before it is taken a second time. */
+const network = await reserveNetwork()
+let addressesTaken = 0
+
 /** Machines on loopback addresses of their own: all of 127.0.0.0/8 is this machine, so that each has the usual ports. */
 export class LiveWorld {
   readonly machines: ReadonlyArray<LiveMachine>
@@ -111,10 +115,9 @@ export class LiveWorld {
     count: number,
     config: (at: number, folder: string, address: string) => Partial<DaemonConfig> = () => ({}),
   ) {
-    const net = `127.${randomInt(1, 250)}.${randomInt(0, 250)}`
     this.machines = Array.from({ length: count }, (_, at) => {
       const folder = join(this.#folder, `m${at}`)
-      const address = `${net}.${at + 1}`
+      const address = `${network}.${1 + (addressesTaken++ % 254)}`
       return new LiveMachine(`machine${at}`, address, folder, config(at, this.#folder, address))
     })
   }

@@ -4,6 +4,8 @@ import { join } from "node:path"
 import fc from "fast-check"
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import { missingDockerd, startDockerd } from "../../support/dockerd.ts"
+import { hang_ms } from "../../support/eventually.ts"
+import { reservePorts } from "../../support/ports.ts"
 import { rawRequests, sendRaw } from "../../support/raw-requests.ts"
 import { serve } from "../api/served.ts"
 import { DaemonProcess } from "./process.ts"
@@ -55,15 +57,16 @@ const known: ReadonlyArray<readonly [string, ReadonlyArray<string>, RegExp]> = [
 
 async function fuzzed(engine: string, namespace?: string): Promise<void> {
   const path = join(folder, "api.sock")
-  const args = ["--data-dir", join(folder, "data"), "--engine", engine, "--listen-addr", "127.0.0.1:23377"]
+  const address = `127.0.0.1:${await reservePorts()}`
+  const args = ["--data-dir", join(folder, "data"), "--engine", engine, "--listen-addr", address]
   const daemon = new DaemonProcess(path, args, namespace)
   ends.push(() => daemon.end("SIGKILL"))
   await daemon.start()
-  for (const [what, requests, answer] of known) expect(await sendRaw({ path }, requests, 5_000), what).toMatch(answer)
+  for (const [what, requests, answer] of known) expect(await sendRaw({ path }, requests, hang_ms), what).toMatch(answer)
   await fc.assert(
     fc.asyncProperty(rawRequests, async (requests) => {
       await sendRaw({ path }, requests)
-      expect(await sendRaw({ path }, ping, 5_000), daemon.log.slice(-2_000)).toMatch(/^HTTP\/1.1 200/)
+      expect(await sendRaw({ path }, ping, hang_ms), daemon.log.slice(-2_000)).toMatch(/^HTTP\/1.1 200/)
     }),
     { numRuns: 100 },
   )
@@ -85,7 +88,7 @@ describe("no request ends a server, whatever its bytes are", () => {
     await fc.assert(
       fc.asyncProperty(rawRequests, async (requests) => {
         await sendRaw(to, requests)
-        expect(await sendRaw(to, ping, 5_000)).toMatch(/^HTTP\/1.1 200/)
+        expect(await sendRaw(to, ping, hang_ms)).toMatch(/^HTTP\/1.1 200/)
       }),
       { numRuns: 100 },
     )

@@ -1,5 +1,4 @@
 import { spawnSync } from "node:child_process"
-import { randomInt } from "node:crypto"
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
@@ -8,6 +7,7 @@ import { answering, LiveCluster } from "../../../testbed/cluster.ts"
 import { NodeProcess } from "../../../testbed/node-process.ts"
 import { SlowDisk } from "../../../testbed/slow-disk.ts"
 import { eventually, hang_ms } from "../../support/eventually.ts"
+import { reserveNetwork } from "../../support/ports.ts"
 import { hasRequirement } from "../../support/requirement.ts"
 
 const canDelay = process.platform === "linux" && spawnSync("cc", ["--version"]).status === 0
@@ -130,7 +130,7 @@ describe.skipIf(!hasRequirement("Linux and a C compiler", canDelay))("real daemo
   it("answer while swarm init waits for the disk, for longer than Swarm's timeout", async () => {
     const disk = newDisk()
     const folder = mkdtempSync(join(tmpdir(), "drydock-slow-"))
-    const address = `127.${randomInt(1, 250)}.${randomInt(250)}.1`
+    const address = `${await reserveNetwork()}.1`
     const node = new NodeProcess({ name: "slow", folder, engine: "sim:", address, wrapper: disk.wrapper })
     onTestFinished(async () => {
       await node.retire()

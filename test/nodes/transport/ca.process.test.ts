@@ -60,7 +60,8 @@ function verified(trusted: string, chain: string): string {
       "node1",
     ]
     const result = spawnSync("openssl", [...args, "-CAfile", file("roots", trusted), ...untrusted, file("own", own)])
-    return `${result.stdout}${result.stderr}`
+    // The folder has a random name, which could contain any short word.
+    return `${result.stdout}${result.stderr}`.replaceAll(folder, "")
   } finally {
     rmSync(folder, { recursive: true })
   }
@@ -201,7 +202,7 @@ describe("Replacing the root", () => {
     expect(after).toEqual(coming)
     expect(trustBundle(after)).toBe(coming.CACert)
     expect(verified(coming.CACert, meanwhile)).toContain("OK")
-    expect(verified(coming.CACert, before)).not.toContain("OK")
+    expect(verified(coming.CACert, before)).toMatch(/verification failed/)
   })
 
   it("is visible in what a node reports of its certificate", async () => {

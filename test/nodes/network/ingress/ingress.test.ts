@@ -5,17 +5,16 @@ import { duplexPair } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
-import { afterEach, describe, expect, test } from "vitest"
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest"
 import { type Ingress, makeIngress } from "../../../../nodes/network/ingress/ingress.ts"
 import { defaultIngressLimits, type IngressLimits } from "../../../../nodes/network/ingress/limits.ts"
 import type { IngressTarget } from "../../../../nodes/network/ingress/routes.ts"
 import { TunnelServer } from "../../../../nodes/network/ingress/serve-tunnel.ts"
 import { eventually } from "../../../../testbed/eventually.ts"
 import { until } from "../../../support/eventually.ts"
-import { isPortFree } from "../../../support/ports.ts"
+import { isPortFree, reservePorts } from "../../../support/ports.ts"
 
-/** Nobody else listens here: a port that was free stays free. */
-const host = "127.43.21.9"
+const host = "127.0.0.1"
 let scope: Scope.Closeable | undefined
 const toClose: Array<() => void> = []
 
@@ -60,13 +59,6 @@ async function bound(socket: UdpSocket): Promise<number> {
   return socket.address().port
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer()
-  const port = await listening(server)
-  await new Promise((resolve) => server.close(resolve))
-  return port
-}
-
 interface Node {
   readonly ingress: Ingress
   readonly warnings: Array<string>
@@ -101,7 +93,7 @@ async function node(limits: Partial<IngressLimits> = {}): Promise<Node> {
 }
 
 async function publish({ ingress }: Node, protocol: "tcp" | "udp", targets: ReadonlyArray<IngressTarget>) {
-  const publishedPort = await freePort()
+  const publishedPort = await reservePorts()
   ingress.set([{ protocol, publishedPort, targets }])
   await until(() => ingress.ports()[0]?.listening === true)
   return publishedPort
@@ -145,7 +137,7 @@ describe("a published TCP port", () => {
 
   test("tries the next task when one cannot be reached", async () => {
     const one = await node()
-    const dead = await freePort()
+    const dead = await reservePorts()
     const targets = [near("a", dead), remote("b", dead), remote("gone", dead), near("gone2", dead)]
     const port = await publish(one, "tcp", [...targets, near("d", await tcpTask("d"))])
     for (let i = 0; i < 5; i++) expect(await ask(port, "!")).toBe("d:!")
@@ -153,7 +145,7 @@ describe("a published TCP port", () => {
 
   test("is closed to clients while no task can be reached", async () => {
     const one = await node()
-    const port = await publish(one, "tcp", [near("a", await freePort())])
+    const port = await publish(one, "tcp", [near("a", await reservePorts())])
     const socket = connect({ port, host })
     socket.on("error", () => undefined)
     await closed(socket)
@@ -180,7 +172,7 @@ describe("a published TCP port", () => {
   test("that something else on the machine has is named once, and taken when it is free", async () => {
     const one = await node()
     const squatter = createServer()
-    const publishedPort = await listening(squatter)
+    const publishedPort = await listening(squatter, await reservePorts())
     one.ingress.set([{ protocol: "tcp", publishedPort, targets: [near("a", await tcpTask("a"))] }])
     await until(() => one.warnings.length > 0)
     await new Promise((resolve) => setTimeout(resolve, 200))
@@ -228,6 +220,8 @@ describe("a published UDP port", () => {
   })
 
   test("finds another task when the client's is gone, and forgets clients that are silent", async () => {
+    vi.useFakeTimers({ toFake: ["performance"] })
+    onTestFinished(() => void vi.useRealTimers())
     const one = await node({ flow_ms: 200 })
     const [a, b] = [near("a", await udpTask("a")), near("b", await udpTask("b"))]
     const port = await publish(one, "udp", [a])
@@ -236,6 +230,7 @@ describe("a published UDP port", () => {
     one.ingress.set([{ protocol: "udp", publishedPort: port, targets: [b] }])
     expect(await ask("2")).toBe("b:2")
     expect(one.ingress.ports()[0]?.connections).toBe(1)
+    vi.advanceTimersByTime(201)
     await until(() => one.ingress.ports()[0]?.connections === 0)
   })
 })
@@ -262,7 +257,7 @@ describe("the other end of a tunnel", () => {
 test("a port that is handed over is forwarded while another listens, without a gap when that one lets go, and can be given back", async () => {
   const other = createServer()
   toClose.push(() => other.close())
-  const port = await listening(other)
+  const port = await listening(other, await reservePorts())
   const forwarded: Array<boolean> = []
   scope = Effect.runSync(Scope.make())
   const made = makeIngress({

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest"
 import { responseCode } from "../../../../nodes/network/names/message.ts"
 import { type Answerer, serveNames } from "../../../../nodes/network/names/name-server.ts"
 import { OutsideServers } from "../../../../nodes/network/names/outside.ts"
+import { reservePorts } from "../../../support/ports.ts"
 import { type OpenSockets, openSockets, question } from "./questions.ts"
 
 /** What a name server does: answers with its own address, says that there is no such name, fails, refuses, or keeps silent. */
@@ -36,12 +37,13 @@ async function world(...habits: Array<Habit>) {
       if (habit === "answers") return { code: responseCode.ok, records: [{ type: "A", data: host }] }
       return { code: responseCode[habit], records: [] }
     }
+  const port = await reservePorts()
   for (const [i, host] of places.entries()) {
-    const sockets = await openSockets(open[0]?.port, host)
+    const sockets = await openSockets(port, host)
     open.push(sockets)
     serveNames(sockets, serve(i, host))
   }
-  const servers = new OutsideServers({ port: open[0]?.port ?? 0 })
+  const servers = new OutsideServers({ port })
   /** Who answered, or what. */
   const ask = async (isStream = false, chosen = places): Promise<string | undefined> => {
     const reply = await servers.ask(chosen, { message: question("example.com", "A", 4711), isStream })

@@ -1,13 +1,17 @@
 import { createSocket } from "node:dgram"
 import { Duplex } from "node:stream"
-import { afterEach, expect, it } from "vitest"
+import { afterEach, beforeEach, expect, it } from "vitest"
 import { Frames } from "../../../../nodes/network/ingress/datagram-frames.ts"
 import { PeerTunnel } from "../../../../nodes/network/tunnel/peer-tunnel.ts"
 import { until } from "../../../support/eventually.ts"
+import { reservePorts } from "../../../support/ports.ts"
 
-const address = "127.221.0.9"
+const address = "127.0.0.1"
 /** Another one for each test: a process that is being started by another test may still hold the socket of the one before. */
-let port = 20_000 + (process.pid % 10_000)
+let port = 0
+beforeEach(async () => {
+  port = await reservePorts()
+})
 
 /** A stream that says what was written; with `stuck`, it takes nothing after the first write. */
 class Line extends Duplex {
@@ -29,10 +33,7 @@ class Line extends Duplex {
 
 const kernel = createSocket("udp4")
 let tunnel: PeerTunnel | undefined
-afterEach(() => {
-  tunnel?.close()
-  port++
-})
+afterEach(() => tunnel?.close())
 
 const failed = ({ message }: Error): never => expect.unreachable(message)
 

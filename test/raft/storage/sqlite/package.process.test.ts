@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process"
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
-import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { reservePorts } from "../../../support/ports.ts"
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url))
 const project = mkdtempSync(join(tmpdir(), "raft-package-"))
@@ -81,22 +81,8 @@ describe("the package @drydock/raft, installed alone", () => {
 
   it("runs its example: three processes keep a map through the death of their leader", async () => {
     for (const name of ["better-sqlite3", "ws"]) symlinkSync(join(root, "node_modules", name), join(modules, name))
-    const port = await freePorts()
+    const port = await reservePorts()
     const output = run(process.execPath, join(modules, "@drydock/raft/dist/examples/kv/main.js"), String(port))
     expect(output.match(/reads \w+/g)).toEqual([..."bbbbbggg"].map((c) => `reads ${c === "b" ? "blue" : "green"}`))
   })
 })
-
-/** A port after which the example's six are free. */
-async function freePorts(): Promise<number> {
-  for (let port = 21_000; ; port += 20) {
-    const needed = [1, 2, 3, 11, 12, 13].map((more) => isFree(port + more))
-    if ((await Promise.all(needed)).every(Boolean)) return port
-  }
-}
-
-const isFree = (port: number): Promise<boolean> =>
-  new Promise((resolve) => {
-    const server = createServer().on("error", () => resolve(false))
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)))
-  })

@@ -1,6 +1,6 @@
 import { once } from "node:events"
 import { mkdtempSync, rmSync } from "node:fs"
-import { type AddressInfo, createServer } from "node:net"
+import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -19,6 +19,7 @@ import {
 } from "../../../../../raft/serve/index.ts"
 import { Group } from "../../../../../sim/state-machine/group.ts"
 import { counter } from "../../../../state-machine/counter.ts"
+import { reservePorts } from "../../../../support/ports.ts"
 import { serveWhenFree } from "./serve-when-free.ts"
 
 export interface TestClient {
@@ -72,17 +73,9 @@ export const simulatedWorld: CreateWorld = async (members, sessions) => {
   }
 }
 
-/** Below the ports that the system gives to outgoing connections, which could take that of a stopped member. */
 export async function freeMembers(size: number, scheme = "ws"): Promise<Members> {
-  const addresses: Array<string> = []
-  for (let port = 22_000 + Math.floor(Math.random() * 8_000); addresses.length < size; port++) {
-    const isFree = await new Promise((resolve) => {
-      const server = createServer().on("error", () => resolve(false))
-      server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)))
-    })
-    if (isFree) addresses.push(`${scheme}://127.0.0.1:${port}`)
-  }
-  return Object.fromEntries(addresses.map((address, at) => [at + 1, address]))
+  const port = await reservePorts()
+  return Object.fromEntries(Array.from({ length: size }, (_, at) => [at + 1, `${scheme}://127.0.0.1:${port + at}`]))
 }
 
 /** Passes a client's messages on, and loses results. */
