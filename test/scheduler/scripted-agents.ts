@@ -1,4 +1,5 @@
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { Incident } from "../../core/model/history.ts"
 import { isTerminal, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -10,6 +11,8 @@ export interface Behaviour {
   readonly stop?: number
   readonly exit?: { readonly after: number; readonly code: number }
   readonly reject?: string
+  /** What the agent knows about that end or refusal. */
+  readonly failure?: Incident
 }
 
 /** What an agent will report of a task. */
@@ -76,6 +79,10 @@ export class ScriptedAgents {
     if (!task || task.Status.State !== step.from || this.#dead.has(task.NodeID ?? "")) return
     const stopping = stateRank(task.DesiredState) > stateRank("complete")
     if (stopping && step.to !== "shutdown" && !isTerminal(step.to)) return
+    const { exit, failure } = this.#behaviourOf(task)
+    const hasEnded = isTerminal(step.to) && step.to !== "shutdown"
+    const hasContainer = step.to === "ready" || task.Status.ContainerStatus !== undefined
+    const ContainerStatus = { ContainerID: `of-${task.ID}`, ...(hasEnded && exit && { ExitCode: exit.code }) }
     tx.update("tasks", {
       ...task,
       Status: {
@@ -83,14 +90,20 @@ export class ScriptedAgents {
         State: step.to,
         Message: step.message,
         ...(step.err === undefined ? {} : { Err: step.err }),
+        ...(hasContainer && { ContainerStatus }),
+        ...(hasEnded && failure && { Failure: failure }),
       },
     })
+  }
+
+  #behaviourOf(task: Task): Behaviour {
+    return this.behaviours.get(specOf(this.#store, task)?.ContainerSpec?.Image ?? "") ?? {}
   }
 
   #nextStep(now: Instant, task: Task): Transition | undefined {
     const { State } = task.Status
     if (task.NodeID === undefined || stateRank(State) < stateRank("assigned") || isTerminal(State)) return undefined
-    const behaviour = this.behaviours.get(specOf(this.#store, task)?.ContainerSpec?.Image ?? "") ?? {}
+    const behaviour = this.#behaviourOf(task)
     const step = (after: number, to: TaskState, message: string, err?: string): Transition => ({
       at: now + after,
       taskId: task.ID,

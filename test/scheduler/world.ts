@@ -21,6 +21,28 @@ export interface Seen {
   readonly before: Task | undefined
 }
 
+/** What a leader does in a cycle, and remembers between cycles. */
+export interface Leader extends Pick<ControlPlane, "pending" | "nextWake"> {
+  /** `write` has the requests and reports of the cycle. */
+  cycle(now: Instant, tx: Transaction, write: (tx: Transaction) => void): void
+}
+
+const onlyLoops = (plane: ControlPlane): Leader => ({
+  cycle(now, tx, write) {
+    write(tx)
+    complete(plane.turn(now, tx))
+  },
+  pending: () => plane.pending(),
+  nextWake: () => plane.nextWake(),
+})
+
+interface WorldOptions {
+  readonly ingress?: boolean
+  readonly historyLimit?: number
+  /** For a leader that does more than run the control loops. */
+  readonly leaderWith?: (plane: ControlPlane, store: ClusterStore) => Leader
+}
+
 /** A leader's control plane over a store, with scripted agents, on virtual time. */
 export class World {
   readonly start: Instant = Date.UTC(2030, 0, 1)
@@ -37,15 +59,17 @@ export class World {
     readonly index: number
     readonly changes: ReadonlyArray<Applied>
   }) => void = () => {}
-  #plane: ControlPlane
+  readonly #leaderWith: NonNullable<WorldOptions["leaderWith"]>
+  #leader: Leader
   #index = 0
   #leaders = 0
   #ids = 0
   /** The leader's wall clock minus `now`. */
   #wallOffset = 0
 
-  constructor(options: { readonly ingress?: boolean; readonly historyLimit?: number } = {}) {
-    this.#plane = this.#newLeader()
+  constructor(options: WorldOptions = {}) {
+    this.#leaderWith = options.leaderWith ?? onlyLoops
+    this.#leader = this.#newLeader()
     this.commit((tx) => {
       tx.create("clusters", {
         ID: "cluster",
@@ -63,13 +87,13 @@ export class World {
     })
   }
 
-  #newLeader(): ControlPlane {
-    return new ControlPlane({ random: new Random(`leader ${++this.#leaders}`) })
+  #newLeader(): Leader {
+    return this.#leaderWith(new ControlPlane({ random: new Random(`leader ${++this.#leaders}`) }), this.store)
   }
 
   /** Another leader takes over: all that the old one remembered is lost. */
   changeLeader(): void {
-    this.#plane = this.#newLeader()
+    this.#leader = this.#newLeader()
     this.commit()
   }
 
@@ -82,7 +106,7 @@ export class World {
   /** One cycle with these writes, and those after it that it leads to at once. */
   commit(write: (tx: Transaction) => void = () => {}): void {
     this.#cycle(write)
-    for (let cycles = 0; this.#plane.pending(); cycles++) {
+    for (let cycles = 0; this.#leader.pending(); cycles++) {
       if (cycles > 20) throw new Error("the control loops do not come to rest")
       this.#cycle(() => {})
     }
@@ -95,8 +119,7 @@ export class World {
 
   #cycle(write: (tx: Transaction) => void): ReadonlyArray<Applied> {
     const tx = this.store.begin(this.now + this.#wallOffset)
-    write(tx)
-    complete(this.#plane.turn(this.now, tx))
+    this.#leader.cycle(this.now, tx, write)
     const changes = tx.changeSet()
     if (changes.length === 0) return []
     this.commits++
@@ -116,7 +139,7 @@ export class World {
   }
 
   get nextWake(): Instant | undefined {
-    return this.#plane.nextWake()
+    return this.#leader.nextWake()
   }
 
   /** Lets time pass, in milliseconds. */
@@ -124,7 +147,7 @@ export class World {
     const end = this.now + duration
     for (let events = 0; ; events++) {
       if (events > 200_000) throw new Error("time stands still")
-      const next = Math.min(this.#plane.nextWake() ?? Infinity, this.#agents.next())
+      const next = Math.min(this.#leader.nextWake() ?? Infinity, this.#agents.next())
       if (next > end) break
       this.now = Math.max(this.now, next)
       const due = this.#agents.takeDue(this.now)

@@ -1,0 +1,19 @@
+import { complete } from "../../../core/files/work.ts"
+import { diagnose } from "../../../nodes/diagnosis/diagnose.ts"
+import type { ClusterFacts } from "../../../nodes/diagnosis/facts.ts"
+import type { Problem } from "../../../nodes/protocol/problem.ts"
+import type { StackWorld } from "../manager/stacks/stack-world.ts"
+
+export type Story = (world: StackWorld) => unknown
+
+export const problemsOf = ({ store, now }: StackWorld, more: Partial<ClusterFacts> = {}): ReadonlyArray<Problem> =>
+  complete(diagnose({ reader: store, now, ...more }))
+
+export const commandsOf = (problems: ReadonlyArray<Problem>): ReadonlyArray<string> =>
+  problems.flatMap(({ Repair }) => Repair?.Command ?? [])
+
+export const app = (deploy: object = {}, image = "app:1", more: object = {}) => ({ image, deploy, ...more })
+
+/** Without a policy, its volume is not protected. */
+export const database = (policy?: string, deploy: object = {}, image = "db:1") =>
+  app({ labels: policy ? { "drydock.volume": policy } : {}, ...deploy }, image, { volumes: ["data:/data"] })
