@@ -1,6 +1,5 @@
 import { X509Certificate } from "node:crypto"
 import type { TLSSocket } from "node:tls"
-import type { Instant } from "../../../core/instant.ts"
 import type { Role } from "../../../core/model/node.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { Identity } from "../credentials.ts"
@@ -58,13 +57,6 @@ function attributes(subject: string): Subject {
   }
   return found
 }
-
-/**
- * When to renew a certificate: after 50 to 80 % of its validity, so that nodes do not renew together. `random` is in
- * [0, 1).
- */
-export const renewAt = ({ notBefore, notAfter }: Identity, random: number): Instant =>
-  Math.floor(notBefore + (notAfter - notBefore) * (0.5 + 0.3 * random))
 
 /** Roles in certificates, as organizational unit and DNS name (swarmkit ca/config.go). */
 export const unitOf = { manager: "swarm-manager", worker: "swarm-worker" } as const satisfies Record<Role, string>

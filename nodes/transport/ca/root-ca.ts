@@ -76,9 +76,6 @@ export interface TLSInfo extends Issuer {
   readonly TrustRoot: string
 }
 
-/** TLSInfo of the cluster. As in Swarm, the present root until a rotation is finished. */
-export const tlsInfo = (root: RootCA): TLSInfo => ({ TrustRoot: root.CACert, ...issuerInfo(root.CACert) })
-
 /** TLSInfo of a node: its trusted roots, and the one that signed its certificate. Undefined if none did. */
 export async function nodeTlsInfo(certificate: string, trust: string): Promise<TLSInfo | undefined> {
   const own = new X509Certificate(certificate)

@@ -78,11 +78,5 @@ export async function isTrustedBy(
 const keyOf = ({ publicKey }: X509Certificate) =>
   [publicKey.export({ type: "spki", format: "der" }).toString("base64"), publicKey] as const
 
-/** Finishes a rotation, once every node has a certificate of the new root. */
-export const finishRotation = ({ CACert, CAKey, RootRotation }: RootCA): RootCA => ({
-  CACert: RootRotation?.CACert ?? CACert,
-  CAKey: RootRotation?.CAKey ?? CAKey,
-})
-
 /** The roots that nodes must trust: the present one and, during a rotation, the new one. */
 export const trustBundle = ({ CACert, RootRotation }: RootCA): string => CACert + (RootRotation?.CACert ?? "")

@@ -1,33 +1,15 @@
 import * as Result from "effect/Result"
-import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { hours, minutes, seconds } from "../../../core/instant.ts"
-import { Random } from "../../../core/random.ts"
 import { CertificateRenewer } from "../../../nodes/node/certificate-renewer.ts"
 import { JoinClient } from "../../../nodes/node/join-client.ts"
 import type { NodeRuntime } from "../../../nodes/node/node-runtime.ts"
-import type { Authority, Platform } from "../../../nodes/node/platform.ts"
 import { startReadyTimeout } from "../../../nodes/node/ready-timeout.ts"
+import { newHost } from "./host.ts"
 import { identity } from "./identity.ts"
 
 const certificate = { ...identity.certificate, expiresAt: hours(100) }
 const granted = Result.succeed({ admission: identity, certificate })
-
-/** The test moves this host's clock, and answers for the managers. */
-function newHost() {
-  vi.useFakeTimers({ now: 0 })
-  onTestFinished(() => void vi.useRealTimers())
-  const obtain = vi.fn<Authority["obtain"]>()
-  const renew = vi.fn<Authority["renew"]>()
-  const alarm: Platform["alarm"] = (ring) => {
-    let timer: NodeJS.Timeout | undefined
-    return (at) => {
-      clearTimeout(timer)
-      if (at !== undefined) timer = setTimeout(ring, at - Date.now())
-    }
-  }
-  const used = { now: () => Date.now(), alarm, random: new Random("slow"), authority: { obtain, renew } }
-  return { platform: used as unknown as Platform, obtain, renew }
-}
 
 describe("a joining host", () => {
   function join(remotes: ReadonlyArray<string>) {

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { hours } from "../../../core/instant.ts"
-import { identityOf, renewAt } from "../../../nodes/transport/ca/identity.ts"
+import { identityOf } from "../../../nodes/transport/ca/identity.ts"
 import { createRoot, issue } from "../../../nodes/transport/ca/issue.ts"
 import {
   issuerInfo,
@@ -14,9 +14,8 @@ import {
   type RootCA,
   sameSecret,
   splitCertificates,
-  tlsInfo,
 } from "../../../nodes/transport/ca/root-ca.ts"
-import { beginRotation, finishRotation, trustBundle } from "../../../nodes/transport/ca/rotation.ts"
+import { beginRotation, trustBundle } from "../../../nodes/transport/ca/rotation.ts"
 import { makeToken, newSecret, parseToken, rootDigest } from "../../../nodes/transport/ca/tokens.ts"
 import { createRequest } from "../../../nodes/transport/ca/x509.ts"
 import swarm from "./fixtures/swarm.json" with { type: "json" }
@@ -80,7 +79,8 @@ describe("The cluster's authority", () => {
 
   it("describes a root as Swarm does", () => {
     for (const { TLSInfo } of [swarm.before, swarm.after]) {
-      expect(tlsInfo({ CACert: TLSInfo.TrustRoot, CAKey: "" })).toEqual(TLSInfo)
+      const { TrustRoot, ...issuer } = TLSInfo
+      expect(issuerInfo(TrustRoot)).toEqual(issuer)
     }
   })
 
@@ -155,11 +155,6 @@ describe("The cluster's authority", () => {
     expect(identityOf(pem)?.notAfter).toBe(now + hours(24 * 90))
   })
 
-  it("renews after 50 to 80 percent of a certificate's life", () => {
-    const identity = { id: "a", role: "worker", clusterId: "c", notBefore: 1000, notAfter: 2000 } as const
-    expect([0, 0.5, 0.999999].map((random) => renewAt(identity, random))).toEqual([1500, 1650, 1799])
-  })
-
   withOpenssl(
     "signs no request that its key did not sign, none of another kind of key, and nothing that is none",
     async () => {
@@ -191,15 +186,13 @@ describe("Replacing the root", () => {
     const before = (await run(certificate(old))).pem
     const root = await run(beginRotation(old, coming, now))
     const meanwhile = (await run(certificate(root))).pem
-    const after = finishRotation(root)
 
     // Those that know only the old root believe both kinds of certificate, and so do those that know both.
     for (const trust of [old.CACert, trustBundle(root)]) {
       expect(verified(trust, before)).toContain("OK")
       expect(verified(trust, meanwhile)).toContain("OK")
     }
-    expect(after).toEqual(coming)
-    expect(trustBundle(after)).toBe(coming.CACert)
+    expect(trustBundle(coming)).toBe(coming.CACert)
     expect(verified(coming.CACert, meanwhile)).toContain("OK")
     expect(verified(coming.CACert, before)).not.toContain("OK")
   })
@@ -212,14 +205,12 @@ describe("Replacing the root", () => {
     const meanwhile = (await run(certificate(root))).pem
     expect(await nodeTlsInfo(before, trustBundle(root))).toMatchObject(issuerInfo(old.CACert))
     expect(await nodeTlsInfo(meanwhile, trustBundle(root))).toMatchObject(issuerInfo(coming.CACert))
-    expect(tlsInfo(root)).toMatchObject(issuerInfo(old.CACert))
-    expect(tlsInfo(finishRotation(root))).toMatchObject(issuerInfo(coming.CACert))
   })
 
   it("gives way to another one that begins meanwhile", async () => {
     const [old, first, second] = await Promise.all([run(createRoot(now)), run(createRoot(now)), run(createRoot(now))])
     const root = await run(beginRotation(await run(beginRotation(old, first, now)), second, now))
-    expect(finishRotation(root)).toEqual(second)
+    expect(root.RootRotation).toMatchObject(second)
     expect(trustBundle(root)).toBe(old.CACert + second.CACert)
   })
 })

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from "vitest"
 import { apiError } from "../../../core/errors.ts"
 import { hours } from "../../../core/instant.ts"
 import { issuerInfo, nodeTlsInfo, type RootCA, sameSecret } from "../../../nodes/transport/ca/root-ca.ts"
-import { beginRotation, finishRotation } from "../../../nodes/transport/ca/rotation.ts"
+import { beginRotation } from "../../../nodes/transport/ca/rotation.ts"
 import { makeToken, newSecret } from "../../../nodes/transport/ca/tokens.ts"
 import { exchange } from "../../../nodes/transport/join/exchange.ts"
 import { join, renew } from "../../../nodes/transport/join/join.ts"
@@ -249,7 +249,7 @@ describe("Replacing the cluster's root", () => {
     }
 
     const after = await Effect.runPromise(renew({ addresses: [node.address], credentials: before.credentials }))
-    cluster.root = finishRotation(cluster.root)
+    cluster.root = coming
     const last = await Effect.runPromise(renew({ addresses: [node.address], credentials: own.credentials }))
     expect(last.credentials.trust).toBe(coming.CACert)
     node.port?.use(last.credentials)

@@ -31,9 +31,13 @@ test("the trust root is the cluster's own, and while it is being replaced the on
       if (cluster) tx.update("clusters", { ...cluster, ...more })
     })
   change({ RootCA: root("old") })
-  expect(world.get({ op: "swarm.inspect" })).toMatchObject({ TLSInfo: { TrustRoot: "old" } })
+  expect(world.get({ op: "swarm.inspect" })).toMatchObject({
+    TLSInfo: { TrustRoot: "old", CertIssuerSubject: "s", CertIssuerPublicKey: "key of old" },
+  })
   change({ RootRotation: { Root: root("new"), JoinTokens: { Worker: "w", Manager: "m" } } })
-  expect(world.get({ op: "swarm.inspect" })).toMatchObject({ TLSInfo: { TrustRoot: "new" } })
+  expect(world.get({ op: "swarm.inspect" })).toMatchObject({
+    TLSInfo: { TrustRoot: "new", CertIssuerPublicKey: "key of new" },
+  })
 })
 
 test("info counts nodes and managers and names where the managers are", () => {
