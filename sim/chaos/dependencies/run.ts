@@ -7,6 +7,7 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import { listContainers } from "../../cluster/containers.ts"
 import { CausesRecorded } from "../cluster/checkers/causes.ts"
 import { ForwardOnly, OnePerSlot } from "../cluster/checkers/slots.ts"
+import { UpdateStatusOnce } from "../cluster/checkers/updates.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { weightedKinds } from "../cluster/operation.ts"
 import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
@@ -42,7 +43,7 @@ function prepare(): ReleaseRun<Count> {
   const order = new StartOrder()
   return {
     operations: dependencyOperations(deployer, order),
-    checkers: [new ForwardOnly(), new OnePerSlot(), new CausesRecorded()],
+    checkers: [new ForwardOnly(), new OnePerSlot(), new CausesRecorded(), new UpdateStatusOnce()],
     checks: [releasesInOrder(deployer, order)],
     setup: () => {},
     settle: (cluster, _, runUntil) => void settle(cluster, deployer, runUntil),

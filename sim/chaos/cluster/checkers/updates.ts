@@ -2,7 +2,7 @@ import { type Instant, minutes, nanosToMillis } from "../../../../core/instant.t
 import { modeOf } from "../../../../core/model/defaults.ts"
 import { isForVolume } from "../../../../core/model/history.ts"
 import type { Service, UpdateState } from "../../../../core/model/service.ts"
-import { stackNameOf } from "../../../../core/model/stack.ts"
+import { type ReleaseRecord, stackNameOf } from "../../../../core/model/stack.ts"
 import { isTerminal, stateRank, type Task } from "../../../../core/model/task.ts"
 import type { Applied } from "../../../../core/store/change.ts"
 import type { Reader } from "../../../../core/store/reader.ts"
@@ -194,26 +194,64 @@ export class UpdateStatusOnce implements Checker {
       if (change.table !== "services" || !change.before || !change.after) continue
       const lacksImage = this.#unpulled.has(`${change.id} ${change.after.Spec.TaskTemplate.ContainerSpec?.Image}`)
       this.isTested ||= change.before.UpdateStatus !== undefined
-      // While a service waits for others, its status shows how they fare.
-      if (change.before.Hold || change.after.Hold) continue
-      if (mayBeResumed(store, change.before, change.after)) continue
-      const wrong = judge(change.before, change.after, lacksImage)
+      if (!change.after.Hold && mayBeResumed(store, changes, change.before, change.after)) continue
+      const wrong = change.after.Hold ? judgeHeld(change.after) : judge(change.before, change.after, lacksImage)
       if (wrong) return `the update of ${change.after.Spec.Name} ${wrong}`
     }
     return undefined
   }
 }
 
-/** A user resumes a paused update by sending its spec again, which makes that the previous one too, or with a release. */
-function mayBeResumed(store: Reader, before: Service, { Spec, PreviousSpec }: Service): boolean {
-  if (!before.UpdateStatus?.State.endsWith("paused")) return false
-  const releases = store.find("releases", "stack", stackNameOf(Spec) ?? "")
-  const isReleasing = releases.some(({ Release }) => Release.Outcome?.State === "deploying")
-  return isReleasing || JSON.stringify(PreviousSpec) === JSON.stringify(Spec)
+/** While a service waits for others, its status shows how they fare: it is paused if one of them has failed. */
+function judgeHeld({ Hold, UpdateStatus }: Service): string | undefined {
+  const failed = Hold?.For.find(({ HasFailed }) => HasFailed)
+  const state = UpdateStatus?.State
+  if (state === (failed ? "paused" : "updating")) return undefined
+  const why = failed
+    ? `it waits for ${failed.Service}, which has failed`
+    : "it waits, and none of its dependencies has failed"
+  return `is ${state ?? "not shown"}, although ${why}`
+}
+
+/**
+ * A user resumes a paused update by sending its spec again, which makes that the previous one too, or with a deploy.
+ * Either begins a new update.
+ */
+function mayBeResumed(store: Reader, changes: ReadonlyArray<Applied>, before: Service, after: Service): boolean {
+  const { Spec, PreviousSpec, UpdateStatus } = after
+  if (before.UpdateStatus === undefined || UpdateStatus?.StartedAt === before.UpdateStatus.StartedAt) return false
+  if (!before.Hold && !before.UpdateStatus.State.endsWith("paused")) return false
+  if (JSON.stringify(PreviousSpec) === JSON.stringify(Spec)) return true
+
+  const stack = stackNameOf(Spec) ?? ""
+  if (changes.some((change) => beginsRelease(change, stack))) return true
+  // A repeated deploy writes nothing else while its release is open. It resumes only an update whose replicas run.
+  return store.find("releases", "stack", stack).some(isDeploying) && !hadUnwellReplica(store, changes, before)
+}
+
+const isDeploying = (record: ReleaseRecord | undefined): boolean => record?.Release.Outcome?.State === "deploying"
+
+/** A new release, or another try of a failed one. */
+const beginsRelease = ({ table, before, after }: Applied, stack: string): boolean =>
+  table === "releases" && after?.Stack === stack && isDeploying(after) && !isDeploying(before)
+
+/** Whether an updated task was meant to run before this entry, and did not. */
+function hadUnwellReplica(store: Reader, changes: ReadonlyArray<Applied>, { ID, SpecVersion }: Service): boolean {
+  const earlier = new Map(
+    changes.flatMap(({ table, id, before }) => (table === "tasks" ? [[id, before] as const] : [])),
+  )
+  const tasks = store
+    .find("tasks", "service", ID)
+    .flatMap((task) => (earlier.has(task.ID) ? earlier.get(task.ID) : task) ?? [])
+  const wanted = tasks.filter(isWanted)
+  const well = new Set(wanted.filter(({ Status }) => Status.State === "running").map(slotKey))
+  return wanted.some((task) => task.SpecVersion.Index === SpecVersion.Index && !well.has(slotKey(task)))
 }
 
 function judge(before: Service, after: Service, lacksImage: boolean): string | undefined {
-  const from = before.UpdateStatus?.State
+  // The update of a service that has waited begins only now.
+  const beginning = before.Hold?.IsRollback ? "rollback_started" : "updating"
+  const from = before.Hold ? beginning : before.UpdateStatus?.State
   const to = after.UpdateStatus?.State
   if (from === undefined || to === undefined || from === to) return undefined
   const sameSpec = JSON.stringify(before.Spec) === JSON.stringify(after.Spec)
