@@ -5,20 +5,13 @@ import { describe, expect, it } from "vitest"
 import { file } from "../../core/files/entry.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { pack } from "../../core/tar/tar.ts"
+import { onWorker, Shop } from "../support/shop.ts"
 import { Checkout, sleeper } from "./deploy/project.ts"
 
-class Shop extends Checkout {
+class ArchivedShop extends Shop {
   constructor(...volumes: ReadonlyArray<string>) {
     super({ workers: 3 })
-    const deploy = { placement: { constraints: ["node.role==worker"] } }
-    this.save({ db: { ...sleeper, volumes, deploy } }, { volumes: { data: {}, more: {} } })
-  }
-
-  /** Returns what the command prints. */
-  async does(line: string, exitCode = 0): Promise<string> {
-    const { code, text } = await this.run(...line.split(" "))
-    expect(code, text).toBe(exitCode)
-    return text
+    this.save({ db: { ...sleeper, volumes, deploy: onWorker } }, { volumes: { data: {}, more: {} } })
   }
 
   /** What the service finds, once things have settled. */
@@ -28,10 +21,7 @@ class Shop extends Checkout {
   }
 
   get home(): string {
-    return this.cluster
-      .running("shop_db")
-      .map((task) => this.cluster.hostOf(task))
-      .join()
+    return this.hosts("db").join()
   }
 
   async loseHome(home = this.home): Promise<void> {
@@ -50,8 +40,8 @@ class Shop extends Checkout {
 }
 
 /** data.tar has "first", and the volume has "second". */
-async function exported(...more: ReadonlyArray<string>): Promise<Shop> {
-  const shop = new Shop("data:/data", ...more)
+async function exported(...more: ReadonlyArray<string>): Promise<ArchivedShop> {
+  const shop = new ArchivedShop("data:/data", ...more)
   await shop.deploys()
   shop.shell("db", "echo first >/data/log; chown 70:71 /data; chmod 700 /data")
   await shop.does("volume export -o data.tar shop_data")
@@ -96,7 +86,7 @@ describe("volume export and import", () => {
   })
 
   it("fill a volume before its service exists", async () => {
-    const shop = new Shop("data:/data")
+    const shop = new ArchivedShop("data:/data")
     writeFileSync(join(shop.folder, "own.tar"), pack([["log", file("mine")]]))
     await shop.does("volume import -i own.tar shop_data")
     await shop.deploys()
@@ -154,8 +144,8 @@ describe("after the loss of a home", () => {
     expect([shop.sees("ls /data"), shop.home, shop.logs()]).toEqual(["", first, ["second", "third"]])
   })
 
-  async function seededAndLost(): Promise<Shop> {
-    const shop = new Shop("./data:/data")
+  async function seededAndLost(): Promise<ArchivedShop> {
+    const shop = new ArchivedShop("./data:/data")
     shop.write("data/log", "old seed")
     await shop.deploys(0, "--path", "data=seed")
     await shop.loseHome()

@@ -4,16 +4,15 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
 import { randomRuns } from "../../support/runs.ts"
-import { Checkout, sleeper } from "./project.ts"
+import { onWorker, Shop, server } from "../../support/shop.ts"
 
-const server = { ...sleeper, restart: "always" }
 /** Its image declares the volume /data. */
 const store = { ...server, image: "redis:alpine" }
 const web = { ...server, volumes: ["./site:/site"] }
 
-class Shop extends Checkout {
+class KeptShop extends Shop {
   static async with(services: object, seed = "kept") {
-    const shop = new Shop({ seed, workers: 2 })
+    const shop = new KeptShop({ seed, workers: 2 })
     shop.write("site/index.html", "one")
     shop.write("site/uploads/.gitkeep", "")
     shop.track("site")
@@ -22,48 +21,17 @@ class Shop extends Checkout {
     return shop
   }
 
-  tasks(service: string) {
-    return this.cluster.running(`shop_${service}`).toSorted((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
-  }
-
-  hosts(service: string) {
-    return [...new Set(this.tasks(service).map((task) => this.cluster.hostOf(task) ?? ""))]
-  }
-
-  /** What a command prints in each replica. $SLOT is its number. */
-  each(service: string, command: string) {
-    const outputs = this.tasks(service).map((task) => this.cluster.exec(task, `SLOT=${task.Slot}; ${command}`).stdout)
-    return outputs.map((text) => text.trim().replace(/\s+/g, " "))
-  }
-
-  settle() {
-    this.cluster.run("20s")
-    this.cluster.converge({ allowRollback: true })
-  }
-
-  async drain(service: string) {
-    const [host = ""] = this.hosts(service)
-    await this.run("node", "update", "--availability", "drain", host)
-    this.settle()
-    expect(this.hosts(service)).not.toContain(host)
+  /** The drained node is active again afterwards. */
+  override async drain(service: string): Promise<string> {
+    const host = await super.drain(service)
     await this.run("node", "update", "--availability", "active", host)
-  }
-
-  lose(host = "") {
-    this.cluster.apply({ type: "crash", host })
-    this.cluster.run("1m")
-    return () => {
-      this.cluster.apply({ type: "start", host })
-      this.settle()
-    }
+    return host
   }
 }
 
-const onWorker = { placement: { constraints: ["node.role==worker"] } }
-
 it("keeps each replica's anonymous and image volumes through a deploy, a drain and a removal, and renews node_modules", async () => {
   const db = { ...store, volumes: ["/rows", "/app/node_modules"], deploy: { replicas: 2 } }
-  const shop = await Shop.with({ db })
+  const shop = await KeptShop.with({ db })
   expect(shop.hosts("db")).toHaveLength(2)
   shop.each("db", "for folder in /data /rows /app/node_modules; do echo $SLOT >$folder/row; done")
   shop.save({ db: { ...db, environment: ["A=1"] } })
@@ -75,7 +43,7 @@ it("keeps each replica's anonymous and image volumes through a deploy, a drain a
 })
 
 it("waits for the node with an image's volume, and fails over with the label that why names", async () => {
-  const shop = await Shop.with({ db: { ...store, deploy: onWorker } })
+  const shop = await KeptShop.with({ db: { ...store, deploy: onWorker } })
   shop.lose(shop.hosts("db")[0])
   expect(shop.tasks("db")).toEqual([])
   const [label] = /drydock\.volume\S+/.exec((await shop.run("why", "shop_db")).text) ?? []
@@ -85,7 +53,7 @@ it("waits for the node with an image's volume, and fails over with the label tha
 })
 
 it("spreads and fails over the replicas of a writable path that nobody writes to, and leaves no copy behind", async () => {
-  const shop = await Shop.with({ web: { ...web, deploy: { ...onWorker, replicas: 2 } } })
+  const shop = await KeptShop.with({ web: { ...web, deploy: { ...onWorker, replicas: 2 } } })
   expect(shop.hosts("web")).toHaveLength(2)
   const bringBack = shop.lose(shop.hosts("web")[0])
   expect(shop.each("web", "cat /site/index.html")).toEqual(["one", "one"])
@@ -97,14 +65,16 @@ it("spreads and fails over the replicas of a writable path that nobody writes to
 
 it("shows every replica the files that each wrote on its own node when it started", async () => {
   const command = ["sh", "-c", "echo $$N >>/site/uploads/$$N; exec sleep 1d"]
-  const shop = await Shop.with({ web: { ...web, command, environment: ["N={{.Task.Slot}}"], deploy: { replicas: 3 } } })
+  const shop = await KeptShop.with({
+    web: { ...web, command, environment: ["N={{.Task.Slot}}"], deploy: { replicas: 3 } },
+  })
   shop.settle()
   const starts = String(shop.started("web").length)
   expect(shop.each("web", "ls /site/uploads; cat /site/uploads/* | wc -l")).toEqual(Array(3).fill(`1 2 3 ${starts}`))
 })
 
 it("names a written file that a release replaces, and brings it back with a rollback", async () => {
-  const shop = await Shop.with({ web })
+  const shop = await KeptShop.with({ web })
   shop.each("web", "echo edited >/site/index.html")
   shop.write("site/index.html", "two")
   expect(await shop.deploys()).toContain("index.html had two versions")
@@ -114,7 +84,7 @@ it("names a written file that a release replaces, and brings it back with a roll
 })
 
 it("shares an inner folder with the service that mounts the outer one, whose changes do not restart it", async () => {
-  const shop = await Shop.with({ web, files: { ...server, volumes: ["./site/uploads:/up:ro", "./site/db:/db"] } })
+  const shop = await KeptShop.with({ web, files: { ...server, volumes: ["./site/uploads:/up:ro", "./site/db:/db"] } })
   shop.each("web", "echo photo >/site/uploads/a")
   shop.settle()
   shop.each("files", "echo row >/db/a")
@@ -127,7 +97,7 @@ it("shares an inner folder with the service that mounts the outer one, whose cha
 
 it("starts the replicas that share a new volume with a service that waits for them", async () => {
   const volumes = ["./logs:/logs"]
-  const shop = await Shop.with({
+  const shop = await KeptShop.with({
     app: { ...server, volumes, depends_on: ["db"] },
     db: { ...server, volumes, deploy: { replicas: 2 } },
   })
@@ -136,7 +106,7 @@ it("starts the replicas that share a new volume with a service that waits for th
 })
 
 it("adds no mount to a database that runs without its data folder inside the outer one, as under 0.5.0", async () => {
-  const shop = await Shop.with({ db: { ...server, volumes: ["./site:/init", "./site/db:/data"] } })
+  const shop = await KeptShop.with({ db: { ...server, volumes: ["./site:/init", "./site/db:/data"] } })
   await shop.run("service", "update", "--mount-rm", "/init/db", "shop_db")
   await shop.deploys()
   const mounts = shop.cluster.service("shop_db").Spec.TaskTemplate.ContainerSpec?.Mounts
@@ -144,7 +114,7 @@ it("adds no mount to a database that runs without its data folder inside the out
 })
 
 it("asks before a new inner mount or a renamed folder takes written files away", async () => {
-  const shop = await Shop.with({ web })
+  const shop = await KeptShop.with({ web })
   shop.each("web", "echo photo >/site/uploads/a")
   shop.settle()
   shop.save({ web, files: { ...server, volumes: ["./site/uploads:/up:ro"] } })
@@ -156,7 +126,7 @@ it("asks before a new inner mount or a renamed folder takes written files away",
 })
 
 it("adds a first tracked file to a data folder, and keeps its rows", async () => {
-  const shop = await Shop.with({ db: { ...server, volumes: ["./data:/data"] } })
+  const shop = await KeptShop.with({ db: { ...server, volumes: ["./data:/data"] } })
   shop.each("db", "echo row >/data/a")
   shop.write("data/b", "tracked")
   shop.track("data")
@@ -166,7 +136,7 @@ it("adds a first tracked file to a data folder, and keeps its rows", async () =>
 })
 
 it("lets a user read its private key, and write to its folders and files", async () => {
-  const shop = await Shop.with({ web })
+  const shop = await KeptShop.with({ web })
   for (const name of ["key", "state"]) shop.write(name, "x")
   chmodSync(join(shop.folder, "key"), 0o600)
   shop.track("key", "state")
@@ -181,7 +151,7 @@ it("lets a user read its private key, and write to its folders and files", async
 it.each(["reader", "writer"])(
   "the user who owns the checkout reads its key beside another user, if the %s starts first",
   async (first) => {
-    const shop = new Shop({ workers: 0 })
+    const shop = new KeptShop({ workers: 0 })
     shop.write("site/key", "private")
     chmodSync(join(shop.folder, "site/key"), 0o600)
     shop.track("site")
@@ -202,7 +172,7 @@ it.each(["reader", "writer"])(
 it("adopts the anonymous volume of a database that 0.5.0 has deployed, without a restart", async () => {
   const db = { ...server, volumes: ["/rows", "./site:/init"] }
   // What that release made of the same file.
-  const shop = await Shop.with({
+  const shop = await KeptShop.with({
     db: { ...db, volumes: ["/rows", "./site:/init:ro"], deploy: { labels: ["drydock.keep=false"] } },
   })
   shop.each("db", "echo row >/rows/a")
@@ -218,7 +188,7 @@ it("adopts the anonymous volume of a database that 0.5.0 has deployed, without a
 })
 
 it("does not restart a database of 0.5.0 in the deploy after a compose restart", async () => {
-  const shop = await Shop.with({ db: { ...store, volumes: ["./site:/init:ro"] } })
+  const shop = await KeptShop.with({ db: { ...store, volumes: ["./site:/init:ro"] } })
   await shop.run("service", "update", "--label-rm", "drydock.keep", "--label-rm", "drydock.early-names", "shop_db")
   await shop.run("compose", "restart")
   shop.save({ db: { ...store, volumes: ["./site:/init"] } })
@@ -227,7 +197,7 @@ it("does not restart a database of 0.5.0 in the deploy after a compose restart",
 })
 
 it.each([[[]], [["renamed:/data"]]])("asks before a named volume's mount becomes %j", async (mounts) => {
-  const shop = await Shop.with({ web })
+  const shop = await KeptShop.with({ web })
   const volumes = { data: {}, renamed: {} }
   shop.save({ db: { ...store, volumes: ["data:/data"] } }, { volumes })
   await shop.deploys()
@@ -238,7 +208,7 @@ it.each([[[]], [["renamed:/data"]]])("asks before a named volume's mount becomes
 })
 
 it("asks before a named volume covers an image's volume, and its advice keeps the rows", async () => {
-  const shop = await Shop.with({ db: store })
+  const shop = await KeptShop.with({ db: store })
   shop.each("db", "echo row >/data/a")
   const db = { ...store, volumes: ["data:/data"] }
   shop.save({ db }, { volumes: { data: {} } })
@@ -251,7 +221,7 @@ it("asks before a named volume covers an image's volume, and its advice keeps th
 
 it("keeps all replicas with a host port running after they have written to a path", async () => {
   const ports = [{ target: 80, published: 80, mode: "host" }]
-  const shop = await Shop.with({ web: { ...web, ports, deploy: { replicas: 2 } } })
+  const shop = await KeptShop.with({ web: { ...web, ports, deploy: { replicas: 2 } } })
   shop.each("web", "touch /site/uploads/$SLOT")
   shop.cluster.run("1m")
   expect(shop.each("web", "ls /site/uploads")).toEqual(["1", "2"])
@@ -262,7 +232,7 @@ it("refuses to update services that share written files and have no node in comm
     ...web,
     deploy: { labels, placement: { constraints: [`node.hostname==${host}`] } },
   })
-  const shop = await Shop.with({ a: on("worker1"), b: on("worker2") })
+  const shop = await KeptShop.with({ a: on("worker1"), b: on("worker2") })
   shop.each("a", "touch /site/uploads/a")
   shop.settle()
   shop.write("site/index.html", "two")
@@ -273,7 +243,7 @@ it("refuses to update services that share written files and have no node in comm
 })
 
 it("refuses a group whose data is on two nodes, until the move that it names", async () => {
-  const shop = await Shop.with({ a: store, b: store })
+  const shop = await KeptShop.with({ a: store, b: store })
   const member = { ...store, deploy: { labels: ["drydock.together.front=true"] } }
   shop.save({ a: member, b: member })
   const [, command = ""] = /'drydock (volume move .*)'/.exec(await shop.deploys(1)) ?? []
@@ -299,7 +269,7 @@ it("shows all containers every write and the newest files, whatever happens betw
         healthcheck: { test: "true", interval: "5s" },
         deploy: { replicas },
       }
-      const shop = await Shop.with({ app, worker: { ...web, ...store } }, String(seed))
+      const shop = await KeptShop.with({ app, worker: { ...web, ...store } }, String(seed))
       const pages = ["one"]
       const uploads: string[] = []
       shop.each("worker", "echo row >/data/a")
@@ -329,7 +299,7 @@ it("shows all containers every write and the newest files, whatever happens betw
 }, 900_000)
 
 it("asks before the first deploy after an upgrade covers an anonymous volume, and its advice keeps the rows", async () => {
-  const shop = await Shop.with({ db: { ...store, volumes: ["/data"], deploy: { labels: ["drydock.keep=false"] } } })
+  const shop = await KeptShop.with({ db: { ...store, volumes: ["/data"], deploy: { labels: ["drydock.keep=false"] } } })
   shop.each("db", "echo row >/data/a")
   const db = { ...store, volumes: ["data:/data"] }
   shop.save({ db }, { volumes: { data: {} } })
@@ -345,7 +315,7 @@ it("asks before the first deploy after an upgrade covers an anonymous volume, an
 })
 
 it("starts afresh after down -v, although the node with the data was removed", async () => {
-  const shop = await Shop.with({ db: { ...store, deploy: onWorker } })
+  const shop = await KeptShop.with({ db: { ...store, deploy: onWorker } })
   const [host = ""] = shop.hosts("db")
   shop.lose(host)
   await shop.run("node", "rm", "--force", host)
@@ -355,7 +325,7 @@ it("starts afresh after down -v, although the node with the data was removed", a
 })
 
 it("still shows written files after a rollback to a release that mounted their path read-only", async () => {
-  const shop = await Shop.with({ web: { ...web, volumes: ["./site:/site:ro"] } })
+  const shop = await KeptShop.with({ web: { ...web, volumes: ["./site:/site:ro"] } })
   shop.write("site/index.html", "two")
   shop.save({ web })
   await shop.deploys()
@@ -368,7 +338,7 @@ it("still shows written files after a rollback to a release that mounted their p
 })
 
 it("still shows written files after a deploy by a client that knows nothing of them", async () => {
-  const shop = await Shop.with({ web })
+  const shop = await KeptShop.with({ web })
   shop.each("web", "echo photo >/site/uploads/a")
   shop.settle()
 

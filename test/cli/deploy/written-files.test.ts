@@ -1,13 +1,11 @@
 import { readFileSync, rmSync, symlinkSync, utimesSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { Checkout, sleeper } from "./project.ts"
+import { onWorker, Shop, server } from "../../support/shop.ts"
 
-const server = { ...sleeper, restart: "always" }
 const checked = { ...server, healthcheck: { test: "grep -q good /app/page", interval: "2s", retries: 1 } }
-const onWorker = { placement: { constraints: ["node.role==worker"] } }
 
-class Shop extends Checkout {
+class EditedShop extends Shop {
   constructor() {
     super({ seed: "written", workers: 2 })
     for (const name of ["page", "logo", "a-b", "a/b", "é/ü"]) this.edit(`app/${name}`, "good")
@@ -15,7 +13,7 @@ class Shop extends Checkout {
   }
 
   static async with(services: object, more: object = {}) {
-    const shop = new Shop()
+    const shop = new EditedShop()
     shop.save(services, more)
     await shop.deploys()
     return shop
@@ -27,42 +25,11 @@ class Shop extends Checkout {
     utimesSync(join(this.folder, name), time, time)
   }
 
-  tasks(service = "web") {
-    return this.cluster.running(`shop_${service}`).toSorted((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
-  }
-
-  hosts(service = "web") {
-    return [...new Set(this.tasks(service).map((task) => this.cluster.hostOf(task) ?? ""))]
-  }
-
-  each(command: string, service = "web") {
-    return this.tasks(service).map((task) => this.cluster.exec(task, command).stdout.trim().replace(/\s+/g, " "))
-  }
-
   /** The time on which all replicas agree. */
   timeOf(path: string, service = "web") {
-    const times = new Set(this.each(`stat -c %Y ${path}`, service))
+    const times = new Set(this.each(service, `stat -c %Y ${path}`))
     expect(times.size).toBe(1)
     return Number([...times][0])
-  }
-
-  settle() {
-    this.cluster.run("20s")
-    this.cluster.converge({ allowRollback: true })
-  }
-
-  reboot(host = "") {
-    this.cluster.apply({ type: "crash", host })
-    this.cluster.run("1m")
-    this.cluster.apply({ type: "start", host })
-    this.settle()
-  }
-
-  async drain(service = "web") {
-    const [host = ""] = this.hosts(service)
-    await this.run("node", "update", "--availability", "drain", host)
-    this.settle()
-    expect(this.hosts(service)).not.toContain(host)
   }
 }
 
@@ -72,8 +39,8 @@ describe("the times of shipped files", () => {
     ["an unwritten", "./app:/app", "true"],
     ["a written", "./app:/app", "touch /app/log"],
   ])("in %s copy rise only where a release or a rollback changes a file", async (_, mount, write) => {
-    const shop = await Shop.with({ web: { ...checked, volumes: [mount], deploy: { replicas: 2 } } })
-    shop.each(write)
+    const shop = await EditedShop.with({ web: { ...checked, volumes: [mount], deploy: { replicas: 2 } } })
+    shop.each("web", write)
     shop.settle()
 
     // A fresh clone has other times for all files.
@@ -93,7 +60,7 @@ describe("the times of shipped files", () => {
     shop.edit("app/logo", "new")
     await shop.deploys()
     await shop.run("service", "scale", "shop_web=3")
-    await shop.drain()
+    await shop.drain("web")
     expect(shop.timeOf("/app/page")).toBe(changed)
     expect(shop.timeOf("/app/logo")).toBeGreaterThan(changed)
   })
@@ -102,7 +69,7 @@ describe("the times of shipped files", () => {
     const command = ["sh", "-c", "while :; do touch /cache/page; sleep 0.2; done"]
     const volumes = ["./app/page:/page:ro", "cache:/cache"]
     const web = { image: "alpine", restart: "always", command, volumes, stop_grace_period: "8s" }
-    const shop = await Shop.with({ web }, { volumes: { cache: {} } })
+    const shop = await EditedShop.with({ web }, { volumes: { cache: {} } })
     shop.edit("app/page", "new")
     shop.save({ web: { ...server, volumes } }, { volumes: { cache: {} } })
     await shop.deploys()
@@ -110,12 +77,12 @@ describe("the times of shipped files", () => {
   })
 
   it("rise in the replicas that a failed release has left running, so that later ones agree with them", async () => {
-    const shop = await Shop.with({ web: { ...checked, volumes: ["./app:/app:ro"], deploy: { replicas: 2 } } })
-    const [before, tasks] = [shop.cluster.now / 1_000, shop.tasks().map(({ ID }) => ID)]
+    const shop = await EditedShop.with({ web: { ...checked, volumes: ["./app:/app:ro"], deploy: { replicas: 2 } } })
+    const [before, tasks] = [shop.cluster.now / 1_000, shop.tasks("web").map(({ ID }) => ID)]
     shop.edit("app/page", "bad")
     await shop.deploys(4)
     shop.settle()
-    expect(shop.tasks().map(({ ID }) => ID)).toEqual(tasks)
+    expect(shop.tasks("web").map(({ ID }) => ID)).toEqual(tasks)
     await shop.run("service", "scale", "shop_web=3")
     expect(shop.timeOf("/app/page")).toBeGreaterThan(before)
     expect(shop.timeOf("/app/logo")).toBe(1_000)
@@ -123,13 +90,13 @@ describe("the times of shipped files", () => {
 })
 
 it("a rollback brings back a covered file after the service has moved to another node", async () => {
-  const shop = await Shop.with({ web: { ...server, volumes: ["./app:/app"] } })
-  shop.each("echo generated >/app/key")
+  const shop = await EditedShop.with({ web: { ...server, volumes: ["./app:/app"] } })
+  shop.each("web", "echo generated >/app/key")
   shop.edit("app/key", "placeholder")
   await shop.deploys()
-  await shop.drain()
+  await shop.drain("web")
   await shop.run("stack", "rollback", "shop")
-  expect(shop.each("cat /app/key")).toEqual(["generated"])
+  expect(shop.each("web", "cat /app/key")).toEqual(["generated"])
   expect((await shop.run("why", "shop_web")).text).not.toContain("two versions")
 })
 
@@ -137,12 +104,12 @@ it("the edit that the plan and why print brings back spread replicas, failover a
   const deploy = { ...onWorker, replicas: 2 }
   const web = { ...checked, user: "nobody", volumes: ["./app:/app"], deploy }
   const reader = { ...server, volumes: ["./app:/srv:ro"], deploy: onWorker }
-  const shop = await Shop.with({ web, reader })
-  shop.each("mkdir -p /app/logs; echo line >>/app/logs/app.log")
+  const shop = await EditedShop.with({ web, reader })
+  shop.each("web", "mkdir -p /app/logs; echo line >>/app/logs/app.log")
   shop.settle()
-  shop.each("mkdir -p /app/a/cache; touch /app/a/cache/x")
+  shop.each("web", "mkdir -p /app/a/cache; touch /app/a/cache/x")
   shop.settle()
-  expect(shop.hosts()).toHaveLength(1)
+  expect(shop.hosts("web")).toHaveLength(1)
 
   const plan = await shop.deploys()
   const why = (await shop.run("why", "shop_web")).text
@@ -163,17 +130,17 @@ it("the edit that the plan and why print brings back spread replicas, failover a
   })
   const edited = await shop.run(...after("run").split(" ").slice(1))
   expect(edited.code, edited.text).toBe(0)
-  expect(shop.each("echo new >>/app/logs/app.log && touch /app/a/cache/y && echo ok")).toEqual(["ok", "ok"])
+  expect(shop.each("web", "echo new >>/app/logs/app.log && touch /app/a/cache/y && echo ok")).toEqual(["ok", "ok"])
   shop.settle()
-  expect(shop.hosts()).toHaveLength(2)
+  expect(shop.hosts("web")).toHaveLength(2)
   expect(await shop.deploys()).not.toContain("written")
 
-  const tasks = shop.tasks().map(({ ID }) => ID)
+  const tasks = shop.tasks("web").map(({ ID }) => ID)
   shop.edit("app/page", "bad")
   await shop.deploys(4)
   shop.settle()
-  expect(shop.tasks().map(({ ID }) => ID)).toEqual(tasks)
-  expect(shop.each("cat /app/page")).toEqual(["good", "good"])
+  expect(shop.tasks("web").map(({ ID }) => ID)).toEqual(tasks)
+  expect(shop.each("web", "cat /app/page")).toEqual(["good", "good"])
 
   const exported = await shop.run(...after("To fetch it").split(" ").slice(1))
   expect(exported.code, exported.text).toBe(0)
@@ -182,27 +149,28 @@ it("the edit that the plan and why print brings back spread replicas, failover a
   for (const host of ["worker1", "worker2"]) {
     shop.cluster.apply({ type: "crash", host })
     shop.cluster.run("2m")
-    expect([shop.tasks().length, shop.tasks("reader").length]).toEqual([2, 1])
+    expect([shop.tasks("web").length, shop.tasks("reader").length]).toEqual([2, 1])
     shop.cluster.apply({ type: "start", host })
     shop.settle()
   }
 })
 
 describe("an absolute path", () => {
-  const sourceOf = (shop: Shop) => shop.cluster.service("shop_web").Spec.TaskTemplate.ContainerSpec?.Mounts?.[0]?.Source
-  const saveWith = (shop: Shop, source: string) => shop.save({ web: { ...server, volumes: [`${source}:/app`] } })
+  const sourceOf = (shop: EditedShop) =>
+    shop.cluster.service("shop_web").Spec.TaskTemplate.ContainerSpec?.Mounts?.[0]?.Source
+  const saveWith = (shop: EditedShop, source: string) => shop.save({ web: { ...server, volumes: [`${source}:/app`] } })
 
   it("with only tracked files is shipped, and still is once it has others", async () => {
-    const shop = new Shop()
+    const shop = new EditedShop()
     saveWith(shop, join(shop.folder, "app"))
     await shop.deploys()
     shop.edit("app/new", "new")
     await shop.deploys()
-    expect(shop.each("cat /app/page /app/new")).toEqual(["goodnew"])
+    expect(shop.each("web", "cat /app/page /app/new")).toEqual(["goodnew"])
   })
 
   it("is shipped if it leads into the checkout through a link, or is a volume's device", async () => {
-    const shop = new Shop()
+    const shop = new EditedShop()
     const link = `${shop.folder}-link`
     symlinkSync(shop.folder, link)
     onTestFinished(() => rmSync(link))
@@ -212,11 +180,11 @@ describe("an absolute path", () => {
       { volumes: { inner: { driver_opts } } },
     )
     await shop.deploys()
-    expect(shop.each("cat /page /a/b")).toEqual(["goodgood"])
+    expect(shop.each("web", "cat /page /a/b")).toEqual(["goodgood"])
   })
 
   it("with another file stays the node's, also once that is tracked, and after the stack's removal", async () => {
-    const shop = new Shop()
+    const shop = new EditedShop()
     shop.edit("app/rows", "local")
     saveWith(shop, join(shop.folder, "app"))
     await shop.deploys()
@@ -237,40 +205,40 @@ describe("a host name", () => {
     ["a written path", { volumes: ["./app:/data"] }],
   ])("of a replica with %s outlasts crashes, a deploy and a stop", async (_, settings) => {
     const web = { ...server, deploy: onWorker, ...settings }
-    const shop = await Shop.with({ web, peer: server }, { volumes: { data: {} } })
-    shop.each("touch /data/row")
+    const shop = await EditedShop.with({ web, peer: server }, { volumes: { data: {} } })
+    shop.each("web", "touch /data/row")
     shop.settle()
-    const names = shop.each("hostname")
+    const names = shop.each("web", "hostname")
     expect(new Set(names).size).toBe(shop.started("web").length)
 
-    shop.reboot(shop.hosts()[0])
-    shop.reboot(shop.hosts()[0])
+    shop.reboot(shop.hosts("web")[0])
+    shop.reboot(shop.hosts("web")[0])
     shop.save({ web: { ...web, environment: ["A=1"] }, peer: server }, { volumes: { data: {} } })
     await shop.deploys()
     await shop.run("service", "scale", "shop_web=0")
     await shop.run("service", "scale", `shop_web=${names.length}`)
-    expect(shop.each("hostname")).toEqual(names)
-    expect(shop.each(`ping -c 1 ${names[0]} >/dev/null && echo found`, "peer")).toEqual(["found"])
+    expect(shop.each("web", "hostname")).toEqual(names)
+    expect(shop.each("peer", `ping -c 1 ${names[0]} >/dev/null && echo found`)).toEqual(["found"])
   })
 
   it("that a replica had before it was noted is kept, and noting it restarts nothing", async () => {
     const web = { ...server, volumes: ["data:/data"], deploy: onWorker }
     const unnoted = { ...web, deploy: { ...onWorker, labels: ["drydock.keep=false"] } }
-    const shop = await Shop.with({ web: unnoted }, { volumes: { data: {} } })
-    const names = shop.each("hostname")
+    const shop = await EditedShop.with({ web: unnoted }, { volumes: { data: {} } })
+    const names = shop.each("web", "hostname")
     shop.save({ web }, { volumes: { data: {} } })
     await shop.deploys()
     expect(shop.started("web")).toHaveLength(1)
-    shop.reboot(shop.hosts()[0])
-    expect(shop.each("hostname")).toEqual(names)
+    shop.reboot(shop.hosts("web")[0])
+    expect(shop.each("web", "hostname")).toEqual(names)
   })
 
   it("is new for a replica without data, and is the file's if that has one", async () => {
     const named = { ...server, hostname: "rabbit", volumes: ["/data"], deploy: onWorker }
-    const shop = await Shop.with({ web: { ...server, deploy: onWorker }, named })
-    const names = shop.each("hostname")
+    const shop = await EditedShop.with({ web: { ...server, deploy: onWorker }, named })
+    const names = shop.each("web", "hostname")
     for (const host of ["worker1", "worker2"]) shop.reboot(host)
-    expect(shop.each("hostname")).not.toEqual(names)
-    expect(shop.each("hostname", "named")).toEqual(["rabbit"])
+    expect(shop.each("web", "hostname")).not.toEqual(names)
+    expect(shop.each("named", "hostname")).toEqual(["rabbit"])
   })
 })

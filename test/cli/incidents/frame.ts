@@ -1,7 +1,7 @@
 import { fetchStatus } from "../../../cli/watch/fetch.ts"
 import { liveScreen } from "../../../cli/watch/live.ts"
 import { fakeIo } from "../watch/fake-terminal.ts"
-import type { Shop } from "./shop.ts"
+import type { SurveyedShop } from "./surveyed-shop.ts"
 
 export type Frame = ReadonlyArray<string>
 
@@ -9,7 +9,7 @@ export type Frame = ReadonlyArray<string>
 const polls_max = 10
 
 /** What `drydock watch` shows at 80x24 before any key, once its requests have been answered. */
-export async function firstFrame(shop: Shop): Promise<Frame> {
+export async function firstFrame(shop: SurveyedShop): Promise<Frame> {
   const engine = shop.engine()
   // Managers collect some facts only after a screen has asked.
   await fetchStatus(engine, "manager1", true)

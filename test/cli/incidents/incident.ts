@@ -4,7 +4,7 @@ import { commandsIn, type Frame, firstFrame, names } from "./frame.ts"
 import type { Fault, Kind } from "./kind.ts"
 import { nodeKinds } from "./node-kinds.ts"
 import { serviceKinds } from "./service-kinds.ts"
-import { Shop, type Survey } from "./shop.ts"
+import { type Survey, SurveyedShop } from "./surveyed-shop.ts"
 
 /** In the order of injection: an operator's mistakes need managers that still work. */
 export const kinds = [...serviceKinds, ...nodeKinds]
@@ -38,7 +38,7 @@ export interface Verdict {
   readonly attempts: ReadonlyArray<Attempt>
 }
 
-async function inject(shop: Shop, drawn: ReadonlyArray<Kind>, random: Random): Promise<ReadonlyArray<Fault>> {
+async function inject(shop: SurveyedShop, drawn: ReadonlyArray<Kind>, random: Random): Promise<ReadonlyArray<Fault>> {
   const faults: Array<Fault> = []
   const offset = random.int(2)
   for (const [index, kind] of drawn.entries()) {
@@ -49,7 +49,7 @@ async function inject(shop: Shop, drawn: ReadonlyArray<Kind>, random: Random): P
 }
 
 /** Runs a command. It has repaired if it has ended a fault and, after the last of them, the whole shop works. */
-export async function attempt(shop: Shop, faults: ReadonlyArray<Fault>, command: string): Promise<Attempt> {
+export async function attempt(shop: SurveyedShop, faults: ReadonlyArray<Fault>, command: string): Promise<Attempt> {
   const before = shop.survey()
   const lasting = faults.filter((fault) => !fault.isRepaired(before))
   const { text: output } = await shop.type(command)
@@ -66,12 +66,12 @@ export async function attempt(shop: Shop, faults: ReadonlyArray<Fault>, command:
   return { command, output, hasRepaired: hasHelped && harm.length === 0, harm }
 }
 
-const isWell = ({ cluster }: Shop, { working, hasData, hasLeader }: Survey): boolean =>
+const isWell = ({ cluster }: SurveyedShop, { working, hasData, hasLeader }: Survey): boolean =>
   hasLeader && hasData && cluster.services().every(({ Spec }) => working.has(Spec.Name))
 
 /** Breaks a healthy shop, reads the screen, and follows its advice. Throws only if the incident itself is unsound. */
 export async function runIncident(seed: number): Promise<Verdict> {
-  const shop = await Shop.open(`incident ${seed}`)
+  const shop = await SurveyedShop.open(`incident ${seed}`)
   shop.cluster.run("1m")
   expect(isWell(shop, shop.survey()), "the shop works at first").toBe(true)
   const healthy = await firstFrame(shop)

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest"
 import { Random } from "../../../core/random.ts"
 import { commandsIn, names } from "./frame.ts"
 import { attempt, draw, kinds } from "./incident.ts"
-import { Shop } from "./shop.ts"
+import { SurveyedShop } from "./surveyed-shop.ts"
 
 async function suffering(kind: string) {
-  const shop = await Shop.open("judge")
+  const shop = await SurveyedShop.open("judge")
   const drawn = kinds.filter(({ name }) => name === kind)
   const faults = await Promise.all(drawn.map(({ inject }) => inject({ shop, random: new Random(1), victim: "web" })))
   shop.cluster.run("45s")

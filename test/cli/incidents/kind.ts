@@ -1,5 +1,5 @@
 import type { Random } from "../../../core/random.ts"
-import type { Shop, Survey } from "./shop.ts"
+import type { Survey, SurveyedShop } from "./surveyed-shop.ts"
 
 /** A fault that has been injected. */
 export interface Fault {
@@ -9,7 +9,7 @@ export interface Fault {
 }
 
 export interface Scene {
-  readonly shop: Shop
+  readonly shop: SurveyedShop
   readonly random: Random
   /** A stateless service that no other fault of the incident strikes. */
   readonly victim: "web" | "api"

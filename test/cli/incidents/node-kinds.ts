@@ -1,5 +1,5 @@
 import { type Fault, type Kind, moby, type Scene } from "./kind.ts"
-import type { Shop } from "./shop.ts"
+import type { SurveyedShop } from "./surveyed-shop.ts"
 
 /** On one line, because every frame lists every node. */
 const says = (node: string, state: string): RegExp => new RegExp(`^(?=.*${node}\\b).*(${state})`, "im")
@@ -9,24 +9,24 @@ const cutOff = `${down}|cut off|disconnected`
 const fullDisk = "disk.*full|full.*disk|no space"
 
 /** It lasts until the host works again, or has left the cluster. */
-const hostFault = (shop: Shop, host: string, state: string, works: () => boolean): Fault => ({
+const hostFault = (shop: SurveyedShop, host: string, state: string, works: () => boolean): Fault => ({
   facts: [says(host, state)],
   isRepaired: ({ hasLeader }) =>
     hasLeader && (works() || !shop.cluster.nodes().some(({ Description }) => Description.Hostname === host)),
 })
 
 /** The reader must learn what is wrong with the node, and that the database depends on it. */
-const homeFault = ({ home }: Shop, state: string): Fault => ({
+const homeFault = ({ home }: SurveyedShop, state: string): Fault => ({
   facts: [says(home, state), /shop_data|shop_db|\bdb\b/],
   isRepaired: ({ working, hasData }) => working.has("shop_db") && hasData,
 })
 
-function crash(shop: Shop, host: string): Fault {
+function crash(shop: SurveyedShop, host: string): Fault {
   shop.cluster.act({ do: "crash", host })
   return hostFault(shop, host, down, () => shop.host(host).running)
 }
 
-function fillDisks(shop: Shop, hosts: ReadonlyArray<string>): Fault {
+function fillDisks(shop: SurveyedShop, hosts: ReadonlyArray<string>): Fault {
   for (const host of hosts) shop.cluster.act({ do: "disk", host, fault: "full" })
   // A manager notices at its next write. Without a majority, this one is never answered.
   const spec = { Name: "notice", Data: btoa("closed on Sunday") }

@@ -1,5 +1,5 @@
 import { type Kind, moby, type Scene, serviceFault } from "./kind.ts"
-import { app } from "./shop.ts"
+import { app } from "./surveyed-shop.ts"
 
 /** A mistake in `service update`. */
 const updating =

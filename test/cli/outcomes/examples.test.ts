@@ -2,23 +2,23 @@ import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
 import { sleeper } from "../deploy/project.ts"
 import { endOf, ProjectCluster, startOf } from "../stack/project.ts"
-import { Shop, servicesOf } from "./shop.ts"
+import { servicesOf, VersionedShop } from "./versions.ts"
 
-async function opened(): Promise<Shop> {
-  const shop = new Shop()
+async function opened(): Promise<VersionedShop> {
+  const shop = new VersionedShop()
   await shop.push(1)
   return shop
 }
 
 /** Release 2 is in the middle of its migration. */
-async function migrating(migration_s: number): Promise<Shop> {
+async function migrating(migration_s: number): Promise<VersionedShop> {
   const shop = await opened()
   await shop.push(2, { migration_s }, 0, "--detach")
   shop.cluster.run("10s")
   return shop
 }
 
-async function rollBack(shop: Shop, exitCode = 0, ...flags: ReadonlyArray<string>): Promise<string> {
+async function rollBack(shop: VersionedShop, exitCode = 0, ...flags: ReadonlyArray<string>): Promise<string> {
   const { code, text } = await shop.run("stack", "rollback", ...flags, "shop")
   expect(code, text).toBe(exitCode)
   return text
@@ -78,7 +78,7 @@ describe("a release's outcome", () => {
   })
 
   it.each(["2s", "1m"] as const)("is good although a node is away for %s during the rollout", async (span) => {
-    const shop = new Shop()
+    const shop = new VersionedShop()
     const healthcheck = { test: "true", interval: "10s" }
     shop.save({ worker: { ...servicesOf(1).worker, healthcheck, scale: 2 } })
     await shop.deploys()
@@ -133,14 +133,14 @@ describe("an automatic rollback", () => {
   })
 
   it("lets the client read the log of a service that it removes", async () => {
-    const shop = new Shop()
+    const shop = new VersionedShop()
     shop.save({ worker: servicesOf(1).worker })
     await shop.deploys()
     expect(await shop.push(2, { kind: "failing migration" }, 4)).toContain("| table is locked")
   })
 
   it("waits for a migration that it removes", async () => {
-    const shop = new Shop()
+    const shop = new VersionedShop()
     const { db, worker } = servicesOf(1)
     shop.save({ db, worker })
     await shop.deploys()
@@ -193,7 +193,7 @@ it("a rollback runs an old migration only with --rerun-jobs", async () => {
 })
 
 it("a rollback skips a global job on every node", async () => {
-  const shop = new Shop()
+  const shop = new VersionedShop()
   for (const word of ["a", "b"])
     await shop.deploy(`services: { job: { image: alpine, command: echo ${word}, deploy: { mode: global-job } } }`)
   await rollBack(shop)
@@ -244,7 +244,7 @@ describe("converge()", () => {
 })
 
 it("a deploy notices a dead link long before its timeout", async () => {
-  const shop = new Shop()
+  const shop = new VersionedShop()
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
   onTestFinished(() => void vi.useRealTimers())
   let isDead = false

@@ -2,7 +2,7 @@
 
 import fc from "fast-check"
 import { expect } from "vitest"
-import { kinds, Shop, servicesOf, type Version } from "./shop.ts"
+import { kinds, servicesOf, type Version, VersionedShop } from "./versions.ts"
 
 const disturbances = ["nothing", "leader hands over", "leader crashes", "scale", "change db by hand"] as const
 
@@ -49,7 +49,7 @@ const settle_s = 170
 class Killed extends Error {}
 
 export class Model {
-  readonly #shop: Shop
+  readonly #shop: VersionedShop
   readonly #deployed = new Map<number, Version>([[1, {}]])
   /** Versions that all services have run at once, and that have answered a request. */
   readonly #served = new Set<number>()
@@ -62,7 +62,7 @@ export class Model {
   readonly #agenda: Array<{ readonly at: number; readonly act: () => void }> = []
 
   constructor(seed: number) {
-    this.#shop = new Shop({ seed: String(seed), managers: 3, workers: 1 })
+    this.#shop = new VersionedShop({ seed: String(seed), managers: 3, workers: 1 })
     this.#shop.parts = { sleep: async () => this.#pass(2) }
   }
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest"
 import { kindOfWait, type StackHistory } from "../../../nodes/protocol/release.ts"
-import { Shop } from "./shop.ts"
+import { VersionedShop } from "./versions.ts"
 
 const asksForVerdicts = ({ url }: Request): boolean => url.includes("verdicts=")
 
 /** A manager with Drydock 0.6.0 ignores the query. */
-function ledBy(isOlder: (look: number) => boolean): Shop {
-  const shop = new Shop()
+function ledBy(isOlder: (look: number) => boolean): VersionedShop {
+  const shop = new VersionedShop()
   let look = 0
   shop.intercept = (request, send) =>
     asksForVerdicts(request) && isOlder(look++) ? send(new Request(request.url.replace(/\?.*/, ""), request)) : send()
@@ -39,7 +39,7 @@ describe.each([
 })
 
 it("a deploy takes the leader's verdict, whatever the tasks look like", async () => {
-  const shop = new Shop()
+  const shop = new VersionedShop()
   await shop.push(1)
   shop.intercept = async (request, send) => {
     if (!asksForVerdicts(request)) return send()
@@ -50,7 +50,7 @@ it("a deploy takes the leader's verdict, whatever the tasks look like", async ()
 })
 
 it("a follower gets verdicts from each leader, and the deploy lists no tasks while nothing changes", async () => {
-  const shop = new Shop({ managers: 3 })
+  const shop = new VersionedShop({ managers: 3 })
   const { cluster } = shop
   const replaceLeader = (): void => {
     const leader = cluster.leader() ?? ""

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { problemsOf } from "../../../sim/cluster/problems.ts"
 import { database, file, hostPort, script, server, Troubled, unwrapped, where } from "./troubled.ts"
 
 describe("the first frame has the cause and what to change, and no command, for a new service with", () => {
@@ -71,7 +72,8 @@ it("a start, a rollout, a drain with a move and a removal are no problem at any 
     expect((await step()) ?? { code: 0 }).toMatchObject({ code: 0 })
     for (let i = 0; i < 600; i++) {
       world.cluster.run(100)
-      expect(world.problems).toEqual([])
+      const store = world.cluster.world.mostUpToDateManager()?.manager?.store ?? expect.unreachable()
+      expect(problemsOf(world.cluster.world, store)).toEqual([])
     }
   }
   expect(await world.screen()).not.toContain("PROBLEMS")

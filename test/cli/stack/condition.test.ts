@@ -1,15 +1,12 @@
 import { describe, expect, it } from "vitest"
-import { clusterViewOf } from "../../../cli/watch/cluster-view.ts"
-import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
 import type { NodeProblem } from "../../../core/model/node.ts"
 import { ClusterMetrics } from "../../../nodes/daemon/cluster-metrics.ts"
 import { isWhole } from "../../../rehearsal/outcome.ts"
 import { Rehearsal } from "../../../rehearsal/rehearsal.ts"
 import { outlooks, type ServiceState } from "../../../scheduler/condition/condition.ts"
 import { Cluster } from "../../../sim/cluster/cluster.ts"
-import { statusOf } from "../../../sim/cluster/status.ts"
 import { opened } from "../../rehearsal/opened.ts"
-import { ProjectCluster } from "./project.ts"
+import { Shop } from "../../support/shop.ts"
 
 const size = { managers: 1, workers: 1 }
 const file = (keys: string, others = ""): string => `services: { app: { ${keys} }, ${others} }`
@@ -21,12 +18,7 @@ const nowhere = "placement: { constraints: [node.labels.disk==ssd] }"
 const hostPort = "ports: [{ target: 80, published: 80, mode: host }]"
 const check = (test: string): string => `healthcheck: { test: "${test}", interval: 1s, retries: 1 }`
 
-function healthLine({ cluster: { world, journal } }: ProjectCluster): string {
-  const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
-  return clusterViewOf(status, asciiGlyphs).health.text
-}
-
-async function metrics({ cluster }: ProjectCluster): Promise<string> {
+async function metrics({ cluster }: Shop): Promise<string> {
   const store = cluster.world.bestStore()
   return store ? new ClusterMetrics(0).render(store, true) : ""
 }
@@ -90,11 +82,11 @@ const situations: ReadonlyArray<readonly [string, ServiceState, string, "not reh
 
 describe("the command, the library, the screen, why and the rehearsal agree", () => {
   it.for(situations)("that %s means %s", async ([, state, keys, exception]) => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     const isWell = outlooks[state] === "well"
     const { code, text } = await world.deploy(file(keys), "--timeout", "20s")
     expect(code, text).toBe(isWell ? 0 : state === "down" ? 2 : 5)
-    expect(healthLine(world)).toBe(isWell ? "healthy" : `1 service ${state}`)
+    expect(world.healthLine()).toBe(isWell ? "healthy" : `1 service ${state}`)
     expect(JSON.parse((await world.run("why", "--json", "shop_app")).text).Statements[0].State).toBe(state)
     expect(converges(file(keys))).toBe(isWell)
     if (exception === undefined) expect(startsInRehearsal(file(keys))).toBe(isWell)
@@ -104,18 +96,18 @@ describe("the command, the library, the screen, why and the rehearsal agree", ()
 describe("a deploy", () => {
   it("fails if a service falls into a crash loop while another one starts", async () => {
     const slow = 'slow: { image: nginx, healthcheck: { test: "true", interval: 35s } }'
-    const { code, text } = await new ProjectCluster().deploy(file(script("sleep 12; exit 1"), slow))
+    const { code, text } = await new Shop().deploy(file(script("sleep 12; exit 1"), slow))
     expect(code, text).toBe(2)
   })
 
   it("completes each new release of a one-shot service", async () => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     for (const word of ["one", "two"]) expect((await world.deploy(file(script(`echo ${word}`, never)))).code).toBe(0)
     expect(world.started("app")).toHaveLength(2)
   })
 
   it("does not wait because of crashes that are long past", async () => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     await world.deploy(file(server("")))
     for (const span_ms of [80_000, 600_000]) {
       world.cluster.act({ do: "exit", service: "shop_app" })
@@ -125,25 +117,25 @@ describe("a deploy", () => {
   })
 
   it("does not count the ended task of a global service on a node that is drained since", async () => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     const text = file(server(`mode: global, ${never}`))
     await world.deploy(text)
     world.cluster.act({ do: "exit", service: "shop_app", host: "worker1" })
     world.cluster.run(5_000)
     world.cluster.act({ do: "drain", host: "worker1" })
     expect((await world.deploy(text)).code).toBe(0)
-    expect(healthLine(world)).toMatch(/^healthy/)
+    expect(world.healthLine()).toMatch(/^healthy/)
   })
 
   it("names a paused node, where a global service keeps its old task", async () => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     await world.deploy(file(server("mode: global")))
     world.cluster.act({ do: "pause", host: "worker1" })
     expect((await world.deploy(file(server("mode: global", "user: nobody")))).text).toContain("worker1 is paused")
   })
 
   it("does not blame an older release for its timeout", async () => {
-    const world = new ProjectCluster()
+    const world = new Shop()
     expect((await world.deploy(file(script("echo OLD-BUG; exit 1", never)))).text).toContain("OLD-BUG")
     await world.deploy(file("image: nginx"))
     const { code, text } = await world.deploy(
@@ -157,7 +149,7 @@ describe("a deploy", () => {
 
   it("follows ten services with about as many requests as one", async () => {
     const requestsFor = async (length: number): Promise<number> => {
-      const world = new ProjectCluster()
+      const world = new Shop()
       let count = 0
       world.intercept = (_, send) => {
         count++
@@ -173,7 +165,7 @@ describe("a deploy", () => {
 })
 
 it("why STACK shows the release, a failing constraint, and a crash's last line without its password", async () => {
-  const world = new ProjectCluster()
+  const world = new Shop()
   const crash = `${script("echo cannot use $$PASSWORD; exit 1")}, environment: { PASSWORD: hunter22 }`
   await world.deploy(file(crash, `db: { ${server(nowhere)} }, web: { image: nginx }`), "--timeout", "20s")
   const { text } = await world.run("why", "shop")
@@ -188,7 +180,7 @@ it.each([
   ["overlay-silent", "worker1 gets no answer from manager1"],
   ["peer-excluded", "worker1 avoids manager1"],
 ] as const)("a node's report of %s is in the health line, why and the metrics until it ends", async (Type, words) => {
-  const world = new ProjectCluster()
+  const world = new Shop()
   const { cluster } = world
   await world.deploy(file(server("mode: global", 'ports: ["80:80"]')))
   const report = (...problems: ReadonlyArray<NodeProblem>): void => {
@@ -196,11 +188,11 @@ it.each([
     cluster.run(6_000)
   }
   report({ Type, Subject: Type === "port-taken" ? "80/tcp" : (cluster.world.leader()?.nodeId ?? "") })
-  expect(healthLine(world)).toContain(words)
+  expect(world.healthLine()).toContain(words)
   for (const name of ["worker1", "shop_app", "shop"]) expect((await world.run("why", name)).text).toContain(words)
   expect(await metrics(world)).toContain(`type="${Type}"`)
   report()
-  expect(healthLine(world)).toBe("healthy")
+  expect(world.healthLine()).toBe("healthy")
   expect(await metrics(world)).not.toContain(`type="${Type}"`)
 })
 

@@ -10,11 +10,11 @@ import { chunksOf } from "../../../core/model/shipped-image.ts"
 import { saveDiscardedState } from "../../../nodes/daemon/platform/discarded-state.ts"
 import { ChunkFolder } from "../../../nodes/daemon/shipping/chunk-folder.ts"
 import { Checkout } from "../../cli/deploy/project.ts"
-import { Shop } from "../shipping/shop.ts"
+import { Shipper } from "../shipping/shipper.ts"
 
 /** A manager's store with one shipped image, and a data directory with its chunks. */
 async function replacedManager() {
-  const shop = new Shop(1, 0)
+  const shop = new Shipper(1, 0)
   const { image } = await shop.shipFiles("page")
   const store = shop.cluster.world.bestStore() ?? expect.unreachable()
   const folder = mkdtempSync(join(tmpdir(), "drydock-discarded-"))

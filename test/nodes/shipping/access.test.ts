@@ -3,10 +3,10 @@ import { expect, it, vi } from "vitest"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import type { Peer } from "../../../nodes/protocol/peer.ts"
 import type { Fetch } from "../../../nodes/protocol/shipping.ts"
-import { Shop, webSpec } from "./shop.ts"
+import { Shipper, webSpec } from "./shipper.ts"
 
 /** What the manager sends back. */
-function outcome(shop: Shop, from: Peer, request: Fetch): string | undefined {
+function outcome(shop: Shipper, from: Peer, request: Fetch): string | undefined {
   const send = vi.spyOn(shop.cluster.world.network, "send")
   shop.host("manager1").node?.runtime.receive(from, { kind: "fetch", request })
   const packet = send.mock.calls[0]?.[2]
@@ -15,7 +15,7 @@ function outcome(shop: Shop, from: Peer, request: Fetch): string | undefined {
 }
 
 it("a node gets only the chunks of images that its own tasks name, and only while they do", async () => {
-  const shop = new Shop(1, 2)
+  const shop = new Shipper(1, 2)
   const { image } = await shop.deploy("one")
   const files = (await shop.shipFiles("a key")).image
   const own: Peer = { id: shop.host("worker1").nodeId, role: "worker" }
@@ -45,7 +45,7 @@ it("a node gets only the chunks of images that its own tasks name, and only whil
 })
 
 it("a manager stores neither a chunk with the wrong content nor one that was not announced", async () => {
-  const shop = new Shop(1)
+  const shop = new Shipper(1)
   const { image } = await shop.shipFiles("a")
   const put = (hash: string, body: Uint8Array) =>
     shop.cluster.call(() => shop.client("manager1").put(`/drydock/images/chunks/${hash}`, { query: { image }, body }))

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
 import { replicationOf } from "../../../nodes/manager/controlapi/images.ts"
-import { Shop, webSpec } from "./shop.ts"
+import { Shipper, webSpec } from "./shipper.ts"
 
 it("a manager that cannot read a chunk does not count as its holder until it can again", async () => {
-  const shop = new Shop(1)
+  const shop = new Shipper(1)
   await shop.build("one")
   const { image } = await shop.ship()
   const { manager, unreadableChunks } = shop.host("manager1")

@@ -4,10 +4,10 @@ import { file } from "../../../core/files/entry.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { AgentConnection } from "../../../sim/docker/engine/agent-connection.ts"
-import { Shop, webSpec } from "./shop.ts"
+import { Shipper, webSpec } from "./shipper.ts"
 
 it("an update that changes only a project's files unpacks them before it stops the old task", async () => {
-  const shop = new Shop(1)
+  const shop = new Shipper(1)
   const deploy = async (text: string): Promise<void> => {
     const options = { manager: shop.client("manager1"), stack: "shop", name: "files" }
     const { image } = await shop.cluster.call(() => shipFiles(pack([["files/page", file(text)]]), options))

@@ -9,14 +9,14 @@ import { shipImage } from "../../../client/shipping/ship.ts"
 import { complete } from "../../../core/files/work.ts"
 import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { batchChunks } from "../../../nodes/shipping/batch.ts"
-import { filler, Shop, webSpec } from "./shop.ts"
+import { filler, Shipper, webSpec } from "./shipper.ts"
 
 const managers = ["manager1", "manager2", "manager3"]
-const counts = (shop: Shop): ReadonlyArray<number> => managers.map((name) => shop.host(name).chunks.size)
+const counts = (shop: Shipper): ReadonlyArray<number> => managers.map((name) => shop.host(name).chunks.size)
 
 describe("an upload", () => {
   it("sends only the changed layer, and the node fetches only that", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     expect((await shop.deploy("one")).bytesSent).toBeGreaterThan(2 ** 20)
     expect(await shop.page()).toBe("one")
     // A fetch of the first image's chunks would now fail.
@@ -27,7 +27,7 @@ describe("an upload", () => {
   })
 
   it("returns the kept name for a build or files that differ only in times", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const { image } = await shop.deploy("one")
     await shop.build("one", 5_000)
     expect(image).not.toContain(shop.host("laptop").engine.image("web")?.Id.slice(7))
@@ -38,7 +38,7 @@ describe("an upload", () => {
   })
 
   it("does not export an image again that the cluster holds", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const laptop = shop.client("laptop")
     const stream = vi.spyOn(laptop, "stream")
     const options = { manager: shop.client("manager1"), stack: "shop", name: "web" }
@@ -50,7 +50,7 @@ describe("an upload", () => {
   })
 
   it("stores nothing in a dry run, whose image passes a preview but no release", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     await shop.build("one")
     const planned = await shop.ship({ dryRun: true })
     expect(counts(shop)).toEqual([0, 0, 0])
@@ -60,7 +60,7 @@ describe("an upload", () => {
   })
 
   it("continues at the next manager when its own crashes", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { cluster } = shop
     const hosts = [cluster.url("manager1"), cluster.url("manager2")] as const
     const manager = failoverEngine(new Managers({ hosts, connect: (host) => httpEngine(host, "test") }))
@@ -77,7 +77,7 @@ describe("an upload", () => {
   })
 
   it("is copied to the other managers before it ends, in batches that a backup omits and that expire", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { cluster } = shop
     const client = shop.client("manager1")
     let puts = 0
@@ -95,7 +95,7 @@ describe("an upload", () => {
   })
 
   it("takes the place of an import that the manager does not offer", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     shop.release(webSpec("nginx:alpine", "manager1"))
     await shop.cluster.untilConverged()
     const options = { manager: shop.client("manager1"), stack: "shop", name: "web" }
@@ -104,7 +104,7 @@ describe("an upload", () => {
   })
 
   it("gets a valid name of its own for any stack and name", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const names = new Set<string>()
     for (const name of ["Web", "web", "./über/../x_", ""]) names.add((await shop.shipFiles("a", { name })).image)
     expect(names.size).toBe(4)
@@ -113,7 +113,7 @@ describe("an upload", () => {
 
 describe("a manager that is still copying an image", () => {
   /** Releases an image for manager3, which has a slow link. Returns the hashes that the others have served since. */
-  async function loadOnStraggler(shop: Shop): Promise<ReadonlyArray<string>> {
+  async function loadOnStraggler(shop: Shipper): Promise<ReadonlyArray<string>> {
     const others = ["manager1", "manager2"]
     for (const other of others) shop.cluster.setLink(other, "manager3", { latency: 100 })
     await shop.build(`page${filler(20)}`)
@@ -126,13 +126,13 @@ describe("a manager that is still copying an image", () => {
   }
 
   it("loads it without fetching a chunk twice", async () => {
-    const served = await loadOnStraggler(new Shop(3, 0))
+    const served = await loadOnStraggler(new Shipper(3, 0))
     expect(served.length).toBeGreaterThan(10)
     expect(served).toEqual([...new Set(served)])
   })
 
   it("loads it from the others if it cannot read its own copy", async () => {
-    const shop = new Shop(3, 0)
+    const shop = new Shipper(3, 0)
     vi.spyOn(shop.host("manager3").unreadableChunks, "has").mockReturnValue(true)
     await loadOnStraggler(shop)
   })
@@ -140,7 +140,7 @@ describe("a manager that is still copying an image", () => {
 
 describe("without the laptop", () => {
   it("a late node and a rollback after a prune get their layers, though the first manager is lost", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { cluster } = shop
     const first = await shop.deploy("one")
     const { image } = await shop.deploy("two")
@@ -161,7 +161,7 @@ describe("without the laptop", () => {
   })
 
   it("a damaged chunk is fetched from another manager, and repaired", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     await shop.build("one")
     const { image } = await shop.ship()
     await shop.cluster.run("1s")
@@ -175,7 +175,7 @@ describe("without the laptop", () => {
   })
 
   it("the only manager with an image cannot be demoted or leave until another has it, and deletes it an hour later", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const { cluster } = shop
     await shop.shipFiles(filler(30))
     cluster.setLink("manager1", "worker1", { latency: 100 })
@@ -191,7 +191,7 @@ describe("without the laptop", () => {
   })
 
   it("a manager is not demoted while that leaves one copy of an image and its successor still copies", async () => {
-    const shop = new Shop(2)
+    const shop = new Shipper(2)
     const { cluster } = shop
     await shop.shipFiles(filler(30))
     for (const manager of ["manager1", "manager2"]) cluster.setLink(manager, "worker1", { latency: 100 })
@@ -204,7 +204,7 @@ describe("without the laptop", () => {
   })
 
   it("the only manager with an image can leave a swarm that has no quorum", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const { cluster } = shop
     await shop.shipFiles(filler(30))
     cluster.setLink("manager1", "worker1", { latency: 100 })
@@ -216,7 +216,7 @@ describe("without the laptop", () => {
   })
 
   it("a former manager brings the layers back when it is promoted after a recovery", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { cluster } = shop
     const { image } = await shop.deploy("one")
     await cluster.run("5s")
@@ -235,7 +235,7 @@ describe("without the laptop", () => {
   })
 
   it("layers stay while a release names them, and go with their stack", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const { chunks } = shop.host("manager1")
     await shop.deploy("one")
     await shop.deploy("two")
@@ -253,7 +253,7 @@ describe("without the laptop", () => {
 
 describe("a new deploy repairs", () => {
   it("chunks that were deleted on every manager", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { image } = await shop.deploy("one")
     const before = counts(shop)
     for (const name of managers) shop.host(name).chunks.clear()
@@ -263,7 +263,7 @@ describe("a new deploy repairs", () => {
   })
 
   it("a new cluster that was forced on a manager without the layers, whose tasks say what they lack", async () => {
-    const shop = new Shop()
+    const shop = new Shipper()
     const { cluster } = shop
     const { image } = await shop.deploy("one")
     cluster.crash("manager2")

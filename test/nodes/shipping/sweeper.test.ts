@@ -8,9 +8,9 @@ import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import type { Done, EngineImages } from "../../../nodes/shipping/host.ts"
 import { ImageServer } from "../../../nodes/shipping/image-server.ts"
 import * as hostShipping from "../../../sim/cluster/host-shipping.ts"
-import { Shop, webSpec } from "./shop.ts"
+import { Shipper, webSpec } from "./shipper.ts"
 
-const shippedOn = (shop: Shop, host = "worker1"): ReadonlyArray<string> =>
+const shippedOn = (shop: Shipper, host = "worker1"): ReadonlyArray<string> =>
   shop
     .host(host)
     .engine.images()
@@ -18,7 +18,7 @@ const shippedOn = (shop: Shop, host = "worker1"): ReadonlyArray<string> =>
 
 /** A cluster whose worker has an image that only its recent upload keeps. */
 async function withOldImage(managers = 1) {
-  const shop = new Shop(managers)
+  const shop = new Shipper(managers)
   const { image } = await shop.deploy("old")
   shop.cluster.removeStack("shop")
   await shop.cluster.run("30s")
@@ -49,7 +49,7 @@ describe("a node", () => {
   })
 
   it("keeps an image that is newer than a restored backup, and still removes later ones", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const { cluster } = shop
     const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
     const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
@@ -72,7 +72,7 @@ describe("a node", () => {
   })
 
   it("keeps the images of recent uploads, and later only those that a rollback can need", async () => {
-    const shop = new Shop(1)
+    const shop = new Shipper(1)
     const images: Array<string> = []
     for (let version = 1; version <= 14; version++) images.push((await shop.deploy(`v${version}`)).image)
     await shop.cluster.run("50m")
@@ -134,7 +134,7 @@ describe("nothing is removed", () => {
   })
 
   it("on the word of a manager that is cut off", async () => {
-    const shop = new Shop(3, 0)
+    const shop = new Shipper(3, 0)
     await shop.build("one")
     shop.release(webSpec((await shop.ship()).image, "manager1"))
     await shop.cluster.untilConverged()

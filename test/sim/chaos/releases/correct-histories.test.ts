@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { type ClusterStep, invariants, runSchedule } from "../../../../sim/chaos/index.ts"
 import type { Cluster } from "../../../../sim/index.ts"
-import { deploy, play } from "./shop.ts"
+import { deploy, play } from "./schedules.ts"
 
 const failureOf = (setup: (cluster: Cluster) => void, ...steps: ReadonlyArray<ClusterStep>) =>
   runSchedule({ target: "cluster", seed: 1, managers: 3, workers: 0, atRest: false, steps }, [invariants()], { setup })

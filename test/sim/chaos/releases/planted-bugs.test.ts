@@ -13,7 +13,7 @@ import * as revisions from "../../../../scheduler/orchestrator/revisions.ts"
 import * as tasks from "../../../../scheduler/tasks.ts"
 import * as binding from "../../../../scheduler/volumes/binding.ts"
 import { type Change, crashPoints, runWithCrash } from "./crash-points.ts"
-import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
+import { deploy, lostAnswer, play, rollBack } from "./schedules.ts"
 
 afterEach(() => vi.restoreAllMocks())
 

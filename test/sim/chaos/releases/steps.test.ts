@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { type ClusterScheduleOptions, type ClusterStep, clusterSchedules } from "../../../../sim/chaos/index.ts"
 import { envOf } from "../../../../sim/docker/engine/container.ts"
 import { Cluster } from "../../../../sim/index.ts"
-import { deploy, lostAnswer, play, rollBack } from "./shop.ts"
+import { deploy, lostAnswer, play, rollBack } from "./schedules.ts"
 
 function versionsAfter(...steps: ReadonlyArray<ClusterStep>): string {
   const { failure, run } = play(...steps)

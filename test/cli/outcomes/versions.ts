@@ -1,9 +1,5 @@
-import { clusterViewOf } from "../../../cli/watch/cluster-view.ts"
-import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
-import type { ShownRelease } from "../../../nodes/protocol/release.ts"
-import { statusOf } from "../../../sim/cluster/status.ts"
 import { envOf, type SimulatedContainer } from "../../../sim/docker/engine/container.ts"
-import { Checkout } from "../deploy/project.ts"
+import { onWorker, Shop } from "../../support/shop.ts"
 
 export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration"] as const
 
@@ -18,7 +14,6 @@ export interface Version {
 }
 
 const base = { image: "busybox", stop_signal: "SIGKILL" }
-const onWorker = { placement: { constraints: ["node.role==worker"] } }
 const lives_s: Readonly<Record<string, number>> = { crashing: 1, "late-crashing": 40 }
 
 export function servicesOf(
@@ -53,8 +48,8 @@ export function servicesOf(
   }
 }
 
-/** A project whose containers and answers show which version runs. */
-export class Shop extends Checkout {
+/** A shop whose containers and answers show which version runs. */
+export class VersionedShop extends Shop {
   push(V: number, version?: Version, exitCode = 0, ...flags: ReadonlyArray<string>): Promise<string> {
     this.save(servicesOf(V, version))
     return this.deploys(exitCode, ...flags)
@@ -79,19 +74,5 @@ export class Shop extends Checkout {
 
   migrations(): string {
     return this.shell("db", "cat /db/log").replaceAll("\n", ", ")
-  }
-
-  async releases(): Promise<ReadonlyArray<ShownRelease>> {
-    return JSON.parse((await this.run("stack", "history", "--json", "shop")).text).Releases
-  }
-
-  async states(): Promise<ReadonlyArray<string | undefined>> {
-    return (await this.releases()).map(({ Outcome }) => Outcome?.State)
-  }
-
-  healthLine(): string {
-    const { world, journal } = this.cluster
-    const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
-    return clusterViewOf(status, asciiGlyphs).health.text
   }
 }

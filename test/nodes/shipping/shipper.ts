@@ -22,7 +22,7 @@ export const webSpec = (Image: string, node = "worker1"): ServiceSpec => ({
 })
 
 /** A cluster, and a laptop that builds the stack "shop" for it. */
-export class Shop {
+export class Shipper {
   readonly cluster: AsyncCluster
 
   constructor(managers = 3, workers = 1) {

@@ -4,7 +4,7 @@ import { CliError } from "../../../client/errors.ts"
 import { splitWords } from "../../../core/go/words.ts"
 import { type ContainerView, listContainers } from "../../../sim/cluster/containers.ts"
 import type { Host } from "../../../sim/cluster/host.ts"
-import { Checkout } from "../deploy/project.ts"
+import { Shop } from "../../support/shop.ts"
 import type { Outcome } from "../stack/project.ts"
 
 const orders = "1,anchor\n2,rope\n"
@@ -56,13 +56,13 @@ export interface Survey {
 }
 
 /** A site and its database on three managers and two workers. The operator is connected to manager1. */
-export class Shop extends Checkout {
+export class SurveyedShop extends Shop {
   /** The worker that has the database, and the other one. */
   home = ""
   spare = ""
 
-  static async open(seed: string): Promise<Shop> {
-    const shop = new Shop({ seed, managers: 3, workers: 2, strict: true }, { servesMachines: true })
+  static async open(seed: string): Promise<SurveyedShop> {
+    const shop = new SurveyedShop({ seed, managers: 3, workers: 2, strict: true }, { servesMachines: true })
     await shop.must("node update --label-add tier=edge manager1")
     shop.write("signing_key", "c2lnbmluZw")
     await shop.release({})
