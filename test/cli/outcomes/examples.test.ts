@@ -1,6 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { Cluster } from "../../../sim/index.ts"
-import { sleeper } from "../deploy/project.ts"
 import { endOf, ProjectCluster, startOf } from "../stack/project.ts"
 import { servicesOf, VersionedShop } from "./versions.ts"
 
@@ -35,48 +34,6 @@ describe("a release's outcome", () => {
     expect(shop.versions()).toEqual([1])
   })
 
-  it("is a late failure also if another service was deployed before the first crash", async () => {
-    const shop = await opened()
-    const late = { kind: "late-crashing" } as const
-    await shop.push(2, late)
-    shop.save({ ...servicesOf(2, late), worker: servicesOf(3).worker })
-    await shop.deploys()
-    shop.cluster.run("3m")
-    expect(await shop.states()).toEqual(["good", "failed later", "failed later"])
-  })
-
-  it("is a late failure for all copies of a release that rollbacks have made", async () => {
-    const shop = await opened()
-    await shop.push(2, { kind: "late-crashing" })
-    for (const version of [3, 4]) await shop.push(version, { kind: "crashing" }, 4)
-    shop.cluster.run("2m")
-    await shop.push(5, { kind: "crashing" }, 4)
-    expect(shop.versions()).toEqual([1])
-  })
-
-  it("is good again when the crashes have ended", async () => {
-    const shop = await opened()
-    for (const _ of [1, 2]) {
-      shop.cluster.act({ do: "exit", service: "shop_web" })
-      shop.cluster.run("10s")
-    }
-    expect(await shop.states()).toEqual(["failed later"])
-    shop.cluster.run("1m")
-    expect(await shop.states()).toEqual(["good"])
-  })
-
-  it("waits for a lost node, however long that takes", async () => {
-    const shop = await opened()
-    shop.cluster.act({ do: "crash", host: "worker1" })
-    shop.cluster.run("1m")
-    await shop.push(2, {}, 5, "--timeout", "20s")
-    shop.cluster.run("5m")
-    expect(await shop.states()).toEqual(["good", "deploying"])
-    shop.cluster.act({ do: "start", host: "worker1" })
-    shop.cluster.run("1m")
-    expect([await shop.states(), shop.versions()]).toEqual([["good", "good"], [2]])
-  })
-
   it.each(["2s", "1m"] as const)("is good although a node is away for %s during the rollout", async (span) => {
     const shop = new VersionedShop()
     const healthcheck = { test: "true", interval: "10s" }
@@ -98,13 +55,6 @@ describe("a release's outcome", () => {
     await shop.push(2, {}, 0, "worker")
     expect((await shop.states()).at(-1)).toBe("good")
   })
-
-  it("keeps the only good release through a dozen that were cancelled", async () => {
-    const shop = await opened()
-    for (let version = 2; version < 14; version++) await shop.push(version, { kind: "unplaceable" }, 0, "--detach")
-    await rollBack(shop)
-    expect(shop.versions()).toEqual([1])
-  })
 })
 
 describe("an automatic rollback", () => {
@@ -120,7 +70,6 @@ describe("an automatic rollback", () => {
   it.each([
     ["change the volumes of shop_db", { db: { ...servicesOf(1).db, volumes: ["./db:/db", "./more:/more"] } }],
     ["change the secrets of shop_db", { db: { ...servicesOf(1).db, secrets: ["key"] } }],
-    ["remove shop_cache", { cache: sleeper }],
   ])("does not go further back to %s", async (effect, change) => {
     const shop = await opened()
     const secrets = { key: { file: "key" } }

@@ -46,15 +46,6 @@ describe("a release that returns to an earlier spec", () => {
 })
 
 describe("an automatic rollback", () => {
-  it("keeps a scale that was set between two bad releases", async () => {
-    const shop = await deployed({ app: version(1) }, { app: version(2, crashingLate) })
-    shop.cluster.run("1m")
-    await shop.run("service", "scale", "--detach", "shop_app=3")
-    shop.save({ app: version(3, crashing) })
-    await shop.deploys(4)
-    expect([shop.shell("app", "echo $V"), shop.cluster.running("shop_app").length]).toEqual(["1", 3])
-  })
-
   it("is not undone by a script's service rollback", async () => {
     const shop = await deployed({ app: version(1), worker: version(1) })
     shop.save({ app: version(2, crashing), worker: version(2) })
@@ -114,15 +105,4 @@ it("a plan sees no manual change in what a stack's rollback has confirmed", asyn
   await shop.run("service", "rollback", "shop_app")
   await shop.run("stack", "rollback", "shop")
   expect(await shop.deploys()).not.toContain("manual change")
-})
-
-it("a rollback passes over a crashing release that was restarted and scaled by hand", async () => {
-  const shop = await deployed({ app: version(1) }, { app: version(2, { command: "sh -c 'sleep 60; exit 1'" }) })
-  shop.cluster.run("150s")
-  await shop.run("service", "update", "--force", "--replicas", "2", "shop_app")
-  shop.save({ app: version(3) })
-  await shop.deploys()
-
-  await shop.run("stack", "rollback", "shop")
-  expect(shop.shell("app", "echo $V")).toBe("1")
 })

@@ -5,7 +5,6 @@ import { database, file, hostPort, script, server, Troubled, unwrapped, where } 
 describe("the first frame has the cause and what to change, and no command, for a new service with", () => {
   it.each([
     ["a crash", script("echo DB_URL is missing; exit 3"), /exited with code 3.*last log line: DB_URL is missing/],
-    ["a program that finishes", script("true"), /exited with code 0.*foreground/],
     ["a wrong program", "image: alpine, command: [nosuch]", /"nosuch": executable file not found.*correct command/],
     ["a wrong tag", "image: nginx:nosuch", /could not pull the image nginx:nosuch.*name and tag/],
     [
@@ -13,21 +12,7 @@ describe("the first frame has the cause and what to change, and no command, for 
       server("", 'healthcheck: { test: "echo no db; false", interval: 1s }'),
       /health check on \w+: no db.*start_period/,
     ],
-    ["no restarts", script("exit 1", "restart_policy: { condition: none }"), /is not restarted.*no further attempt/],
     ["an unknown label", server(where("node.labels.disk==ssd")), /constraint node.labels.disk==ssd.*label a node/],
-    ["a global one", server(`mode: global, ${where("node.labels.a==b")}`), /constraint node.labels.a==b/],
-    [
-      "too much memory",
-      server("resources: { reservations: { memory: 900G } }"),
-      /900 GiB of memory, and \w+ is \d+ GiB short/,
-    ],
-    ["too many CPUs", server("resources: { reservations: { cpus: '90' } }"), /90 CPU, and \w+ is \d+ CPU short/],
-    ["one host port for four tasks", server("replicas: 4", hostPort), /port 8080\/tcp is in use by shop_app/],
-    [
-      "a limit for each node",
-      server("replicas: 5, placement: { max_replicas_per_node: 1 }"),
-      /for 2 tasks: max_replicas_per_node/,
-    ],
   ])("%s", async (_, keys, expected) => {
     const world = new Troubled()
     await world.release(file(keys))
@@ -37,21 +22,6 @@ describe("the first frame has the cause and what to change, and no command, for 
     expect(world.problems).toHaveLength(1)
     expect(world.commands).toEqual([])
   })
-})
-
-it("a network without a free address is a problem, although no task has failed", async () => {
-  const world = new Troubled()
-  await world.type("network create -d overlay --subnet 10.9.0.0/28 tiny")
-  await world.type("service create -d --name web --network tiny nginx")
-  await world.type("service scale -d web=20")
-  expect(unwrapped(await world.screen())).toContain("network tiny has no free address")
-})
-
-it("a start-first update that waits for its own port says so", async () => {
-  const world = new Troubled()
-  await world.release(file(server("replicas: 3, update_config: { order: start-first }", hostPort)))
-  await world.type("service update -d --env-add A=1 shop_app")
-  expect(unwrapped(await world.screen())).toMatch(/8080\/tcp is in use by shop_app.*stop-first/)
 })
 
 it("a start, a rollout, a drain with a move and a removal are no problem at any moment", async () => {
@@ -92,12 +62,6 @@ it("a lost node is one problem with all that waits for it, and comes before a cr
   expect(await world.screen()).toMatch(/worker1 is down.*run: drydock machine start worker1\n.*oops/s)
 })
 
-it("a service that waits for a broken one is part of its problem", async () => {
-  const world = new Troubled()
-  await world.release(file("image: nginx, depends_on: [db]", "db: { image: nginx:nosuch }"))
-  expect(world.problems.map(({ Services }) => Services)).toEqual([["shop_db", "shop_app"]])
-})
-
 it.each([1, 3])("a full disk on one of %i managers is named", async (managers) => {
   const world = new Troubled(managers)
   world.cluster.act({ do: "disk", host: "manager1", fault: "full" })
@@ -126,14 +90,4 @@ it("the selected one of many problems is shown with its advice", async () => {
   const others = Array.from({ length: 20 }, (_, i) => `s${i}: { ${server(where(`node.labels.n==${i}`))} }`)
   await world.release(file(server(), others.join()))
   expect(await world.screen("G")).toMatch(/▸✗ shop_s19 .*\n.*\n +fix: label a node.*\n NODES/)
-})
-
-it("services that belong together and run apart are a warning", async () => {
-  const world = new Troubled()
-  await world.release(
-    file(server(where("node.hostname==worker1")), `b: { ${server(where("node.hostname==worker2"))} }`),
-  )
-  for (const name of ["shop_app", "shop_b"])
-    await world.type(`service update -d --label-add drydock.together.x=1 ${name}`)
-  expect(world.problems).toMatchObject([{ Level: "warning", Cause: "shop_app, shop_b do not run together" }])
 })

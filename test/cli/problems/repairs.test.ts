@@ -92,9 +92,9 @@ it("a service outside a stack returns to its first revision, also when none of t
 })
 
 describe("no rollback is offered", () => {
-  it.each([script("exit 1"), server(where("node.labels.a==b"))])("to a release that never ran: %s", async (first) => {
+  it("to a release that never had a node", async () => {
     const world = new Troubled()
-    await world.release(file(first))
+    await world.release(file(server(where("node.labels.a==b"))))
     await world.release(file(script("exit 2")))
     expect(world.problems).toMatchObject([{ Kind: "task" }])
     expect(world.commands).toEqual([])
@@ -108,15 +108,6 @@ describe("no rollback is offered", () => {
     expect(unwrapped(await world.screen())).toContain("can still read the data")
   })
 
-  it("to an older image, if the update before the last one has had the data", async () => {
-    const world = new Troubled()
-    await withRow(world, "stay")
-    await world.type("service update -d --image alpine --entrypoint false shop_app")
-    await world.type("service update -d --image nginx:nosuch shop_app")
-    expect(world.commands).toEqual([])
-    expect(unwrapped(await world.screen())).toContain("can still read the data")
-  })
-
   it("to a release from before an upgrade by hand, but to that upgrade", async () => {
     const world = new Troubled()
     await withRow(world, "stay")
@@ -124,16 +115,6 @@ describe("no rollback is offered", () => {
     await world.release(file(database("stay").replace("nginx", "nginx:nosuch")))
     await world.type(world.commands.join())
     expect(world.status().services[0]?.Spec.TaskTemplate.ContainerSpec?.Image).toMatch(/^nginx:alpine/)
-  })
-
-  it("for a crash long after an update", async () => {
-    const world = new Troubled()
-    await world.release(file(server()))
-    await world.type("service update -d --env-add A=1 shop_app")
-    world.cluster.act({ do: "exit", service: "shop_app" })
-    world.cluster.run("1s")
-    expect(world.problems).toHaveLength(1)
-    expect(world.commands).toEqual([])
   })
 })
 

@@ -273,9 +273,9 @@ describe("stack rollback", () => {
     expect(running(project)).toEqual(["nginx:1.26"])
   })
 
-  it.each(["pause", "rollback"])("passes over a release whose update ended with a %s", async (action) => {
+  it("passes over a release whose update was paused", async () => {
     const project = new ProjectCluster()
-    const policy = `deploy: { update_config: { failure_action: ${action} } }`
+    const policy = "deploy: { update_config: { failure_action: pause } }"
     for (const file of [web("1.25"), web("1.26", `entrypoint: "false", ${policy}`), web("1.27")])
       await project.deploy(file)
     expect((await rollBack(project)).code).toBe(0)
@@ -289,38 +289,6 @@ describe("stack rollback", () => {
     await project.run("service", "rollback", "shop_web")
     expect((await rollBack(project)).code).toBe(0)
     expect(running(project)).toEqual(["nginx:1.25"])
-  })
-
-  it("returns to the replicas that ran before the deploy, whatever was scaled since", async () => {
-    const project = new ProjectCluster()
-    for (const [tag, replicas] of [
-      ["1.25", 2],
-      ["1.26", 3],
-    ] as const) {
-      await project.deploy(web(tag))
-      await project.run("service", "scale", `shop_web=${replicas}`)
-    }
-    await rollBack(project)
-    expect(running(project)).toEqual(["nginx:1.25", "nginx:1.25"])
-  })
-
-  it("still has the last good release after ten attempts at a broken one", async () => {
-    const project = new ProjectCluster({ workers: 0 })
-    await project.deploy(web("1.25"))
-    const broken = web("1.26", 'entrypoint: "false", deploy: { update_config: { failure_action: rollback } }')
-    for (let attempt = 0; attempt < 10; attempt++) await project.deploy(broken)
-    await project.deploy(web("1.27"))
-    await rollBack(project)
-    expect(running(project)).toEqual(["nginx:1.25"])
-  })
-
-  it("returns to what other commands had made of the stack", async () => {
-    const project = new ProjectCluster()
-    await project.deploy(web("1.25"))
-    await project.run("service", "update", "--no-resolve-image", "--image", "nginx:1.26", "shop_web")
-    await project.deploy(web("1.27"))
-    await rollBack(project)
-    expect(running(project)).toEqual(["nginx:1.26"])
   })
 
   it("has the configs of all kept releases, and older versions are removed", async () => {

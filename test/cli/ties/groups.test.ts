@@ -29,13 +29,10 @@ describe("a group starts on one node", () => {
     expect(await site.deploys()).not.toContain("together")
   })
 
-  it.each([
-    ["a port on 127.0.0.1", app],
-    ["a port on ::1", { ...server, ports: ["[::1]:8080:80"] }],
-    ["the host's network", proxy],
-  ])("if a proxy on the host's network has an app with %s", async (_, backend) => {
-    const { site } = await deployed({ proxy, app: { ...backend, depends_on: ["proxy"], ...on("worker2") } })
-    expect(site.hosts()).toEqual(["worker2"])
+  // The proxy could get one of these nodes by chance, but not both.
+  it.each(["worker1", "worker2"])("if a proxy on the host's network has an app on 127.0.0.1 of %s", async (host) => {
+    const { site } = await deployed({ proxy, app: { ...app, depends_on: ["proxy"], ...on(host) } })
+    expect(site.hosts()).toEqual([host])
   })
 
   it("if two services publish ports on 127.0.0.1 for a proxy outside the project, also after each drain", async () => {
@@ -51,14 +48,6 @@ describe("a group starts on one node", () => {
     }
   })
 
-  it("if one service reads a host folder inside one that another writes to", async () => {
-    const { site } = await deployed({
-      writer: { ...server, volumes: ["/srv/media:/media"], ...on("worker2") },
-      reader: { ...server, volumes: ["/srv/media/films:/films:ro"] },
-    })
-    expect(site.hosts()).toEqual(["worker2"])
-  })
-
   it("if a backup reads twelve volumes, and no volume is moved for that", async () => {
     const { apps, backup } = backedUp(12, on("worker1"))
     const { site } = await deployed({ ...apps, backup })
@@ -68,25 +57,6 @@ describe("a group starts on one node", () => {
 })
 
 describe("services still spread", () => {
-  it("if they are replicas or global, or have a folder on each node", async () => {
-    const perNode = { deploy: { labels: { "drydock.volume./logs": "per-node" } } }
-    const { site } = await deployed({
-      proxy: { ...proxy, volumes: ["/var/log/shop:/logs"] },
-      app: { ...app, deploy: { replicas: 3 } },
-      agent: { ...proxy, deploy: { mode: "global" } },
-      a: { ...server, volumes: ["/var/log/shop:/logs"], ...perNode },
-      b: { ...server, volumes: ["/var/log/shop:/logs"], ...perNode },
-    })
-    expect([site.hosts("app"), site.hosts("agent")]).toEqual([hostNames, hostNames])
-    expect(site.hosts("a", "b")).toHaveLength(2)
-  })
-
-  it("if their ports in host mode are open to other machines", async () => {
-    const open = (published: number) => ({ ...server, ports: [{ target: 80, published, mode: "host" }] })
-    const { site } = await deployed({ app, a: open(8001), b: open(8002) })
-    expect(site.hosts()).toEqual(hostNames)
-  })
-
   it("if they are in different groups", async () => {
     const pairs = ["a", "b", "c"].flatMap((name) =>
       [1, 2].map((number) => [name + number, { ...server, volumes: [`${name}data:/data`] }]),

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { replicasOf } from "../../../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../../../core/model/service.ts"
 import { StackWorld } from "./stack-world.ts"
 
 type Story = (world: StackWorld) => StackWorld
@@ -9,6 +10,12 @@ type Story = (world: StackWorld) => StackWorld
 const web = (image: string, deploy: object = {}) => ({ web: { image, restart: "always", deploy } })
 const rollsBack = { update_config: { failure_action: "rollback" } }
 const unplaceable = { resources: { reservations: { memory: "900G" } } }
+
+const restartedAndScaled = ({ TaskTemplate, ...spec }: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  TaskTemplate: { ...TaskTemplate, ForceUpdate: 1 },
+  Mode: { Replicated: { Replicas: 2 } },
+})
 
 const good = (world: StackWorld, image: string): StackWorld => world.deploy(web(image)).after(10)
 const rollBack = (world: StackWorld, to?: number): StackWorld =>
@@ -41,9 +48,9 @@ describe("`stack rollback`, from a good release that follows", () => {
     ["a change by `service update`", "app:2 x1", (world) => world.setImage("web", "app:2").after(10)],
     ["a scaling", "app:1 x2", (world) => world.setReplicas("web", 2).after(10)],
     [
-      "a crashing one that was scaled by hand",
+      "a crashing one that was restarted and scaled by hand",
       "app:1 x1",
-      (world) => world.deploy(web("app:crashes-after-40s")).after(100).setReplicas("web", 2).after(36),
+      (world) => world.deploy(web("app:crashes-after-40s")).after(100).edit("web", restartedAndScaled).after(10),
     ],
     ["ten broken ones", "app:1 x1", repeated(10, (world) => world.deployStack(web("app:crashes", rollsBack)).after(8))],
     [
