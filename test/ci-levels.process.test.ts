@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { parse } from "yaml"
-import { filesOf } from "./tiers.ts"
+import { filesOf, repeats } from "./tiers.ts"
 
 /** The jobs of a level, with a name for each tier of those that share a run. */
 const jobsOf = (...level: ReadonlyArray<string>): Array<string> =>
@@ -23,10 +23,24 @@ describe("the levels of CI", () => {
     expect(filesOf(jobsOf("full"))).toEqual(testFiles)
   })
 
-  it("leave only planted bugs, other installers and other hosts to the full level", () => {
+  it("leave only repeats, planted bugs, other installers and other hosts to the full level", () => {
     const short = new Set(filesOf(jobsOf()))
     const later = /\/planted-|^test\/install\/(installers|hosts)\//
-    expect(testFiles.filter((path) => !short.has(path))).toEqual(testFiles.filter((path) => later.test(path)))
+    expect(testFiles.filter((path) => !short.has(path))).toEqual(
+      testFiles.filter((path) => later.test(path) || repeats.has(path)),
+    )
+  })
+
+  it("keep in the short level the tests that a repeat names", () => {
+    const short = new Set(filesOf(jobsOf()))
+    for (const [path, others] of repeats) {
+      expect(testFiles).toContain(path)
+      expect(others, path).not.toEqual([])
+      expect(
+        others.filter((other) => !short.has(other)),
+        path,
+      ).toEqual([])
+    }
   })
 
   it("repeat with all seeds every file that depends on their number", () => {
@@ -34,7 +48,7 @@ describe("the levels of CI", () => {
     const repeated = filesOf(["seeds"])
     expect(repeated).toContain("test/sim/chaos/cluster/chaos.test.ts")
     // Other tiers need other arguments of vitest.
-    expect(filesOf(["in-process", "processes", "slow", "engines"])).toEqual(expect.arrayContaining(repeated))
+    expect(filesOf(["in-process", "processes", "slow", "engines", "repeats"])).toEqual(expect.arrayContaining(repeated))
 
     // The tier does not follow imports, so a helper must get its number of runs from the test file.
     const importers = sources.filter((path) => /from "[./]+(\/support)?\/runs\.ts"/.test(readFileSync(path, "utf8")))

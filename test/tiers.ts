@@ -27,12 +27,23 @@ export function tiersOf(path: string): ReadonlyArray<Tier> {
   return /^test\/(live|parity)\//.test(path) && !path.endsWith(".unit.test.ts") ? ["engines"] : ["in-process"]
 }
 
-/** The tier "slow": files that compute or wait for over five seconds. One such file of each main feature stays in `npm test`. */
+/** The tier "slow": files that take over two seconds. Tests of rules, and one journey of each larger feature, stay in `npm test`. */
 const slowFiles = new Set(readFileSync("test/slow.txt", "utf8").split(/\s+/))
 
+/** The tier "repeats": for each of its files, those that test the same rules in the short level of CI. */
+export const repeats: ReadonlyMap<string, ReadonlyArray<string>> = new Map(
+  readFileSync("test/repeats.txt", "utf8")
+    .split(/\r?\n/)
+    .filter((line) => line.startsWith("test/"))
+    .map((line) => line.split(" "))
+    .map(([path = "", ...others]) => [path, others]),
+)
+
 /** The tiers that run a file. A contract suite's half for real engines stays in "engines". */
-export const runsIn = (path: string): ReadonlyArray<string> =>
-  tiersOf(path).map((tier) => (slowFiles.has(path) && tier !== "engines" ? "slow" : tier))
+export function runsIn(path: string): ReadonlyArray<string> {
+  if (repeats.has(path)) return ["repeats"]
+  return tiersOf(path).map((tier) => (slowFiles.has(path) && tier !== "engines" ? "slow" : tier))
+}
 
 /** The tier "seeds" repeats the files that do more with all seeds. They learn how much from support/runs.ts. */
 const dependsOnSeeds = (path: string): boolean => readFileSync(path, "utf8").includes('/support/runs.ts"')

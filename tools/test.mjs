@@ -12,6 +12,7 @@ const argumentsOf = {
   processes: "",
   slow: "",
   seeds: "",
+  repeats: "",
   engines: "",
   conformance: "",
   browser: "",
@@ -60,7 +61,7 @@ if (built !== 0) {
 
 for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   const chosen = tiers.filter((tier) => argumentsOf[tier] === own)
-  const hasEngines = chosen.some((tier) => ["engines", "conformance", "seeds", "hosts"].includes(tier))
+  const hasEngines = chosen.some((tier) => ["engines", "conformance", "seeds", "repeats", "hosts"].includes(tier))
   const env = {
     DRYDOCK_TIERS: chosen.join(),
     DRYDOCK_ENGINES: hasEngines ? "real" : "simulated",

@@ -31,6 +31,7 @@ jobs:
           - planted
           - installers
           - hosts
+          - repeats
           - seeds
           - chaos
     # .ci/run installs Debian's packages, and its tests start engines in network namespaces.
