@@ -17,14 +17,15 @@ export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
         if (typeof value === "string" || typeof value === "number") settings.push({ name, value: String(value) })
       return member
     })
-    return settings
+    // `JSON.parse` rounds numbers of this length.
+    return [...settings, ...(text.match(/\d{16,}/g) ?? []).map((value) => ({ name: "", value }))]
   } catch {
     return undefined
   }
 }
 
 /** A colon before `//` or before a port is part of an address. */
-const assignment = /^(?:export |- )?["']?([\w.-]{1,100})["']?\s*(?:=>?|:(?!\/\/|\d{2,5}(?:\/|$)))\s*(.*)$/s
+const assignment = /^(?:export |- )?([^=:]{1,100})(?:=>?|:(?!\/\/|\d{2,5}(?:\/|$)))\s*(.*)$/s
 
 const quotedStart = /^(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.|'')*)')/s
 
@@ -34,7 +35,7 @@ export function lineSettings(line: string): ReadonlyArray<Setting> {
   if (name === undefined) return []
   const quoted = quotedStart.exec(rest)?.[0]
   const values = [unquoted(rest), rest.split(/\s[#;]/, 1)[0] ?? "", unquoted(quoted ?? "")]
-  return [...new Set(values)].map((value) => ({ name, value }))
+  return [...new Set(values)].map((value) => ({ name: unquoted(name.trim()), value }))
 }
 
 /** Each matches a name and its value. */

@@ -20,7 +20,7 @@ const depth_max = 4
 /** The settings of a connection string that say where it leads. An error is of little use without them. */
 const addressName = "host|hostname|server|data source|port|dbname|database|initial catalog|driver|sslmode"
 const isAddressName = new RegExp(`^(${addressName})$`, "i")
-const addresses = new RegExp(String.raw`://\S*|@\w*\([^()]*\)/\S*|\b(${addressName}) ?= ?[^\s;,]*`, "gi")
+const addresses = new RegExp(String.raw`://[^\s"'<>,;]*|@\w*\([^()]*\)/\S*|\b(${addressName}) ?= ?[^\s;,]*`, "gi")
 
 /** What a secret consists of: itself, its lines, and the values in it. */
 export const valuesOfSecret = (text: string): Iterable<string> => valuesIn(text, "secret", depth_max)
@@ -57,10 +57,13 @@ function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator
   }
   for (const setting of connectionSettings(line))
     if (!isAddressName.test(setting.name)) yield* ifHidden(setting.value, secrecyOf(setting, secrecy))
-  for (const setting of lineSettings(line))
-    if (!isAddressName.test(setting.name)) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
+  for (const setting of lineSettings(line)) {
+    // On a line of its own, `database=value` may be the database's password.
+    const isConnectionString = isAddressName.test(setting.name) && /[\s;,]\w[\w ]{0,30}=/.test(setting.value)
+    if (!isConnectionString) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
+  }
 
-  if (secrecy === "secret") for (const field of unnamedValuesIn(line)) yield* ifHidden(field, "partOfSecret")
+  if (secrecy !== "ordinary") for (const field of unnamedValuesIn(line)) yield* ifHidden(field, "partOfSecret")
 }
 
 /** A URL parser takes what is before a slash for the port, and what is after an `@` for the host. Its error quotes that. */
@@ -71,13 +74,16 @@ const partsOfPassword = (password: string): ReadonlyArray<string> => [
 ]
 
 function unnamedValuesIn(line: string): ReadonlyArray<string> {
-  // No program prints single words of a comment or of a passphrase, and errors have the same words.
-  if (/^(#|;|\/\/) /.test(line)) return []
-  if (/^[a-z]+ [a-z]+ [a-z ]+$/i.test(line)) return /\bpassword (\w+)/.exec(line)?.slice(1) ?? []
-
   // The URL of a webhook has its key in its path.
   const keys = line.includes("://") ? (line.match(/(?<=\/)[\w-]{20,}/g) ?? []) : []
-  return [...keys, ...fieldsOf(line.replace(addresses, ":"))]
+  const values = [...keys, ...fieldsOf(line.replace(addresses, ":"))]
+  if (!/^(#|;|\/\/) |^[a-z]+ [a-z]+ [a-z ]+$/i.test(line)) return values
+
+  // No program prints single words of a comment or of a passphrase, and errors have the same words.
+  return [
+    ...values.filter((value) => !/^[a-z]+[.!?]?$/i.test(value)),
+    ...(/\bpassword (\w+)/.exec(line)?.slice(1) ?? []),
+  ]
 }
 
 /** `COOKIE_SECURE=true` has a secret name, but is only a switch. */
