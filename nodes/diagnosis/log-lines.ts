@@ -16,12 +16,21 @@ const lines_max = 10
 const logLength_max = 65_536
 const lineLength_max = 16_384
 
-/** All that has to be removed from a task's log. Undefined if a value is unknown or too short, so that the log must not be quoted. */
+/** Parsing takes up to a millisecond for each kilobyte. This is enough for a bundle of root certificates. */
+const secrets_bytes_max = 256 * 1024
+
+/**
+ * All that has to be removed from a task's log. Undefined if the log must not be quoted: a value is unknown or too
+ * short, or all of them are too large.
+ */
 export function secretsIn(reader: Reader, spec: TaskSpec): Secrets | undefined {
   const secrets: Array<SecretFile> = []
+  let bytes = 0
   for (const { SecretID: id } of spec.ContainerSpec?.Secrets ?? []) {
     const secret = reader.get("secrets", id)?.Spec
     if (!secret?.Data || secret.Driver || secret.Templating) return undefined
+    bytes += Buffer.byteLength(secret.Data, "base64")
+    if (bytes > secrets_bytes_max) return undefined
     if (Buffer.from(secret.Data, "base64").toString().trim().length < secretLength_min) return undefined
     secrets.push({ id, spec: secret })
   }

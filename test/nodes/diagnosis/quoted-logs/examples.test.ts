@@ -135,8 +135,25 @@ it("a line that is too long to be searched is left out", () => {
   expect(quote(log, { secret: "hunter22" })).toBe("[a line of 18000 characters]\nSyntaxError")
 })
 
-it("the log of a task is withheld if a secret is too short to be removed", () => {
-  const meta = { ID: "id", Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
-  const reader = listReader({ secrets: [{ ...meta, Spec: { Name: "pin", Labels: {}, Data: btoa("123\n") } }] })
-  expect(secretsIn(reader, { ContainerSpec: { Secrets: [{ SecretID: "id", SecretName: "pin" }] } })).toBeUndefined()
+describe("the log of a task", () => {
+  function isWithheld(...values: ReadonlyArray<string>): boolean {
+    const meta = { Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
+    const secrets = values.map((value, at) => ({
+      ...meta,
+      ID: `id${at}`,
+      Spec: { Name: `key${at}`, Labels: {}, Data: btoa(value) },
+    }))
+    const Secrets = secrets.map(({ ID, Spec }) => ({ SecretID: ID, SecretName: Spec.Name }))
+    return secretsIn(listReader({ secrets }), { ContainerSpec: { Secrets } }) === undefined
+  }
+
+  it("is withheld if a secret is too short to be removed", () => {
+    expect(isWithheld("123\n")).toBe(true)
+  })
+
+  it("is withheld if its secrets together are too large for a manager to parse", () => {
+    const half = "x".repeat(128 * 1024)
+    expect(isWithheld(half, half)).toBe(false)
+    expect(isWithheld(half, half, "hunter22")).toBe(true)
+  })
 })
