@@ -5,6 +5,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { ClusterMetrics, objectsPerTurn } from "../../../nodes/daemon/cluster-metrics.ts"
 import { drydockAt } from "../../cli/container/session.ts"
 import { eventually } from "../../support/eventually.ts"
+import { reservePorts } from "../../support/ports.ts"
 import { LiveWorld } from "./live-world.ts"
 
 const noPromtool = spawnSync("promtool", ["--version"]).status !== 0
@@ -16,7 +17,7 @@ function promtool(args: ReadonlyArray<string>, input = ""): void {
   expect(status, `${stdout}${stderr}`).toBe(0)
 }
 
-const port = 19_323
+const port = await reservePorts()
 const world: LiveWorld = new LiveWorld(2, (_at, _folder, address) => ({ metrics: { host: address, port } }))
 const [manager = expect.unreachable(), worker = expect.unreachable()] = world.machines
 const scrape = async ({ address } = manager): Promise<string> =>
