@@ -19,13 +19,16 @@ const controls: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f"
 
 const byte = (digits: string, base: number): string => String.fromCharCode(Number.parseInt(digits, base))
 
-/** JSON, the string literals of JavaScript, Python, Go and PHP, and the quote that a shell's trace writes as `'\''`. */
+/**
+ * JSON, the string literals of JavaScript, Python, Go and PHP, and a quote in a shell's trace. Bash writes that as
+ * `'\''`, and BusyBox as `'"'"'`.
+ */
 const backslashes: Escapes = {
   pattern:
-    /\\u[dD][89abAB][\da-fA-F]{2}\\u[\da-fA-F]{4}|\\u[\da-fA-F]{4}|\\U00(?:0[\da-f]|10)[\da-f]{4}|\\x[\da-fA-F]{2}|\\[0-3][0-7]{2}|'\\''|\\./g,
+    /\\u[dD][89abAB][\da-fA-F]{2}\\u[\da-fA-F]{4}|\\u[\da-fA-F]{4}|\\U00(?:0[\da-f]|10)[\da-f]{4}|\\x[\da-fA-F]{2}|\\[0-3][0-7]{2}|'\\''|'"'{1,9}"'?|\\./g,
   decode(escaped) {
     if (escaped.length === 2) return controls[escaped.charAt(1)] ?? escaped.charAt(1)
-    if (escaped.startsWith("'")) return "'"
+    if (escaped.startsWith("'")) return escaped.includes('"') ? escaped.slice(2, escaped.lastIndexOf('"')) : "'"
     if (escaped.startsWith("\\u")) return bytesOf(JSON.parse(`"${escaped}"`))
     if (escaped.startsWith("\\U")) return bytesOf(String.fromCodePoint(Number.parseInt(escaped.slice(2), 16)))
     return escaped.startsWith("\\x") ? byte(escaped.slice(2), 16) : byte(escaped.slice(1), 8)
@@ -53,7 +56,7 @@ export function readingsOf(bytes: string): ReadonlyArray<Reading> {
     const newest = readings.slice(done)
     done = readings.length
     for (const reading of newest) {
-      if (reading.bytes.includes("\\")) add(decoded(reading, backslashes))
+      if (/\\|'"'/.test(reading.bytes)) add(decoded(reading, backslashes))
       if (reading.bytes.includes("%")) add(decoded(reading, percents))
     }
   }

@@ -57,6 +57,13 @@ describe("a quoted log hides", () => {
     expect(quote(line, { variable: `DB=postgres://app:${password}@db/shop` })).toBe(quoted)
   })
 
+  it.each([
+    ["it's-Zx81kQp", `+ : 'it'"'"'s-Zx81kQp'`],
+    ["Zx81''kQp", `+ : 'Zx81'"''"'kQp'`],
+  ])("the password %s in the trace of BusyBox's shell", (password, line) => {
+    expect(quote(line, { variable: `DB_PASSWORD=${password}` })).toBe("+ : '***'")
+  })
+
   it("the start of a long secret that the program has cut off", () => {
     const secret = Array.from({ length: 50 }, (_, at) => at).join("-")
     expect(quote(`bad key ${secret.slice(0, 64)}...`, { secret })).toBe("bad key ***...")
