@@ -27,6 +27,14 @@ describe("a quoted log hides", () => {
     [{ secret: "<db><password>Zx 81;kQp</password></db>" }, "Zx 81;kQp"],
     [{ secret: "<?php\ndefine('DB_PASSWORD', 'Zx 81;kQp');" }, "Zx 81;kQp"],
     [{ secret: '{"user":"app","password":"Zx 81;kQp",}' }, "Zx 81;kQp"],
+    [{ secret: "# the old one was Zx81kQpLm2\nuser=app" }, "Zx81kQpLm2"],
+    [{ secret: '{"header":"Bearer Zx81kQpLm2"}' }, "Zx81kQpLm2"],
+    [{ secret: '{"stripe":"Zx81kQpLm2,Yy81kQpLm2"}' }, "Zx81kQpLm2"],
+    [{ secret: '{"account":12345678901234567891}' }, "12345678901234567891"],
+    [{ secret: "<api><url>https://example.com</url><id>Zx81kQpLm2</id></api>" }, "Zx81kQpLm2"],
+    [{ secret: "database=Zx81kQpLm2\ncache=Yy81kQpLm2" }, "Zx81kQpLm2"],
+    [{ secret: "users[0].password=Zx81k" }, "Zx81k"],
+    [{ secret: "$db['password'] = 'Zx81k';" }, "Zx81k"],
     [{ secret: "Zx81kQp\n" }, btoa("Zx81kQp\n")],
     [{ secret: "contraseña" }, btoa("app:contraseña")],
     [{ secret: Buffer.from("/wD+gYKDhIXAwQ==", "base64") }, "/wD+gYKDhIXAwQ=="],
@@ -47,6 +55,13 @@ describe("a quoted log hides", () => {
     ["q8@Zr3kLw", 'could not translate host name "Zr3kLw@db"', 'could not translate host name "***@db"'],
   ])("the part of the password %s that a URL parser has mistaken for the address", (password, line, quoted) => {
     expect(quote(line, { variable: `DB=postgres://app:${password}@db/shop` })).toBe(quoted)
+  })
+
+  it.each([
+    ["it's-Zx81kQp", `+ : 'it'"'"'s-Zx81kQp'`],
+    ["Zx81''kQp", `+ : 'Zx81'"''"'kQp'`],
+  ])("the password %s in the trace of BusyBox's shell", (password, line) => {
+    expect(quote(line, { variable: `DB_PASSWORD=${password}` })).toBe("+ : '***'")
   })
 
   it("the start of a long secret that the program has cut off", () => {
@@ -127,8 +142,25 @@ it("a line that is too long to be searched is left out", () => {
   expect(quote(log, { secret: "hunter22" })).toBe("[a line of 18000 characters]\nSyntaxError")
 })
 
-it("the log of a task is withheld if a secret is too short to be removed", () => {
-  const meta = { ID: "id", Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
-  const reader = listReader({ secrets: [{ ...meta, Spec: { Name: "pin", Labels: {}, Data: btoa("123\n") } }] })
-  expect(secretsIn(reader, { ContainerSpec: { Secrets: [{ SecretID: "id", SecretName: "pin" }] } })).toBeUndefined()
+describe("the log of a task", () => {
+  function isWithheld(...values: ReadonlyArray<string>): boolean {
+    const meta = { Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
+    const secrets = values.map((value, at) => ({
+      ...meta,
+      ID: `id${at}`,
+      Spec: { Name: `key${at}`, Labels: {}, Data: btoa(value) },
+    }))
+    const Secrets = secrets.map(({ ID, Spec }) => ({ SecretID: ID, SecretName: Spec.Name }))
+    return secretsIn(listReader({ secrets }), { ContainerSpec: { Secrets } }) === undefined
+  }
+
+  it("is withheld if a secret is too short to be removed", () => {
+    expect(isWithheld("123\n")).toBe(true)
+  })
+
+  it("is withheld if its secrets together are too large for a manager to parse", () => {
+    const half = "x".repeat(128 * 1024)
+    expect(isWithheld(half, half)).toBe(false)
+    expect(isWithheld(half, half, "hunter22")).toBe(true)
+  })
 })
