@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, symlinkSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { run } from "./files.mjs"
 
-const notCopied = [".git", "dist", "release", "node_modules"]
+const notCopied = [".git", "dist", "raft/dist", "release", "node_modules"]
 
 /**
  * Builds the npm package of the checkout in the current directory, with its uncommitted changes, and returns the file's path.
@@ -19,7 +19,11 @@ export function packCheckout(work) {
   mkdirSync(source)
   mkdirSync(packed)
 
-  const files = readdirSync(".").filter((name) => !notCopied.includes(name))
+  // The package in raft/ has a dist/ of its own, which a test may be building.
+  const files = [
+    ...readdirSync(".").filter((name) => name !== "raft"),
+    ...readdirSync("raft").map((name) => `raft/${name}`),
+  ].filter((path) => !notCopied.includes(path))
   // With a link to node_modules, the bundles would contain its path. Its hidden entries are caches, except for these two.
   const modules = readdirSync("node_modules")
     .filter((name) => !name.startsWith(".") || name === ".bin" || name === ".package-lock.json")
