@@ -1,6 +1,5 @@
 // Parsers for the formats in which secrets and variables hold named values. They refuse nothing, because nothing says
 // which format a text has. Each takes linear time, and leaves backslashes and percent signs to `readings.ts`.
-
 export interface Setting {
   readonly name: string
   readonly value: string
@@ -24,8 +23,8 @@ export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
   }
 }
 
-/** A colon before `//` or before a port is part of an address. */
-const assignment = /^(?:export |- )?([^=:]{1,100})(?:=>?|:(?!\/\/|\d{2,5}(?:\/|$)))\s*(.*)$/s
+/** A colon before `//` is part of a URL. */
+const assignment = /^(?:export |- )?([^=:]{1,100})(?:=>?|:(?!\/\/))\s*(.*)$/s
 
 const quotedStart = /^(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.|'')*)')/s
 

@@ -21,6 +21,7 @@ const depth_max = 4
 const addressName = "host|hostname|server|data source|port|dbname|database|initial catalog|driver|sslmode"
 const isAddressName = new RegExp(`^(${addressName})$`, "i")
 const addresses = new RegExp(String.raw`://[^\s"'<>,;]*|@\w*\([^()]*\)/\S*|\b(${addressName}) ?= ?[^\s;,]*`, "gi")
+const hostAndPort = /^[^=:]*:\d{2,5}(?:\/|$)/
 
 /** What a secret consists of: itself, its lines, and the values in it. */
 export const valuesOfSecret = (text: string): Iterable<string> => valuesIn(text, "secret", depth_max)
@@ -60,7 +61,9 @@ function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator
   for (const setting of lineSettings(line)) {
     // On a line of its own, `database=value` may be the database's password.
     const isConnectionString = isAddressName.test(setting.name) && /[\s;,]\w[\w ]{0,30}=/.test(setting.value)
-    if (!isConnectionString) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
+    // `token-service:5432` is an address, but in a secret, `password:48213` is not.
+    const isAddress = hostAndPort.test(line) && (secrecy === "ordinary" || !isSecretName(setting.name))
+    if (!isConnectionString && !isAddress) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
   }
 
   if (secrecy !== "ordinary") for (const field of unnamedValuesIn(line)) yield* ifHidden(field, "partOfSecret")

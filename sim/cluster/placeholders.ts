@@ -1,7 +1,6 @@
 import { textOf } from "../../core/files/bytes.ts"
 import { familiarName, repositoryOf } from "../../core/image-name.ts"
-import { type Secrets, withoutSecrets } from "../../nodes/agent/failure.ts"
-import { secretsOfTask } from "../../nodes/diagnosis/log-lines.ts"
+import { withoutSecrets } from "../../nodes/agent/failure.ts"
 import { baseOf, isUp, type SimulatedContainer } from "../docker/engine/container.ts"
 import { gapOfCheck, isNotice } from "../docker/engine/gaps.ts"
 import { isHostFolder } from "../docker/engine/policy.ts"
@@ -49,9 +48,7 @@ export function placeholdersOf(
   for (const [engine, container] of sampleTasks(world)) {
     if (!isWanted(container)) continue
     const service = serviceNameOf(container)
-    const { labels, spec } = container.Request
-    const secrets = secretsOfTask(world.bestStore(), labels["com.docker.swarm.task.id"] ?? "") ?? { spec }
-    for (const reason of reasonsOf(engine, container, secrets)) found.set(`${service} ${reason}`, { service, reason })
+    for (const reason of reasonsOf(engine, container)) found.set(`${service} ${reason}`, { service, reason })
   }
   return [...found.keys()].sort().flatMap((key) => found.get(key) ?? [])
 }
@@ -77,7 +74,7 @@ function uncheckedOptions(container: SimulatedContainer): ReadonlyArray<string> 
   ]
 }
 
-function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer, secrets: Secrets): Generator<string> {
+function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Generator<string> {
   const { Id, Argv, Request } = container
   const folders = Request.spec.ContainerSpec?.Mounts?.filter(isHostFolder) ?? []
   for (const { Source } of folders) yield `${Source} is assumed to exist on the host, and its contents are unknown`
@@ -96,10 +93,10 @@ function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer, secr
   // During its start period, a task can fail its checks for longer than a deploy waits.
   const check = engine.healthLog(Id).at(-1)
   const gap = check?.ExitCode ? gapOfCheck(check.Output) : undefined
-  if (gap) yield `the simulation cannot judge its health check: ${withoutSecrets(gap, secrets)}`
+  if (gap) yield `the simulation cannot judge its health check: ${withoutSecrets(gap, Request)}`
 
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
   const output = [...engine.logs(Id, {}).map(({ data }) => textOf(data)), check?.Output ?? ""]
   for (const line of output.flatMap((text) => text.split("\n")))
-    if (line !== gap && (isNotice(line) || line.includes(".sql: ERROR"))) yield withoutSecrets(line, secrets)
+    if (line !== gap && (isNotice(line) || line.includes(".sql: ERROR"))) yield withoutSecrets(line, Request)
 }

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { placeholdersOf } from "../../../sim/cluster/placeholders.ts"
 import { warnOfGuesses } from "../../../sim/cluster/warnings.ts"
@@ -59,6 +62,20 @@ it("a placeholder that quotes a log hides the task's password", () => {
   const cluster = clusterWith(true)
   const command = ["sh", "-c", "echo not simulated: LOGIN $$PASSWORD; exec sleep 1d"]
   deploy(cluster, { image: "alpine", command, environment: ["PASSWORD=hünter22"] })
+  expect(cluster.placeholders()).toEqual([{ service: "strict_db", reason: "not simulated: LOGIN ***" }])
+})
+
+it("a placeholder hides a secret, also beside one that is too short to be hidden", () => {
+  const cluster = clusterWith(true)
+  const command = ["sh", "-c", "echo not simulated: LOGIN $$(cat /run/secrets/long); exec sleep 1d"]
+  const services = { db: { image: "alpine", command, secrets: ["long", "short"] } }
+  const secrets = { long: { file: "long" }, short: { file: "short" } }
+  const dir = mkdtempSync(join(tmpdir(), "drydock-secrets-"))
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  writeFileSync(join(dir, "long"), "hunter2222")
+  writeFileSync(join(dir, "short"), "ab")
+  cluster.deploy({ text: JSON.stringify({ services, secrets }), dir }, "strict")
+  cluster.converge()
   expect(cluster.placeholders()).toEqual([{ service: "strict_db", reason: "not simulated: LOGIN ***" }])
 })
 

@@ -33,6 +33,7 @@ describe("a quoted log hides", () => {
     [{ secret: '{"account":12345678901234567891}' }, "12345678901234567891"],
     [{ secret: "<api><url>https://example.com</url><id>Zx81kQpLm2</id></api>" }, "Zx81kQpLm2"],
     [{ secret: "database=Zx81kQpLm2\ncache=Yy81kQpLm2" }, "Zx81kQpLm2"],
+    [{ secret: "user:app\npassword:48213" }, "48213"],
     [{ secret: "users[0].password=Zx81k" }, "Zx81k"],
     [{ secret: "$db['password'] = 'Zx81k';" }, "Zx81k"],
     [{ secret: "Zx81kQp\n" }, btoa("Zx81kQp\n")],
