@@ -32,6 +32,12 @@ export function hasJobFailed(reader: Reader, job: Service): boolean {
   return tasks.some((task) => !hopeful.has(slotKey(task)) && !mayRestart(reader, task))
 }
 
+/** The message of a task that a rollback has completed without a container. */
+export const skippedMessage = "skipped by a rollback"
+
+export const isRunSkipped = (reader: Reader, job: Service): boolean =>
+  currentRun(reader, job).some(({ Status }) => Status.Message === skippedMessage)
+
 /** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
 export function isRunByRollback(reader: Reader, name: string): boolean {
   const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}

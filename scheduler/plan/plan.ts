@@ -12,6 +12,7 @@ import { ClusterStore } from "../../core/store/store.ts"
 import { type TableName, tableNames } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../control-plane.ts"
+import { isRunSkipped } from "../dependencies/run-once.ts"
 import { namesOf, type VolumeNodes, volumeNodes, volumesOfTask } from "../explain/volumes.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
@@ -269,7 +270,7 @@ class Rehearsal {
   *#changed(before: ReadonlyMap<string, Service>): Iterable<Plan["Services"][number]> {
     for (const service of this.#store.all("services")) {
       const was = before.get(service.ID)
-      const Change = was ? differenceOf(was, service) : "is created"
+      const Change = was ? differenceOf(this.#store, was, service) : "is created"
       if (Change) yield { Name: service.Spec.Name, Change }
     }
     for (const { ID, Spec } of before.values())
@@ -281,12 +282,13 @@ class Rehearsal {
 const waits = ({ Status, DesiredState }: Task): boolean =>
   (Status.State === "new" || Status.State === "pending") && DesiredState !== "shutdown" && DesiredState !== "remove"
 
-function differenceOf(was: Service, is: Service): string | undefined {
+function differenceOf(reader: Reader, was: Service, is: Service): string | undefined {
   const changes: Array<string> = []
   const [from, to] = [replicasOf(was.Spec), replicasOf(is.Spec)]
   if (modeOf(is.Spec) === "replicated" && from !== to) changes.push(`is scaled from ${from} to ${to}`)
   if (was.SpecVersion.Index !== is.SpecVersion.Index) changes.push("its tasks get a new spec")
-  if (was.JobStatus?.JobIteration.Index !== is.JobStatus?.JobIteration.Index) changes.push("runs again")
+  if (was.JobStatus?.JobIteration.Index !== is.JobStatus?.JobIteration.Index)
+    changes.push(isRunSkipped(reader, is) ? "counts as complete" : "runs again")
   return changes.length > 0 ? changes.join(", ") : undefined
 }
 

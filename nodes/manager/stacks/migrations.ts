@@ -6,7 +6,7 @@ import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import { isAtWork, runsOnce } from "../../../scheduler/dependencies/run-once.ts"
+import { isAtWork, runsOnce, skippedMessage } from "../../../scheduler/dependencies/run-once.ts"
 import { takesJobs } from "../../../scheduler/orchestrator/jobs.ts"
 import { isOfIteration, type NewTaskContext, newTask, type SlotOrNode } from "../../../scheduler/tasks.ts"
 import type { Refusal } from "../../protocol/release.ts"
@@ -71,6 +71,6 @@ export function skipRun(context: NewTaskContext, job: Service): void {
       : Array.from({ length: jobSizeOf(job.Spec).totalCompletions }, (_, Slot) => ({ Slot }))
   for (const place of places) {
     const task = newTask(context, job, place, job.Deploy?.Revision, "complete")
-    tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message: "skipped by a rollback" } })
+    tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message: skippedMessage } })
   }
 }

@@ -76,6 +76,23 @@ it("the dump from before a release survives its rollback, unless the user asks t
   expect(state(shop)).toBe("app 1, dump with rows of 8")
 })
 
+it("no plan of a rollback says that a skipped job runs again", async () => {
+  const shop = new Checkout({ workers: 0 })
+  for (const V of [1, 2]) {
+    save(shop, V)
+    await shop.deploys()
+  }
+  const dryRun = async (...flags: ReadonlyArray<string>): Promise<string> =>
+    (await shop.run("stack", "rollback", "--dry-run", ...flags, "shop")).text
+  expect(await dryRun()).not.toContain("runs again")
+  expect(await dryRun("--rerun-jobs")).toMatch(/service shop_dump: .*runs again/)
+
+  save(shop, 3, { web: { command: "false" } })
+  const [, automatic] = (await shop.deploys(4)).split("Plan for rolling shop back")
+  expect(automatic).toContain("~ dump")
+  expect(automatic).not.toContain("runs again")
+})
+
 it("a wrong value of the label is refused before anything changes", async () => {
   const shop = new Checkout({ workers: 0 })
   const before = shop.objects()
