@@ -1,5 +1,6 @@
 import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.ts"
-import type { Service } from "../../core/model/service.ts"
+import { rollbackLabel } from "../../core/model/rollback-label.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -44,11 +45,23 @@ export function isRunByRollback(reader: Reader, name: string): boolean {
   return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
 }
 
+function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): boolean {
+  const withoutLabel = (spec: ServiceSpec): ServiceSpec => ({
+    ...spec,
+    Labels: { ...spec.Labels, [rollbackLabel]: "" },
+  })
+  const isChanged = before.Labels?.[rollbackLabel] !== after.Labels?.[rollbackLabel]
+  return isChanged && isEqualSpec(withoutLabel(before), withoutLabel(after))
+}
+
 /**
  * Whether an update leaves a job's run as it is, under way or complete. In Swarm every update runs a job again, and a
  * deploy updates all services of its stack.
  */
 export function keepsRun(reader: Reader, before: Service, after: Service): boolean {
+  // The label is added to protect a dump, which another run would overwrite.
+  if (policyOf(reader).honoursComposeKeys && changesOnlyRollbackLabel(before.Spec, after.Spec))
+    return !hasJobFailed(reader, before)
   return (
     runsOnce(reader, after) &&
     before.Spec.Labels?.[runOnceLabel] === after.Spec.Labels?.[runOnceLabel] &&

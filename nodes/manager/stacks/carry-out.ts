@@ -7,7 +7,7 @@ import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
-import { awaitMigrations, type Migration, runningMigrations } from "./migrations.ts"
+import { awaitMigrations, hasNewRun, type Migration, runningMigrations } from "./migrations.ts"
 import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
@@ -115,7 +115,10 @@ export function* takeSteps(
     // A run that was stopped would never complete.
     const written = serviceOf(step)
     const isItsRun = ({ job, task }: Migration): boolean => job.ID === written?.ID && isOfIteration(task, written)
-    if (written && request.stopMigrations && running.some(isItsRun)) retryService(context, written.ID, by)
+    const isStopped = request.stopMigrations && running.some(isItsRun)
+    // An update of a job's labels may have kept its run.
+    const needsRun = request.rerunJobs && step.Action === "update" && written?.JobStatus && !hasNewRun(tx, written)
+    if (written && (isStopped || needsRun)) retryService(context, written.ID, by)
 
     const service = serviceOf(step)
     if (service === undefined) continue

@@ -93,6 +93,22 @@ it("no plan of a rollback says that a skipped job runs again", async () => {
   expect(automatic).not.toContain("runs again")
 })
 
+it("a deploy that only adds the label runs no job, unless the user asks for that", async () => {
+  const shop = new Checkout({ workers: 0 })
+  const runsAfter = async (labels: object, ...flags: ReadonlyArray<string>): Promise<string> => {
+    const deploy = { mode: "replicated-job", labels }
+    const dump = { ...sleeper, command: ["sh", "-c", "echo run >>/dumps/runs"], volumes: ["dumps:/dumps"], deploy }
+    shop.save({ dump, web: { ...sleeper, volumes: ["dumps:/dumps:ro"] } }, { volumes: { dumps: {} } })
+    await shop.deploys(0, ...flags)
+    return shop.shell("web", "echo $(cat /dumps/runs)")
+  }
+
+  expect(await runsAfter({})).toBe("run")
+  expect(await runsAfter({ "drydock.rollback": "skip" })).toBe("run")
+  expect(await runsAfter({ "drydock.rollback": "rerun" }, "--rerun-jobs")).toBe("run run")
+  expect(await runsAfter({ "drydock.rollback": "skip", team: "shop" })).toBe("run run run")
+})
+
 it("a wrong value of the label is refused before anything changes", async () => {
   const shop = new Checkout({ workers: 0 })
   const before = shop.objects()
