@@ -1,9 +1,11 @@
 // What a job does with data, as far as its mounts show it.
 
+import { familiarName } from "../../../core/image-name.ts"
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
 import { filesImageOf } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 
 /** Whether a container has written to a project's shared path, which is data from then on. */
 export type IsWritten = (path: string) => boolean
@@ -42,14 +44,26 @@ export const mountsOtherData = (job: ServiceSpec, outputs: ReadonlyArray<string>
     return name !== undefined && !outputs.includes(name)
   })
 
-/** A shipped image is named after one of the services that use it, so only a digest shows whether it is another. */
-const digestOrName = (image: string): string =>
-  isShipped(image) || image.includes("@") ? image.slice(image.lastIndexOf(":") + 1) : image
+/** A shipped image is named after one of the services that use it, so only its digest shows whether it is another. */
+const digestOf = (image: string): string | undefined =>
+  isShipped(image) || image.includes("@") ? image.slice(image.lastIndexOf(":") + 1) : undefined
 
-/** The job's image, and the versions of its shipped files. A seed is left out, since it fills its volume only once. */
-export function sourcesOf(job: ServiceSpec): ReadonlyArray<string> {
+/** A deploy that could not reach the registry stores no digest. That is no evidence of another image. */
+function isSameImage(a: string, b: string): boolean {
+  if (digestOf(a) && digestOf(b)) return digestOf(a) === digestOf(b)
+  return familiarName(a) === familiarName(b)
+}
+
+const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""
+
+/** The versions of a job's shipped files. A seed is left out, since it fills its volume only once. */
+function filesOf(job: ServiceSpec): ReadonlyArray<string> {
   const files = usesOf(job).flatMap(
     ({ kind, mount }) => ((kind === "files" || kind === "path") && filesImageOf(mount)) || [],
   )
-  return [digestOrName(job.TaskTemplate.ContainerSpec?.Image ?? ""), ...[...new Set(files)].sort()]
+  return [...new Set(files)].sort()
 }
+
+/** Whether two versions of a job have the same image and the same shipped files. */
+export const hasSameSources = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  isSameImage(imageOf(a), imageOf(b)) && isEqualSpec(filesOf(a), filesOf(b))

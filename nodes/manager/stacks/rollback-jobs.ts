@@ -5,8 +5,7 @@ import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { type IsWritten, mountsOtherData, outputsOf, sourcesOf, writtenBy } from "./job-outputs.ts"
+import { hasSameSources, type IsWritten, mountsOtherData, outputsOf, writtenBy } from "./job-outputs.ts"
 
 export interface JobFacts {
   /** The cluster's services once the release is committed. */
@@ -39,7 +38,7 @@ export function runInRollback(job: ServiceSpec, { services, isWritten, left, rel
   const wroteOutput = (spec: ServiceSpec): boolean =>
     isJobMode(modeOf(spec)) && writtenBy(spec, isWritten).some((name) => outputs.includes(name))
   const last = present ?? [...left, ...released].find(wroteOutput) ?? job
-  return isEqualSpec(sourcesOf(last), sourcesOf(job)) ? "skipped" : "runs for its output"
+  return hasSameSources(last, job) ? "skipped" : "runs for its output"
 }
 
 const mayCopyData = (job: ServiceSpec, outputs: ReadonlyArray<string>, isWritten: IsWritten): boolean =>

@@ -88,7 +88,11 @@ describe("without the label, a rollback", () => {
         left: { image: "drydock.invalid/shop/job:2f" },
       },
     ],
-    ["has depends_on, and gets another digest", { both: dump, left: { image: "app:1@sha256:2" } }],
+    [
+      "has depends_on, and gets another digest",
+      { both: dump, restored: { image: "app:1@sha256:1" }, left: { image: "app:1@sha256:2" } },
+    ],
+    ["has depends_on, and gets another tag without a digest", { both: dump, left: { image: "app:2@sha256:2" } }],
     ["has depends_on, and gets other files", { both: dump, restored: beside(files("v1")), left: beside(files("v2")) }],
     [
       "has depends_on, and gets another version of a shared path",
@@ -128,6 +132,12 @@ describe("without the label, a rollback", () => {
     [
       "has depends_on, and the same digest under another tag",
       { both: dump, restored: { image: "app:1@sha256:1f" }, left: { image: "app:1.0@sha256:1f" } },
+    ],
+    ["has depends_on, and loses the digest of its tag", { both: dump, left: { image: "app:1@sha256:1f" } }],
+    ["has depends_on, and gets a digest for its tag", { both: dump, restored: { image: "app:1@sha256:1f" } }],
+    [
+      "has depends_on, and its image under a longer name",
+      { both: dump, restored: { image: "app" }, left: { image: "docker.io/library/app:latest" } },
     ],
     ["has depends_on, and was renamed", { both: dump, left: { name: "new" } }],
     ["has depends_on, and was removed", { both: dump, left: "absent" }],
