@@ -1,3 +1,4 @@
+import { editDistance } from "../edit-distance.ts"
 import type { Labels } from "./common.ts"
 import type { ServiceSpec } from "./service.ts"
 
@@ -21,6 +22,10 @@ export function rollbackChoiceOf(spec: ServiceSpec | undefined): RollbackChoice 
   return isRollbackChoice(value) ? value : "skip"
 }
 
+/** A misspelt label would protect nothing. The value tells it from a user's own label with a similar name. */
+const isMisspelt = (key: string, value: string): boolean =>
+  key !== rollbackLabel && isRollbackChoice(value) && editDistance(key.toLowerCase(), rollbackLabel) <= 2
+
 /** Why the label cannot be accepted. What the service had before is not judged, so that it can still be updated. */
 export function rollbackLabelError(spec: ServiceSpec, before?: ServiceSpec): string | undefined {
   const earlier = labelsOf(before)
@@ -28,9 +33,7 @@ export function rollbackLabelError(spec: ServiceSpec, before?: ServiceSpec): str
     if (earlier[key] === value) continue
     if (key === rollbackLabel && !isRollbackChoice(value))
       return `label ${key} must be rerun or skip, not ${JSON.stringify(value)}`
-    // A misspelt label would protect nothing.
-    if (key !== rollbackLabel && /^drydock[._-]rol/i.test(key))
-      return `label ${key} is unknown: did you mean ${rollbackLabel}?`
+    if (isMisspelt(key, value)) return `label ${key} is unknown: did you mean ${rollbackLabel}?`
   }
   return undefined
 }

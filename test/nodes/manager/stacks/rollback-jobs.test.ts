@@ -218,6 +218,14 @@ it.each<[string, ServiceSpec, ServiceSpec | undefined, string | undefined]>([
     'label drydock.rollback must be rerun or skip, not ""',
   ],
   ["a value that the service already has is accepted", job({ label: "no" }), job({ label: "no" }), undefined],
+  ["another label is accepted", { ...job({}), Labels: { "drydock.role": "backup" } }, undefined, undefined],
+  ["a similar word is accepted", { ...job({}), Labels: { "drydock.rollout": "blue" } }, undefined, undefined],
+  [
+    "a similar name with a value of its own is accepted",
+    { ...job({}), Labels: { "drydock.callback": "https://example.com" } },
+    undefined,
+    undefined,
+  ],
   [
     "a misspelt name is refused",
     { ...job({}), Labels: { "drydock.roll-back": "skip" } },
