@@ -8,8 +8,8 @@ import { until } from "../../support/eventually.ts"
 import { missingTmux, Tmux } from "../../support/tmux.ts"
 import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
 
-/** The first of eight, one for each machine, where no port is that the system gives to others. */
-const freePort = (): number => 10_000 + 8 * randomInt(2_000)
+/** The first of eight ports, one for each host. They are below the ephemeral ports, and below those that test/releases/scripts publishes. */
+const freePort = (): number => 10_000 + 8 * randomInt(1_000)
 
 const listens = (port: number): Promise<boolean> =>
   new Promise((resolve) => {

@@ -100,6 +100,7 @@ async function runFile(main: string, file: string, cluster: Cluster, signal?: Ab
     HTTPS_PROXY: `http://${closedPort}`,
     RESULTS: results,
     stack,
+    // Only simulated hosts connect to these ports, so it does not matter whether the simulation can also open them on this host.
     public: "manager1:18501",
     private: "manager1:18502",
   }
