@@ -1,5 +1,6 @@
 import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.ts"
-import type { Service } from "../../core/model/service.ts"
+import { rollbackLabel } from "../../core/model/rollback-label.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -32,10 +33,25 @@ export function hasJobFailed(reader: Reader, job: Service): boolean {
   return tasks.some((task) => !hopeful.has(slotKey(task)) && !mayRestart(reader, task))
 }
 
+/** The message of a task that a rollback has completed without a container. */
+export const skippedMessage = "skipped by a rollback"
+
+export const isRunSkipped = (reader: Reader, job: Service): boolean =>
+  currentRun(reader, job).some(({ Status }) => Status.Message === skippedMessage)
+
 /** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
 export function isRunByRollback(reader: Reader, name: string): boolean {
   const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}
   return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
+}
+
+function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): boolean {
+  const withoutLabel = (spec: ServiceSpec): ServiceSpec => ({
+    ...spec,
+    Labels: { ...spec.Labels, [rollbackLabel]: "" },
+  })
+  const isChanged = before.Labels?.[rollbackLabel] !== after.Labels?.[rollbackLabel]
+  return isChanged && isEqualSpec(withoutLabel(before), withoutLabel(after))
 }
 
 /**
@@ -43,6 +59,9 @@ export function isRunByRollback(reader: Reader, name: string): boolean {
  * deploy updates all services of its stack.
  */
 export function keepsRun(reader: Reader, before: Service, after: Service): boolean {
+  // The label is added to protect a dump, which another run would overwrite.
+  if (policyOf(reader).honoursComposeKeys && changesOnlyRollbackLabel(before.Spec, after.Spec))
+    return !hasJobFailed(reader, before)
   return (
     runsOnce(reader, after) &&
     before.Spec.Labels?.[runOnceLabel] === after.Spec.Labels?.[runOnceLabel] &&
