@@ -2,12 +2,14 @@ import type { Work } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, stateRank, type Task } from "../../../core/model/task.ts"
+import type { Reader } from "../../../core/store/reader.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning } from "../../tasks.ts"
 import type { Slot } from "../slots.ts"
 import { updateSettingsOf } from "./config.ts"
+import { isTaskDirty } from "./dirty.ts"
 import type { SlotUpdate } from "./slot-update.ts"
 import { isUnderWay } from "./status.ts"
 
@@ -35,7 +37,7 @@ export function* slotsInProgress(
   for (const slot of slots) {
     yield
     const task = slot.find(
-      (one) => isMade(service, one) && (isOfThisUpdate(service, one) || slot.some((two) => two.Moving)),
+      (one) => isMade(tx, service, one) && (isOfThisUpdate(service, one) || slot.some((two) => two.Moving)),
     )
     if (!task) continue
     const key = slotKey(task)
@@ -58,8 +60,15 @@ function isOfThisUpdate(service: Service, task: Task): boolean {
   if (!isUnderWay(service)) return false
   // Timestamps mislead if a clock was set back, or the last leader's was behind. The order of the log does not.
   const isWrittenSince = task.Version.Index >= service.Version.Index
-  return isWrittenSince || fromRfc3339(task.CreatedAt) >= fromRfc3339(service.UpdateStatus?.StartedAt ?? "")
+  return isWrittenSince || isCreatedSinceStart(service, task)
 }
 
-const isMade = (service: Service, task: Task): boolean =>
-  isDesiredRunning(task) && !isLeaving(task) && task.SpecVersion.Index === service.SpecVersion.Index
+const isCreatedSinceStart = ({ UpdateStatus }: Service, task: Task): boolean =>
+  fromRfc3339(task.CreatedAt) >= fromRfc3339(UpdateStatus?.StartedAt ?? "")
+
+function isMade(reader: Reader, service: Service, task: Task): boolean {
+  if (!isDesiredRunning(task) || isLeaving(task)) return false
+  if (task.SpecVersion.Index === service.SpecVersion.Index) return true
+  // A change that is undone at once gives the spec a new version, and the update continues with the tasks that it has.
+  return isUnderWay(service) && isCreatedSinceStart(service, task) && !isTaskDirty(reader, service, task)
+}

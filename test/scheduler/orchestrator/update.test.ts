@@ -158,6 +158,19 @@ describe("a rolling update", () => {
     expect(world.tasks(id)).toHaveLength(8)
   })
 
+  it("waits under a new leader for a task whose spec has returned with another version", () => {
+    const [world, id] = deployed(2)
+    world.behaviours.set("app:2", { prepare: 5_000 })
+    world.image(id, "app:2")
+    // A deploy and its rollback in one entry leave only a new version.
+    world.commit((tx) => tx.update("services", { ...world.service(id), SpecVersion: { Index: 4 } }))
+    world.changeLeader()
+    world.run(1_000)
+    expect(versions(world, id)).toEqual([1])
+    world.run(30_000)
+    expect([versions(world, id), world.service(id).UpdateStatus?.State]).toEqual([[2, 4], "completed"])
+  })
+
   it("goes on as what it was when it is asked for once more, whoever leads", () => {
     const [world, id] = deployed(4, { Parallelism: 1 })
     world.image(id, "app:2")
