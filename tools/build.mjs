@@ -1,6 +1,6 @@
 // Compiles the product into dist/. What runs from there meanwhile goes on: files are replaced one by one, and removed only when they are out of date.
 import { spawnSync } from "node:child_process"
-import { chmodSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs"
+import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, utimesSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 
@@ -28,8 +28,9 @@ function removeOlder(folder, instant) {
 }
 
 mkdirSync(dist, { recursive: true })
+const started = new Date()
 // File systems may count in seconds.
-const begun = Math.floor(Date.now() / 1_000) * 1_000
+const begun = Math.floor(started.getTime() / 1_000) * 1_000
 const compile = "node_modules/typescript/bin/tsc -p tsconfig.build.json"
 const demo = [
   `${compile} --noCheck --declaration false --sourceMap false`,
@@ -42,4 +43,6 @@ for (const script of isDemo ? demo : everything) {
   if (status !== 0) process.exit(status ?? 1)
 }
 removeOlder(dist, begun)
+// ensure.mjs compares the sources with this file. One that was saved during the build must count as newer.
+utimesSync(join(dist, "LICENSES.txt"), started, started)
 chmodSync(`${dist}/cli/main.js`, 0o755)

@@ -1,0 +1,97 @@
+import { execFileSync } from "node:child_process"
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { isBuiltin } from "node:module"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { describe, expect, it, onTestFinished } from "vitest"
+
+const addon = "node_modules/better-sqlite3/build/Release/better_sqlite3.node"
+
+/** The real ensure.mjs and build.mjs, with compilers that only record their calls. */
+class Clone {
+  readonly root = mkdtempSync(join(tmpdir(), "clone-"))
+
+  constructor() {
+    onTestFinished(() => rmSync(this.root, { recursive: true }))
+    for (const script of ["tools/ensure.mjs", "tools/build.mjs"]) cpSync(script, join(this.root, script))
+    this.write("package-lock.json", '{ "packages": {} }')
+    this.write("tsconfig.build.json", '{ "include": ["core"] }')
+    this.write("core/model/task.ts")
+    for (const script of ["compile-schemas", "runtimes"]) this.write(`tools/${script}.mjs`)
+    this.compilesWith("true")
+    const outputs = "dist/LICENSES.txt dist/cli/main.js dist/sim/index.d.ts dist/runtimes/index.bin"
+    this.write("tools/bundle.mjs", inShell(`mkdir -p dist/cli dist/sim dist/runtimes; touch ${outputs}`))
+    this.write("node_modules/better-sqlite3/package.json", "{}")
+    this.write("bin/npm", `#!/bin/sh\nmkdir -p ${dirname(addon)}; echo "$CFLAGS" > ${addon}`)
+  }
+
+  write(path: string, text = ""): void {
+    mkdirSync(dirname(join(this.root, path)), { recursive: true })
+    writeFileSync(join(this.root, path), text, { mode: 0o755 })
+  }
+
+  read(path: string): string {
+    return readFileSync(join(this.root, path), "utf8").trim()
+  }
+
+  compilesWith(command: string): void {
+    this.write("node_modules/typescript/package.json", '{ "type": "module" }')
+    this.write("node_modules/typescript/bin/tsc", inShell(`echo built >> builds; ${command}`))
+  }
+
+  ensure(part: string): void {
+    const env = { ...process.env, CFLAGS: "", PATH: `${this.root}/bin:${process.env.PATH}` }
+    execFileSync(process.execPath, ["tools/ensure.mjs", part], { cwd: this.root, env, stdio: "pipe" })
+  }
+
+  get builds(): number {
+    return this.read("builds").split("\n").length
+  }
+}
+
+const inShell = (command: string): string =>
+  `import { execSync } from "node:child_process"; execSync(${JSON.stringify(command)})`
+
+describe("a clone's build", () => {
+  it("is not repeated while the source stays the same", () => {
+    const clone = new Clone()
+    clone.ensure("build")
+    clone.ensure("build")
+    expect(clone.builds).toBe(1)
+  })
+
+  it("is repeated if a file was saved while it ran", () => {
+    const clone = new Clone()
+    clone.compilesWith("touch core/model/task.ts")
+    clone.ensure("build")
+    clone.ensure("build")
+    expect(clone.builds).toBe(2)
+  })
+
+  it("is repeated after a file was removed", () => {
+    const clone = new Clone()
+    clone.ensure("build")
+    rmSync(join(clone.root, "core/model/task.ts"))
+    clone.ensure("build")
+    expect(clone.builds).toBe(2)
+  })
+})
+
+describe.skipIf(isBuiltin("node:sqlite"))("a clone's unoptimized SQLite", () => {
+  it("is replaced for a package, and does not return", () => {
+    const clone = new Clone()
+    const flagsAfter = (part: string): string => {
+      clone.ensure(part)
+      return clone.read(addon)
+    }
+    expect(["sqlite", "optimized-sqlite", "sqlite"].map(flagsAfter)).toEqual(["-O0", "", ""])
+  })
+
+  it("does not get into a package if the optimized one cannot be compiled", () => {
+    const clone = new Clone()
+    clone.ensure("sqlite")
+    clone.write("bin/npm", "#!/bin/sh\nexit 1")
+    clone.ensure("optimized-sqlite")
+    expect(existsSync(join(clone.root, addon))).toBe(false)
+  })
+})
