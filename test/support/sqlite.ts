@@ -1,8 +1,11 @@
 import { execFileSync } from "node:child_process"
 import Module from "node:module"
 import { relative } from "node:path"
-import { expect } from "vitest"
+import { beforeEach, expect } from "vitest"
+import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { runsIn } from "../tiers.ts"
+import { hasRequirement } from "./requirement.ts"
+import { sqliteFolders } from "./sqlite-folders.ts"
 
 // In a fresh clone, `npm test` starts the tests while SQLite may still be compiled. Only those that need it wait.
 
@@ -13,9 +16,14 @@ function waitForCompiler(): void {
   delete process.env.DRYDOCK_SQLITE
 }
 
+const file = relative(".", expect.getState().testPath ?? "")
+const needsSqlite = sqliteFolders.some((folder) => file.startsWith(folder))
 // A child process cannot be made to wait at the moment when it loads SQLite.
-const mayStartProcesses = !runsIn(relative(".", expect.getState().testPath ?? "")).includes("in-process")
-if (mayStartProcesses) waitForCompiler()
+const mayStartProcesses = !runsIn(file).includes("in-process")
+if (needsSqlite || mayStartProcesses) waitForCompiler()
+
+// The compiler may have failed after the files of this run were chosen.
+if (needsSqlite && !hasRequirement("SQLite", missingSqlite() === undefined)) beforeEach(({ skip }) => skip())
 
 const load = Module.prototype.require
 if (process.env.DRYDOCK_SQLITE === "compiling" && load.name !== "loadOnceCompiled")
