@@ -1,4 +1,4 @@
-import type { Reporter, TestModule, TestSpecification } from "vitest/node"
+import type { Reporter, TestModule } from "vitest/node"
 
 interface Output {
   readonly isTTY?: boolean
@@ -17,13 +17,13 @@ export default class ProgressReporter implements Reporter {
     this.#output = output
   }
 
-  onTestRunStart(files: ReadonlyArray<TestSpecification>): void {
+  onTestRunStart(files: ReadonlyArray<unknown>): void {
     this.#total = files.length
     this.#started = performance.now()
     this.#show()
   }
 
-  onTestModuleEnd(file: TestModule): void {
+  onTestModuleEnd(file: Pick<TestModule, "state">): void {
     const tenths = (): number => Math.floor((10 * this.#done) / this.#total)
     const before = tenths()
     this.#done++
