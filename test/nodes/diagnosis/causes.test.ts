@@ -103,6 +103,13 @@ it("a network without a free address is a problem, although no task has failed",
   expectOnly(world.after(5).setReplicas("app", 20).after(5), "network", /network tiny has no free address/)
 })
 
+it("tied services that run on two nodes are named in the warning", () => {
+  const world = new StackWorld().deployStack({ a: app(on("node1")), b: app(on("node2")) }).after(10)
+  for (const key of ["a", "b"])
+    world.edit(key, (spec) => ({ ...spec, Labels: { ...spec.Labels, "drydock.together.x": "1" } }))
+  expect(problemsOf(world.after(1))).toMatchObject([{ Cause: "shop_a, shop_b do not run together" }])
+})
+
 describe("the list of problems, root causes first, after", () => {
   const needsDb = { depends_on: ["db"] }
   const report = (world: StackWorld, status: Partial<NodeStatus>) =>
