@@ -20,6 +20,7 @@ interface SimulatedHost {
   readonly hasEngine: boolean
   readonly engine: SimulatedEngine
   readonly unreadableChunks: ReadonlySet<string>
+  readonly shippingWarnings: Set<string>
   readonly engineRequest: (request: EngineRequest, done: Done<unknown>) => void
 }
 
@@ -27,6 +28,7 @@ interface SimulatedHost {
 export const simulatedShipping = (host: SimulatedHost, queue: EventQueue): ShippingHost => ({
   disk: chunkDisk(host, queue),
   images: engineImages(host),
+  warn: (what, reason) => host.shippingWarnings.add(`${what}: ${reason}`),
   ownImages: {
     read: () => host.ownImages,
     write: (own) => {

@@ -99,6 +99,8 @@ export class Host {
   readonly chunks = new Map<string, Uint8Array>()
   /** The hashes of those whose reads fail. */
   readonly unreadableChunks = new Set<string>()
+  /** What a daemon would log about shipped images. */
+  readonly shippingWarnings = new Set<string>()
   ownImages: OwnImages | undefined
   readonly #options: HostOptions
   readonly #world: HostEnvironment

@@ -25,19 +25,20 @@ async function withOldImage(managers = 1) {
   return { shop, image, cluster: shop.cluster, worker: shop.client("worker1") }
 }
 
-/** Gives the hosts that start from now on a common log. */
-function withLog(images: Partial<EngineImages> = {}): ReadonlySet<string> {
-  const lines = new Set<string>()
-  const warn = (what: string, reason: string) => lines.add(`${what}: ${reason}`)
+const warningsOf = (shop: Shipper): ReadonlyArray<string> => [
+  ...new Set(["manager1", "worker1"].flatMap((name) => [...shop.host(name).shippingWarnings])),
+]
+
+/** Replaces operations on the images of every host. */
+function replaceImages(images: Partial<EngineImages>): void {
   const { receive } = SimulatedPlatform.prototype
   // A host keeps its platform to itself. Its node receives messages before it gets any image.
   const spy = vi.spyOn(SimulatedPlatform.prototype, "receive")
   spy.mockImplementation(function (this: SimulatedPlatform, ...args) {
-    Object.assign(this.shipping, { warn, images: { ...this.shipping.images, ...images } })
+    Object.assign(this.shipping, { images: { ...this.shipping.images, ...images } })
     return receive.apply(this, args)
   })
   onTestFinished(() => spy.mockRestore())
-  return lines
 }
 
 describe("a node", () => {
@@ -46,9 +47,10 @@ describe("a node", () => {
     ["remove", "cannot remove an old image: broken"],
   ])("logs its engine's error in '%s'", async (operation, line) => {
     const fail = (done: Done<never>): void => done(refuse(500, "broken"))
-    const log = withLog(operation === "shipped" ? { shipped: fail } : { remove: (_, done) => fail(done) })
-    await (await withOldImage()).cluster.run("65m")
-    expect([...log]).toEqual([line])
+    replaceImages(operation === "shipped" ? { shipped: fail } : { remove: (_, done) => fail(done) })
+    const { shop, cluster } = await withOldImage()
+    await cluster.run("65m")
+    expect(warningsOf(shop)).toEqual([line])
   })
 
   it("keeps an image that is newer than a restored backup, and still removes later ones", async () => {
@@ -123,13 +125,12 @@ describe("a node", () => {
 
 describe("nothing is removed", () => {
   it("while the managers lack layers, and their log says so", async () => {
-    const log = withLog()
     const { shop, cluster, image } = await withOldImage()
     const current = await shop.deploy("new")
     shop.host("manager1").chunks.clear()
     await cluster.run("65m")
     expect(shippedOn(shop)).toContain(image)
-    expect([...log]).toEqual([expect.stringContaining(`managers lack layers of ${current.image}`)])
+    expect(warningsOf(shop)).toEqual([expect.stringContaining(`managers lack layers of ${current.image}`)])
 
     await shop.ship()
     await cluster.run("2m")
