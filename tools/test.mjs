@@ -23,13 +23,7 @@ const argumentsOf = {
   hosts: installing,
 }
 
-/** Simulations make many short-lived objects, which a larger young generation collects with less work. */
-const heapOptions = ["--min-semi-space-size=64", "--max-semi-space-size=64"]
-
-/** Node 20 optimizes functions so early that the compiler costs more than it saves. Later versions lack this flag. */
-const compilerOptions = process.version.startsWith("v20.") ? ["--interrupt-budget=1000000"] : []
-
-const vitest = [...heapOptions, ...compilerOptions, "node_modules/vitest/vitest.mjs", "run"]
+const vitest = ["node_modules/vitest/vitest.mjs", "run"]
 
 const args = process.argv.slice(2)
 const at = args.indexOf("--tier")
@@ -72,7 +66,7 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   if (code !== 0) process.exitCode = code
 }
 
-if (!isCi && at < 0) {
+if (!isCi && process.argv.length === 2) {
   console.log('Skipped tests need real engines, or what a line "skipped:" above names.')
   console.log("More scenarios: npm test -- --tier slow. CONTRIBUTING.md describes the other tiers.")
 }

@@ -12,7 +12,7 @@ import { sqliteFolders } from "./sqlite-folders.ts"
 function waitForCompiler(): void {
   if (process.env.DRYDOCK_SQLITE !== "compiling") return
   execFileSync(process.execPath, ["tools/ensure.mjs", "sqlite"])
-  // Each worker thread has its own environment.
+  // Each worker has its own environment.
   delete process.env.DRYDOCK_SQLITE
 }
 
