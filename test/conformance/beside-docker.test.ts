@@ -2,8 +2,9 @@ import { spawn } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { Readable } from "node:stream"
 import { setTimeout as pause } from "node:timers/promises"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { type ProcessContext, processContext } from "../../cli/process.ts"
 import { main } from "../../cli/run.ts"
 import { httpEngine } from "../../client/http.ts"
@@ -47,6 +48,12 @@ describe.skipIf(cannot !== undefined)(`beside docker, against ${target.name}`, (
   let worker = ""
   /** Names that only the running cluster knows: tasks, containers. */
   const names = new Map<string, string>()
+
+  // Both command lines get an empty input. That of a test's own process never ends.
+  beforeAll(() => {
+    const stdin = vi.spyOn(process, "stdin", "get").mockImplementation(() => Readable.from([]) as typeof process.stdin)
+    return () => stdin.mockRestore()
+  })
 
   beforeAll(async () => {
     writeFileSync(join(folder, "secret"), "swordfish")
