@@ -9,8 +9,8 @@ import { cleanPath } from "../../core/go/path.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import { resolve } from "../../core/platform/path.ts"
-import type { DataFacts } from "../../nodes/manager/stacks/state.ts"
-import { type DataFinding, takesData } from "../../nodes/protocol/release.ts"
+import { type DataFinding, takesData } from "../../scheduler/data/finding.ts"
+import type { DataFacts } from "../../scheduler/data/known-data.ts"
 
 interface Facts extends Pick<DataFacts, "volumes" | "unrecorded"> {
   readonly loaded: DeployableProject

@@ -6,11 +6,11 @@ import { maskSecrets } from "../../core/redaction/mask.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { endOf, slotName } from "../../scheduler/causes.ts"
 import { hasEndedByItself } from "../../scheduler/condition/slot.ts"
+import { hadContainer } from "../../scheduler/data/whereabouts.ts"
 import { memoryText } from "../../scheduler/explain/details.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { describeIncident } from "../manager/history/words.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { hadContainer } from "./data.ts"
 import { secretsIn } from "./log-lines.ts"
 
 /** Why a task has ended. Docker's swarm says some things only in its error. */

@@ -5,6 +5,7 @@ import type { SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Release, ServiceFailure } from "../../core/model/stack.ts"
 import { createHash } from "../../core/platform/crypto.ts"
+import type { DataFinding } from "../../scheduler/data/finding.ts"
 import type { ShownGroup } from "../../scheduler/groups/split.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import type { Change } from "../../scheduler/spec-diff.ts"
@@ -100,34 +101,6 @@ export interface Refusal {
   /** The request can be repeated when this job has finished. */
   readonly WaitsFor?: string
 }
-
-/**
- * What a service has in a place that changes. "data": what it has stored. "possible data": it can write there, before
- * or after the change, but nothing is known to be left behind. "files": nothing that the cluster would keep for it.
- */
-export type Stake = "data" | "possible data" | "files"
-
-/** A service would find nothing at `Target`, or other data. */
-export type TakenData = {
-  readonly Service: string
-  readonly Target: string
-  /** The volume or the node's folder that it has there now, if that is known. */
-  readonly Volume?: string
-  readonly Stake: Stake
-} & ({ readonly Kind: "loses" } | { readonly Kind: "swaps"; readonly With: string })
-
-/** Tasks would write to one volume beside each other, or services that need one node could not be on one. */
-export interface DataConflict {
-  readonly Kind: "second writer" | "apart"
-  readonly Services: ReadonlyArray<string>
-  readonly Volume: string
-  readonly Message: string
-}
-
-export type DataFinding = TakenData | DataConflict
-
-export const takesData = (finding: DataFinding): finding is TakenData =>
-  finding.Kind === "loses" || finding.Kind === "swaps"
 
 export interface StackPlan<Step extends ShownStep = ShownStep> {
   readonly Steps: ReadonlyArray<Step>

@@ -4,13 +4,13 @@ import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { ImageToPull, MovePeer, VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { sharingOf } from "../data/sharing.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { importOrder } from "./imports.ts"
 import { mergeOrder } from "./kept/strays.ts"
 import { lacksHome } from "./other-copies.ts"
 import { copyOn, expectedCopy, hostOf } from "./records.ts"
-import { sharingOf } from "./sharing.ts"
 
 /** All that a node has to do about volumes. It follows from the records alone, so every leader orders the same. */
 export function volumeOrders(reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> {

@@ -15,7 +15,7 @@ import {
   stackOf,
 } from "../../compose/index.ts"
 import { resolve } from "../../core/platform/path.ts"
-import { lossWarnings } from "../../nodes/manager/stacks/taken-data.ts"
+import { lossWarnings } from "../../scheduler/data/taken-data.ts"
 import {
   type ClusterRequest,
   convertLoaded,

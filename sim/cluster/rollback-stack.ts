@@ -1,6 +1,7 @@
 import { descope } from "../../core/model/stack.ts"
-import { describeTaken } from "../../nodes/manager/stacks/taken-data.ts"
-import { type Deployed, takesData } from "../../nodes/protocol/release.ts"
+import type { Deployed } from "../../nodes/protocol/release.ts"
+import { takesData } from "../../scheduler/data/finding.ts"
+import { describeTaken } from "../../scheduler/data/taken-data.ts"
 import { checkOptionNames, shown } from "./arguments.ts"
 import { type ClusterRequest, StackError } from "./stack.ts"
 

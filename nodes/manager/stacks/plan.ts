@@ -1,15 +1,10 @@
 import type { Work } from "../../../core/files/work.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
+import type { DataConflict } from "../../../scheduler/data/finding.ts"
+import { dataFindings } from "../../../scheduler/data/findings.ts"
+import { secondWriters } from "../../../scheduler/data/second-writers.ts"
 import { creationOrder, hasPlainVolume } from "../../../scheduler/volumes/claims.ts"
-import { secondWriters } from "../../../scheduler/volumes/second-writers.ts"
-import {
-  changesStack,
-  type DataConflict,
-  type PlanOptions,
-  type StackPlan,
-  type WantedStack,
-} from "../../protocol/release.ts"
-import { dataFindings } from "./findings.ts"
+import { changesStack, type PlanOptions, type StackPlan, type WantedStack } from "../../protocol/release.ts"
 import { planFiles } from "./plan-files.ts"
 import { planNetworks } from "./plan-networks.ts"
 import { planServices, portRefusals } from "./plan-services.ts"

@@ -5,7 +5,13 @@ import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import { hasSameSources, type IsWritten, mountsOtherData, outputsOf, writtenBy } from "./job-outputs.ts"
+import {
+  hasSameSources,
+  type IsWritten,
+  mountsOtherData,
+  outputsOf,
+  writtenBy,
+} from "../../../scheduler/data/job-outputs.ts"
 
 export interface JobFacts {
   /** The cluster's services once the release is committed. */

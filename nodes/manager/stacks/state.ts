@@ -2,8 +2,7 @@ import type { Endpoint } from "../../../core/model/endpoint.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
 import type { Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import type { NodeAttributes } from "../../../scheduler/placement/constraint.ts"
-import type { ClusterVolumes, ShownVolume } from "../../../scheduler/volumes/view.ts"
+import type { DataFacts } from "../../../scheduler/data/known-data.ts"
 import type { FileKind } from "../../protocol/release.ts"
 
 export interface PresentService {
@@ -11,19 +10,6 @@ export interface PresentService {
   readonly Spec: ServiceSpec
   readonly PreviousSpec?: ServiceSpec
   readonly Endpoint?: Endpoint
-}
-
-type DeclaresVolume = (spec: ServiceSpec, target: string) => boolean
-
-/** What is known of the data of a stack's services. */
-export interface DataFacts {
-  readonly volumes: ReadonlyArray<ShownVolume>
-  readonly unrecorded: NonNullable<ClusterVolumes["Unrecorded"]>
-  readonly nodes: ReadonlyArray<NodeAttributes>
-  /** Services whose every task was refused by its node, so that they have written nothing. */
-  readonly neverRan?: ReadonlyArray<string>
-  /** No spec shows the volumes of its image. Without these facts, each image counts as declaring all that are recorded. */
-  readonly declares?: { readonly before: DeclaresVolume; readonly after: DeclaresVolume }
 }
 
 /** What the planner knows of a cluster. A manager reads it from its store, and a client from the Engine API. */

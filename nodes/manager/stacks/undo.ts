@@ -7,11 +7,11 @@ import { replicasOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { dataFactsOf, hasMounted } from "../../../scheduler/data/known-data.ts"
+import { takenData } from "../../../scheduler/data/taken-data.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { dataFactsOf, hasMounted } from "./known-data.ts"
 import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
 import { wantedBy } from "./rollback.ts"
-import { takenData } from "./taken-data.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
   new Map(specs.map((spec) => [spec.Name, spec]))

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { sharingOf } from "../../../scheduler/data/sharing.ts"
 import { guardId } from "../../../scheduler/volumes/orders.ts"
 import { changeVolume } from "../../../scheduler/volumes/records.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
-import { sharingOf } from "../../../scheduler/volumes/sharing.ts"
 import type { Cluster } from "../../../sim/index.ts"
 import { database, withTask, withVolume } from "./helper.ts"
 

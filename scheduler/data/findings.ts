@@ -1,7 +1,7 @@
-import type { ServiceSpec } from "../../../core/model/service.ts"
-import type { DataFinding } from "../../protocol/release.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { DataFinding } from "./finding.ts"
+import type { DataFacts } from "./known-data.ts"
 import { separatedHomes, separatedWriters, surplusWriters } from "./separated-data.ts"
-import type { DataFacts } from "./state.ts"
 import { takenData } from "./taken-data.ts"
 
 /**

@@ -1,11 +1,11 @@
 // What a job does with data, as far as its mounts show it.
 
-import { familiarName } from "../../../core/image-name.ts"
-import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
-import { filesImageOf } from "../../../core/model/project-files.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
-import { isShipped } from "../../../core/model/shipped-image.ts"
-import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { familiarName } from "../../core/image-name.ts"
+import { type MountUse, usesOf } from "../../core/model/mounts.ts"
+import { filesImageOf } from "../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
+import { isEqualSpec } from "../spec-equality.ts"
 
 /** Whether a container has written to a project's shared path, which is data from then on. */
 export type IsWritten = (path: string) => boolean

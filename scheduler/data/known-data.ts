@@ -1,21 +1,34 @@
 // What a manager knows of a stack's data.
 
-import { collect, each, type Work } from "../../../core/files/work.ts"
-import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
-import { usesOf } from "../../../core/model/mounts.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
-import { isTerminal } from "../../../core/model/task.ts"
-import type { VolumeRecord } from "../../../core/model/volume.ts"
-import type { Reader } from "../../../core/store/reader.ts"
-import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
-import { type ShownVolume, showVolume, unrecordedVolumes } from "../../../scheduler/volumes/view.ts"
-import { releasesOf } from "./records.ts"
-import type { DataFacts } from "./state.ts"
+import { collect, each, type Work } from "../../core/files/work.ts"
+import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
+import { usesOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { isTerminal } from "../../core/model/task.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { NodeAttributes } from "../placement/constraint.ts"
+import { dataOfPath } from "../volumes/kept/mounts.ts"
+import { type ClusterVolumes, type ShownVolume, showVolume, unrecordedVolumes } from "../volumes/view.ts"
+
+type DeclaresVolume = (spec: ServiceSpec, target: string) => boolean
+
+/** What is known of the data of a stack's services. */
+export interface DataFacts {
+  readonly volumes: ReadonlyArray<ShownVolume>
+  readonly unrecorded: NonNullable<ClusterVolumes["Unrecorded"]>
+  readonly nodes: ReadonlyArray<NodeAttributes>
+  /** Services whose every task was refused by its node, so that they have written nothing. */
+  readonly neverRan?: ReadonlyArray<string>
+  /** No spec shows the volumes of its image. Without these facts, each image counts as declaring all that are recorded. */
+  readonly declares?: { readonly before: DeclaresVolume; readonly after: DeclaresVolume }
+}
 
 export function* dataFactsOf(reader: Reader, stack: string): Work<DataFacts> {
   const records = new Set<VolumeRecord | undefined>()
   // An automatic rollback compares its target with the release before the failed one.
-  const released = releasesOf(reader, stack).at(-2)?.Services ?? []
+  const releases = reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
+  const released = releases.at(-2)?.Services ?? []
   const specs = [...reader.find("services", "stack", stack).map(({ Spec }) => Spec), ...released]
   yield* each(specs, (spec) => {
     for (const record of reader.find("volumes", "service", spec.Name)) records.add(record)

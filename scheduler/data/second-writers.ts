@@ -1,6 +1,6 @@
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { type Claim, claimsOfSpec } from "./claims.ts"
+import { type Claim, claimsOfSpec } from "../volumes/claims.ts"
 
 /** A new service would write to a volume beside one that is not part of the same deploy. */
 export interface SecondWriter {

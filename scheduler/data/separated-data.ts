@@ -1,14 +1,14 @@
 // Finds the services that their data or their constraints keep from running as their specs say.
 
-import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
-import { imageVolume, useOf, usesOf } from "../../../core/model/mounts.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
-import { groupsAmong } from "../../../core/model/together.ts"
-import { volumeLabel } from "../../../core/model/volume-labels.ts"
-import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
-import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
-import type { DataConflict } from "../../protocol/release.ts"
-import type { DataFacts } from "./state.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { groupsAmong } from "../../core/model/together.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import type { ShownVolume } from "../volumes/view.ts"
+import type { DataConflict } from "./finding.ts"
+import type { DataFacts } from "./known-data.ts"
 
 type Specs = ReadonlyArray<ServiceSpec>
 

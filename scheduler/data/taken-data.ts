@@ -1,13 +1,13 @@
 // Compares the mounts of services before and after a change, and finds the data that they would no longer see.
 
-import { cleanPath } from "../../../core/go/path.ts"
-import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../../core/model/mounts.ts"
-import { dataFoldersOf } from "../../../core/model/project-files.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
-import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
-import { type StackPlan, type Stake, type TakenData, takesData } from "../../protocol/release.ts"
-import type { DataFacts } from "./state.ts"
+import { cleanPath } from "../../core/go/path.ts"
+import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
+import { dataFoldersOf } from "../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { isEqualSpec } from "../spec-equality.ts"
+import { claimsOfSpec } from "../volumes/claims.ts"
+import { type DataFinding, type Stake, type TakenData, takesData } from "./finding.ts"
+import type { DataFacts } from "./known-data.ts"
 
 type Specs = ReadonlyArray<ServiceSpec>
 
@@ -154,5 +154,9 @@ export function describeTaken(finding: TakenData, service = finding.Service): st
 }
 
 /** For `stack deploy`, which asks nothing, as in Docker. */
-export const lossWarnings = ({ Findings = [] }: StackPlan): ReadonlyArray<string> =>
+export const lossWarnings = ({
+  Findings = [],
+}: {
+  readonly Findings?: ReadonlyArray<DataFinding>
+}): ReadonlyArray<string> =>
   Findings.filter(takesData).flatMap((finding) => (finding.Stake === "data" ? describeTaken(finding) : []))

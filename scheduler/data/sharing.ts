@@ -8,7 +8,7 @@ import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { isSpread, type LiveUser, liveUsers } from "./binding.ts"
+import { isSpread, type LiveUser, liveUsers } from "../volumes/binding.ts"
 import { repository } from "./second-writers.ts"
 
 /** `docker stack deploy` does not say what its file has, but creates its services within this time. */
