@@ -53,8 +53,8 @@ export const noLeader = rpcError(
 export const deadlineExceeded = rpcError("DeadlineExceeded", "context deadline exceeded")
 
 /**
- * A broken invariant of a cluster's state machines: the process must end. Raft has a class of its own, as neither may
- * import the other.
+ * A broken invariant of a cluster's state machines. The process must end, unless a leader can discard the work
+ * (store/assertions.ts). Raft has a class of its own, as neither may import the other.
  */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation"

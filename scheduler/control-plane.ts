@@ -1,6 +1,8 @@
 import { scan, type Work } from "../core/files/work.ts"
 import { earliest, type Instant } from "../core/instant.ts"
+import type { AssertionSubject } from "../core/model/cluster.ts"
 import type { Random } from "../core/random.ts"
+import { isolated } from "../core/store/assertions.ts"
 import type { Applied } from "../core/store/change.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import { Allocation } from "./allocator/allocation.ts"
@@ -12,7 +14,7 @@ import { FileTimer } from "./file-timer.ts"
 import { HostnameKeeper } from "./hostnames.ts"
 import { ImageReaper } from "./image-reaper.ts"
 import { checkWrite } from "./invariants.ts"
-import type { ControlLoop } from "./loop.ts"
+import type { ControlLoop, CycleInput } from "./loop.ts"
 import { ConstraintEnforcer } from "./orchestrator/enforcer.ts"
 import { Orchestrator } from "./orchestrator/orchestrator.ts"
 import { Reaper } from "./orchestrator/reaper.ts"
@@ -20,6 +22,7 @@ import { RestartSupervisor } from "./orchestrator/restart.ts"
 import { DelayedStarts } from "./orchestrator/starts.ts"
 import { Stops } from "./orchestrator/stops.ts"
 import { UpdateSupervisor } from "./orchestrator/update/supervisor.ts"
+import { Pauses } from "./pauses.ts"
 import type { IsOverdue } from "./placement/last-resort.ts"
 import { Scheduler } from "./placement/scheduler.ts"
 import { HomeGate } from "./volumes/gate.ts"
@@ -31,11 +34,19 @@ import { ReconnectTimer } from "./volumes/recovery.ts"
 
 interface Stage {
   readonly loop: ControlLoop
+  readonly subject: AssertionSubject
+  /** Without it, the others could start a task too early, away from its data, or with another's address. */
+  readonly isGuard: boolean
   first: boolean
   /** How many writes of the present cycle there were when its turn ended. */
   seen: number
   /** The writes after the loop's last turn, in the cycle of that turn. */
   missed: ReadonlyArray<Applied>
+}
+
+interface ControlPlaneOptions {
+  readonly random: Random
+  readonly isOverdue?: IsOverdue
 }
 
 /**
@@ -45,67 +56,60 @@ interface Stage {
  *
  * A control plane exists as long as its leadership. If a transaction it has worked on is not committed, it must be
  * discarded.
+ *
+ * On a real manager, a loop that fails an assertion pauses, and the others go on without it unless it is a guard.
  */
 export class ControlPlane {
-  readonly #random: Random
-  readonly #stages: ReadonlyArray<Stage>
+  readonly #options: ControlPlaneOptions
+  #stages: ReadonlyArray<Stage>
+  readonly #pauses = new Pauses()
 
   /** Both change only in a turn, and are asked for in every step of the leader. */
   #isPending = false
   #nextWake: Instant | undefined
 
-  constructor(options: { readonly random: Random; readonly isOverdue?: IsOverdue }) {
-    this.#random = options.random
-    const allocator = new Allocator()
-    const starts = new DelayedStarts()
-
-    const loops: ReadonlyArray<ControlLoop> = [
-      new Stops(starts),
-      new DependencyGate(),
-      allocator.services,
-      new Orchestrator(),
-      new VolumeKeeper(starts),
-      new HomeRecorder(),
-      new VolumeGatherer(),
-      new VolumeMover(starts),
-      new RestartSupervisor(starts),
-      new UpdateSupervisor(starts),
-      allocator.tasks,
-      new ReconnectTimer(),
-      new HomeGate(),
-      new Scheduler(options.isOverdue),
-      new FirstHomes(),
-      allocator.nodes,
-      new ConstraintEnforcer(),
-      new FileTimer(),
-      new HostnameKeeper(),
-      new Reaper(),
-      new ImageReaper(),
-    ]
-
-    this.#stages = loops.map((loop) => ({ loop, first: true, seen: 0, missed: [] }))
+  constructor(options: ControlPlaneOptions) {
+    this.#options = options
+    this.#stages = newStages(options)
   }
 
   /** Runs the loops that have something to look at: writes they have not seen, a timer that is due, or the cluster for the first time. */
   *turn(now: Instant, tx: Transaction): Work<void> {
-    for (const stage of this.#stages) {
-      const { loop, first, missed } = stage
-      const isDue = first || missed.length + tx.steps.length > 0 || (loop.nextWake() ?? Number.POSITIVE_INFINITY) <= now
-      if (isDue) {
-        const changes = first ? [] : missed.concat(tx.steps)
-        const written = tx.steps.length
-        yield* loop.turn({ now, tx, first, changes, random: this.#random })
-        if (tx.steps.length > written) yield* scan(tx.steps.slice(written), (write) => checkWrite(loop.name, write))
-        stage.first = false
-      }
-      stage.seen = tx.steps.length
+    this.#pauses.update(now)
+    const start = tx.savepoint()
+    for (let failed = yield* this.#runLoops(now, tx); failed; failed = yield* this.#runLoops(now, tx)) {
+      // The loops share state, and remember writes that are discarded. So all begin again, as under a new leader.
+      tx.rollback(start)
+      this.#pauses.add(now, failed.isGuard ? this.#stages.map(({ loop }) => loop.name) : [failed.loop.name])
+      this.#stages = newStages(this.#options)
     }
     this.#endTurn(tx.steps)
   }
 
+  /** Gives the loops that have failed an assertion another try in the next turn. */
+  resume(): void {
+    this.#pauses.clear()
+  }
+
+  /** Stops at a loop that fails an assertion on a real manager, and returns it. */
+  *#runLoops(now: Instant, tx: Transaction): Work<Stage | undefined> {
+    for (const stage of this.#stages) {
+      const { loop, first, missed } = stage
+      const isDue = first || missed.length + tx.steps.length > 0 || (loop.nextWake() ?? Number.POSITIVE_INFINITY) <= now
+      if (isDue && !this.#pauses.has(loop.name)) {
+        const changes = first ? [] : missed.concat(tx.steps)
+        const work = checkedTurn(loop, { now, tx, first, changes, random: this.#options.random })
+        if (!(yield* isolated(tx, stage.subject, work))) return stage
+        stage.first = false
+      }
+      stage.seen = tx.steps.length
+    }
+    return undefined
+  }
+
   #endTurn(steps: ReadonlyArray<Applied>): void {
     this.#isPending = false
-    this.#nextWake = undefined
+    this.#nextWake = this.#pauses.nextWake()
     for (const stage of this.#stages) {
       stage.missed = steps.slice(stage.seen)
       this.#isPending ||= stage.missed.length > 0
@@ -122,6 +126,52 @@ export class ControlPlane {
   nextWake(): Instant | undefined {
     return this.#nextWake
   }
+}
+
+function* checkedTurn(loop: ControlLoop, input: CycleInput): Work<void> {
+  const { steps } = input.tx
+  const written = steps.length
+  yield* loop.turn(input)
+  if (steps.length > written) yield* scan(steps.slice(written), (write) => checkWrite(loop.name, write))
+}
+
+function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
+  const allocator = new Allocator()
+  const starts = new DelayedStarts()
+
+  const loops: ReadonlyArray<ControlLoop> = [
+    new Stops(starts),
+    new DependencyGate(),
+    allocator.services,
+    new Orchestrator(),
+    new VolumeKeeper(starts),
+    new HomeRecorder(),
+    new VolumeGatherer(),
+    new VolumeMover(starts),
+    new RestartSupervisor(starts),
+    new UpdateSupervisor(starts),
+    allocator.tasks,
+    new ReconnectTimer(),
+    new HomeGate(),
+    new Scheduler(options.isOverdue),
+    new FirstHomes(),
+    allocator.nodes,
+    new ConstraintEnforcer(),
+    new FileTimer(),
+    new HostnameKeeper(),
+    new Reaper(),
+    new ImageReaper(),
+  ]
+
+  const guards = [DependencyGate, ServiceAllocator, VolumeKeeper, HomeRecorder, HomeGate, FirstHomes]
+  return loops.map((loop) => ({
+    loop,
+    subject: { Kind: "cluster", Name: `the control loop "${loop.name}"` },
+    isGuard: guards.some((guard) => loop instanceof guard),
+    first: true,
+    seen: 0,
+    missed: [],
+  }))
 }
 
 /**

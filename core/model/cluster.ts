@@ -63,6 +63,19 @@ export const ClusterSpec = struct("swarm.Spec", {
 })
 export interface ClusterSpec extends TypeOf<typeof ClusterSpec> {}
 
+/** What the leader was working on. With the kind "cluster", the name describes the work. */
+export interface AssertionSubject {
+  readonly Kind: "cluster" | "stack" | "volume"
+  readonly Name: string
+}
+
+export interface FailedAssertion {
+  readonly Subject: AssertionSubject
+  readonly Message: string
+  /** In milliseconds. */
+  readonly At: number
+}
+
 /** The swarm itself, the only object in the table "clusters". */
 export interface Cluster extends Meta {
   readonly Spec: ClusterSpec
@@ -96,6 +109,8 @@ export interface Cluster extends Meta {
   readonly Imitates?: "swarm"
   /** For volumes whose services have no label. Absent: "per-node" (not shown by the Engine API). */
   readonly VolumePolicy?: VolumePolicy
+  /** The latest ones, the oldest first (not shown by the Engine API). */
+  readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }
 
 /** The default address pool for the subnets of networks. */

@@ -1,6 +1,7 @@
 import { InvariantViolation } from "../errors.ts"
 import { complete, scan, type Work } from "../files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../instant.ts"
+import type { AssertionSubject } from "../model/cluster.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
 import { KeyIndex } from "./key-index.ts"
@@ -19,6 +20,13 @@ interface Overlay {
   readonly indexes: Map<string, KeyIndex<string>>
 }
 
+/** How the assertions of a real manager's transaction fail. See assertions.ts. */
+export interface AssertionHandler {
+  readonly note: (subject: AssertionSubject, violation: InvariantViolation) => void
+  /** Set during `unstoppable` work. */
+  unstoppable?: AssertionSubject | undefined
+}
+
 /** A point to which a transaction can be rolled back. */
 export interface Savepoint {
   readonly steps: number
@@ -34,6 +42,8 @@ export class Transaction implements Reader {
   readonly wallTime: Instant
   /** The same, as objects have it. */
   readonly timestamp: string
+  /** Only on a real manager. Without it, a failed assertion is not caught. */
+  assertions: AssertionHandler | undefined
   #clockSteps: Millis = 0
   readonly #overlays = new Map<TableName, Overlay>()
   readonly #steps: Array<Applied> = []

@@ -1,6 +1,7 @@
 import type { Work } from "../../core/files/work.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { type Problem, problemKinds, type RepairAction } from "../protocol/problem.ts"
+import { assertionProblems } from "./assertions.ts"
 import { withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
 import { managersProblem } from "./managers.ts"
@@ -36,6 +37,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...ofObjects,
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
+    ...assertionProblems(facts),
   ].sort(worstFirst)
 
   if (facts.listed) return problems.map(withoutRepair)

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { ClockChange } from "../../core/clock.ts"
-import { type Answer, rpcError } from "../../core/errors.ts"
+import { type Answer, InvariantViolation, rpcError } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
@@ -16,6 +16,7 @@ import type { ControlContext, Judging } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
 import { entriesOf } from "./entries.ts"
+import { type FailedAssertions, isWayOut } from "./failed-assertions.ts"
 import { HistoryRecorder } from "./history/recorder.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 import type { ManagerOutput } from "./io.ts"
@@ -58,6 +59,7 @@ export interface LeaderOptions {
   readonly nodeId: string
   /** They outlast a term, because this manager may lead again when a late copy arrives. */
   readonly refusals: Refusals
+  readonly assertions: FailedAssertions | undefined
   readonly raft: RaftStore<CycleContext, ReadContext>
   readonly membership: Membership
   readonly random: Random
@@ -204,11 +206,24 @@ export class Leader {
     if (cycle === undefined && !this.#wantsCycle(now)) return undefined
     const work = cycle?.work ?? this.#decide(now)
     this.#cycle = { phase: "deciding", work }
-    const entries = this.#portion.run(work)?.value
+    const entries = this.#continueDeciding(work)
     if (entries === undefined) return []
     if (entries.length === 0) return [...this.#endCycle(now, []), ...this.#replyWhenConfirmed(now)]
     this.#cycle = { phase: "replicating", entries: [...entries], changes: [], isInFlight: false }
     return []
+  }
+
+  /** A failed assertion that no part of the cycle has caught discards all of it. */
+  #continueDeciding(work: Work<ReadonlyArray<ChangeSet>>): ReadonlyArray<ChangeSet> | undefined {
+    const { assertions } = this.#options
+    try {
+      return this.#portion.run(work)?.value
+    } catch (error) {
+      if (assertions === undefined || !(error instanceof InvariantViolation)) throw error
+      assertions.note({ Kind: "cluster", Name: "a control cycle" }, error)
+      this.#hasFailed = true
+      return undefined
+    }
   }
 
   /** An entry of this leader is applied. */
@@ -268,8 +283,9 @@ export class Leader {
 
   /** Returns the cycle's entries. */
   *#decide(now: Instant): Work<ReadonlyArray<ChangeSet>> {
-    const { nodeId, raft, membership, random, founding, recoveredAt } = this.#options
+    const { nodeId, raft, membership, random, founding, recoveredAt, assertions } = this.#options
     const tx = raft.store.begin(now + this.#wallOffset)
+    tx.assertions = assertions?.handler()
     if (this.#clockSteps !== 0) tx.recordClockStep(this.#clockSteps)
     this.#clockSteps = 0
     if (this.#isFirstCycle) {
@@ -295,6 +311,7 @@ export class Leader {
 
     yield* this.#controlPlane.turn(now, tx)
     yield* this.#releases.observe(tx, now)
+    assertions?.write(tx)
     if (tx.steps.length > 0) {
       if (now >= this.#keepsRecordsUntil) deleteExpiredRecords(tx)
       yield* this.#history.write(tx)
@@ -318,6 +335,7 @@ export class Leader {
       const earlier = context.tx.get("requests", pending.id) ? undefined : this.#options.refusals.get(pending)
       const answer = earlier ?? (yield* executeOnce(context, pending))
       this.#executing = []
+      if (isWayOut(pending.request) && Result.isSuccess(answer)) this.#controlPlane.resume()
       const refusal = quota.refusal(before.steps)
       if (refusal !== undefined) context.tx.rollback(before)
       this.#history.requested(pending.request, steps.slice(before.steps))

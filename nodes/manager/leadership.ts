@@ -34,6 +34,7 @@ export class Leadership {
     state.leader = new Leader({
       nodeId,
       refusals: this.#refusals,
+      assertions: state.assertions,
       raft: state.raft,
       membership: state.membership,
       unlinked: this.unlinked,

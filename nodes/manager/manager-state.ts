@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import { none } from "../../raft/index.ts"
+import { FailedAssertions } from "./failed-assertions.ts"
 import { initialMembersOf } from "./initial-members.ts"
 import type { ManagerOutput, SoftState } from "./io.ts"
 import type { CycleContext, Leader, ReadContext } from "./leader.ts"
@@ -14,6 +15,7 @@ export class ManagerState {
   readonly options: Omit<ManagerOptions, "stored">
   readonly membership: Membership
   readonly raft: RaftStore<CycleContext, ReadContext>
+  readonly assertions: FailedAssertions | undefined
   /** Set while this manager leads and has applied all entries of earlier terms. */
   leader: Leader | undefined
   softState: SoftState = { role: "follower", term: 0, leader: none }
@@ -28,6 +30,7 @@ export class ManagerState {
     const { stored, ...kept } = options
     this.options = kept
     this.now = options.now
+    this.assertions = options.logAssertion && new FailedAssertions(options.logAssertion)
     this.membership = new Membership(options)
     this.raft = new RaftStore({
       raftId: options.raftId,

@@ -1,3 +1,4 @@
+import type { InvariantViolation } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
 import type { ChangeSet } from "../../core/store/change.ts"
@@ -25,6 +26,8 @@ export interface ManagerOptions {
   /** The state in its storage. */
   readonly stored: PersistentState
   readonly observeRaft?: RaftObserver | undefined
+  /** Logs a failed assertion, which the manager then survives. Without it, the step throws. */
+  readonly logAssertion?: ((violation: InvariantViolation) => void) | undefined
   readonly limits?: Partial<Limits> | undefined
   /** How large the store may get. Default: `limits.storeBytes`. */
   readonly storeBytes_max?: number | undefined

@@ -7,6 +7,7 @@ import { executeRequest } from "./controlapi/handle-request.ts"
 import { collectItems } from "./controlapi/listing.ts"
 import { isListRequest, openList } from "./controlapi/lists.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
+import { guardRequest } from "./failed-assertions.ts"
 import type { PendingRequest } from "./requests.ts"
 
 /** Who can answer a request that changes nothing. Only the leader knows which managers are reachable. */
@@ -117,7 +118,7 @@ export class Reads {
       const context = this.#options.context(pending)
       if (context === undefined) this.#retry(pending)
       else {
-        this.#options.reply(pending, yield* read(context, pending))
+        this.#options.reply(pending, yield* guardRequest(context.tx, pending.request, read(context, pending)))
         this.#ids.delete(pending.id)
       }
       yield

@@ -107,6 +107,7 @@ export class RequestRouter {
     const isLeaders = readerOf(request) === "leader"
     if (isLeaders && !leader) return undefined
     const tx = store.begin(now + wallOffset)
+    tx.assertions = this.#state.assertions?.handler()
     const managers = isLeaders ? membership.reachable(groupOf(raft.status())) : unknownManagers
     return { tx, now: tx.wallTime, random: options.random, managers, judging: leader?.judging(now) }
   }

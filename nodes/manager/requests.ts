@@ -10,6 +10,7 @@ import type { Outcome } from "../protocol/envelope.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { executeRequest } from "./controlapi/handle-request.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
+import { guardRequest } from "./failed-assertions.ts"
 import type { ManagerInput, ManagerOutput } from "./io.ts"
 
 /** Where a request came from: this manager's own clients, or another manager that forwarded it. */
@@ -127,7 +128,7 @@ export function* executeOnce(context: ControlContext, { id, origin, request }: P
   const record = tx.get("requests", id)
   if (record) return Result.succeed(record.Body)
   const savepoint = tx.savepoint()
-  const result = yield* executeRequest(context, request)
+  const result = yield* guardRequest(tx, request, executeRequest(context, request))
   if (Result.isFailure(result)) tx.rollback(savepoint)
   else if (origin.type === "manager" && tx.steps.length > savepoint.steps) {
     tx.create("requests", { ID: id, Body: result.success })

@@ -36,6 +36,7 @@ export function startManager(
     limits: platform.raftLimits,
     timing: platform.raftTiming,
     electionTimeout_ms: platform.electionTimeout_ms,
+    logAssertion: platform.logAssertion,
     observeRaft: member.observeRaft,
     decode: member.decode,
     encode: member.encode,

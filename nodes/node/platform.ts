@@ -54,6 +54,7 @@ export interface Platform {
   readonly raftLimits?: Partial<Limits>
   readonly raftTiming?: Partial<Timing>
   readonly electionTimeout_ms?: ManagerOptions["electionTimeout_ms"]
+  readonly logAssertion?: ManagerOptions["logAssertion"]
   /** False: tasks that were given up with their node are always stopped when it returns, as in Docker's swarm. */
   readonly adoptsTasks?: boolean | undefined
   /** A step of the manager has done so much work, as WorkMeter counts it. Absent where work takes its time by itself. */

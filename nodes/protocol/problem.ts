@@ -9,6 +9,7 @@ export const problemKinds = [
   "task",
   "dependency",
   "release",
+  "assertion",
 ] as const
 
 /** One thing that is wrong with a cluster. Its texts are for people, and can quote what a container has printed. */

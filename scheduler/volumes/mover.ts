@@ -4,6 +4,7 @@ import { type Instant, type Millis, seconds } from "../../core/instant.ts"
 import { isTerminal } from "../../core/model/task.ts"
 import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import { volumeState } from "../../core/model/volume-state.ts"
+import { isolated } from "../../core/store/assertions.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { hasThirdFormat } from "../../core/store/cluster-format.ts"
 import { Timers } from "../../core/timers.ts"
@@ -73,7 +74,7 @@ export class VolumeMover implements ControlLoop {
     const turn = withFields(input, { targets: new Targets(tx) })
     for (const name of names) {
       const before = tx.steps.length
-      yield* this.#advance(turn, name)
+      yield* isolated(tx, { Kind: "volume", Name: name }, this.#advance(turn, name))
       // A loop is not given its own writes, and the other volumes of a group have tasks too.
       const written = tx.steps.slice(before).filter(({ table }) => table === "volumes")
       for (const id of new Set([name, ...written.map((step) => step.id)])) {

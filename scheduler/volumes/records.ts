@@ -1,4 +1,3 @@
-import { InvariantViolation } from "../../core/errors.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type {
   CopyAge,
@@ -11,6 +10,7 @@ import type {
 } from "../../core/model/volume.ts"
 import type { ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
 import { contradictionIn } from "../../core/model/volume-state.ts"
+import { checkInvariant } from "../../core/store/assertions.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 
@@ -26,8 +26,8 @@ export function changeVolume(tx: Transaction, name: string, fields: Partial<Volu
   const changed = { ...record, ...fields }
   const contradiction = contradictionIn(changed)
   // A record that an earlier release has stored in such a state must not stop every leader.
-  if (contradiction !== undefined && contradictionIn(record) === undefined)
-    throw new InvariantViolation(`volume ${name} ${contradiction}`, changed)
+  if (contradiction !== undefined)
+    checkInvariant(tx, contradictionIn(record) !== undefined, `volume ${name} ${contradiction}`, changed)
   return tx.update("volumes", changed)
 }
 

@@ -7,6 +7,7 @@ import * as Fiber from "effect/Fiber"
 import type * as Scope from "effect/Scope"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { Random } from "../../../core/random.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { missingSqlite } from "../../../raft/storage/sqlite/driver.ts"
 import type { AgentOutput } from "../../agent/agent.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
@@ -133,6 +134,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       // What a follower lacks is encoded and compressed in one step, as far as these windows allow.
       raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
       electionTimeout_ms: options.electionTimeout_ms,
+      logAssertion: process.env.DRYDOCK_ASSERTIONS === "fatal" ? undefined : logAssertion,
       shipping: options.shipping,
       links,
       member,
@@ -175,3 +177,5 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     yield* Effect.callback<void>((resume) => node.runtime.storage.whenLoaded(() => resume(Effect.void)))
     return { node, links, member, disk }
   })
+
+const logAssertion = ({ stack, message }: Error): void => reportUnless("an assertion has failed", stack ?? message)

@@ -3,6 +3,7 @@ import { hasClone, type Node } from "../../../core/model/node.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../../core/model/volume.ts"
 import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../../core/model/volume-orders.ts"
+import { isolatedCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { readsThirdFormat } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -68,14 +69,19 @@ export class VolumeReports {
   }
 
   write(tx: Transaction): void {
-    for (const [nodeId, marks] of this.#marks) for (const { name, mark } of marks) noteCopy(tx, name, nodeId, mark)
+    // Nodes repeat their reports, so one that fails an assertion would otherwise fail every cycle.
+    const forVolume = (Name: string, act: () => void): void => isolatedCall(tx, { Kind: "volume", Name }, act)
+
+    for (const [nodeId, marks] of this.#marks)
+      for (const { name, mark } of marks) forVolume(name, () => noteCopy(tx, name, nodeId, mark))
     this.#marks.clear()
 
-    for (const { nodeId, report } of this.#reports.values()) applyVolumeReport(tx, nodeId, report)
+    for (const { nodeId, report } of this.#reports.values())
+      forVolume(report.name, () => applyVolumeReport(tx, nodeId, report))
     if (this.#reports.size > 0) this.#reports = new Map()
     for (const name of this.#complete) {
       const survey = this.#surveys.get(name)
-      if (survey?.awaited.size === 0) finishSurvey(tx, name, survey.id, survey.answers)
+      if (survey?.awaited.size === 0) forVolume(name, () => finishSurvey(tx, name, survey.id, survey.answers))
     }
     this.#complete.clear()
   }

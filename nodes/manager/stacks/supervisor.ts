@@ -1,6 +1,8 @@
 import { scan, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, seconds } from "../../../core/instant.ts"
+import type { AssertionSubject } from "../../../core/model/cluster.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
+import { isolated, unstoppable } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
@@ -19,6 +21,9 @@ const tasksPerMilli = 5
 
 /** A rollback may remove the service that has failed, and its logs with it. A waiting client reads them first. */
 const undoDelay_ms = seconds(5)
+
+/** After a failed assertion, a stack is looked at again this much later. */
+const failedLook_ms = seconds(10)
 
 /** What the leader remembers of a stack's last release, as long as its record stays the same. */
 interface Watch {
@@ -69,7 +74,8 @@ export class ReleaseSupervisor {
   *turn(context: ControlContext, now: Instant): Work<void> {
     for (const stack of this.#timers.due(now)) {
       this.#changed.delete(stack)
-      const next = yield* this.#look(context, stack, now)
+      const looked = yield* isolated(context.tx, subjectOf(stack), this.#look(context, stack, now))
+      const next = looked ? looked.value : now + failedLook_ms
       if (next !== undefined) this.#timers.set(stack, Math.max(next, now + 1))
     }
   }
@@ -108,7 +114,9 @@ export class ReleaseSupervisor {
   /** Returns when to look again if nothing is written. */
   *#look(context: ControlContext, stack: string, now: Instant): Work<Instant | undefined> {
     const { tx } = context
-    const reviewAt = releasesOf(tx, stack).some(hasWorked) ? yield* reviewLateFailures(tx, stack) : undefined
+    const subject = subjectOf(stack)
+    const mayFailLater = releasesOf(tx, stack).some(hasWorked)
+    const reviewAt = mayFailLater ? (yield* isolated(tx, subject, reviewLateFailures(tx, stack)))?.value : undefined
     const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
     const record = releasesOf(tx, stack).at(-1)
     if (record === undefined || record.Release.Outcome?.State === "good") {
@@ -120,7 +128,7 @@ export class ReleaseSupervisor {
     if (record.Release.Outcome?.State === "failed later") return nextReview
     if (record.Release.Outcome?.Undo?.State === "pending") {
       if (now < since + undoDelay_ms) return since + undoDelay_ms
-      yield* undoRelease(context, record)
+      yield* unstoppable(tx, subject, undoRelease(context, record))
       return undefined
     }
 
@@ -137,6 +145,8 @@ export class ReleaseSupervisor {
     return watch
   }
 }
+
+const subjectOf = (Name: string): AssertionSubject => ({ Kind: "stack", Name })
 
 const versionOf = ({ ID, UpdatedAt }: ReleaseRecord): string => `${ID} ${UpdatedAt}`
 

@@ -1,0 +1,65 @@
+/*
+ * What a failed assertion does to a leader's transaction. In tests and simulations it throws, and nothing catches it.
+ * A real manager discards the piece of work that failed, notes the failure for `drydock why`, and goes on.
+ *
+ * Assert only while deciding, never while an entry is applied: every manager must accept what is committed. And assert
+ * what a write changes, not what it finds, because an earlier release may have stored anything.
+ */
+
+import { InvariantViolation } from "../errors.ts"
+import type { Work } from "../files/work.ts"
+import type { AssertionSubject } from "../model/cluster.ts"
+import type { Savepoint, Transaction } from "./transaction.ts"
+
+/** For a rule that a write must keep. `message` says what is wrong, and is shown to users: it must not have secrets. */
+export function checkInvariant(tx: Transaction, holds: boolean, message: string, state?: unknown): void {
+  if (holds) return
+  const violation = new InvariantViolation(message, state)
+  const { assertions } = tx
+  if (assertions?.unstoppable === undefined) throw violation
+  assertions.note(assertions.unstoppable, violation)
+}
+
+/** If an assertion fails in the work, its writes are discarded and the result is undefined. What it has changed in memory stays. */
+export function* isolated<A>(
+  tx: Transaction,
+  subject: AssertionSubject,
+  work: Work<A>,
+): Work<{ readonly value: A } | undefined> {
+  const before = tx.savepoint()
+  try {
+    return { value: yield* work }
+  } catch (error) {
+    discard(tx, before, subject, error)
+    return undefined
+  }
+}
+
+/** The same for a plain function. */
+export function isolatedCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
+  const before = tx.savepoint()
+  try {
+    act()
+  } catch (error) {
+    discard(tx, before, subject, error)
+  }
+}
+
+function discard(tx: Transaction, before: Savepoint, subject: AssertionSubject, error: unknown): void {
+  if (tx.assertions === undefined || !(error instanceof InvariantViolation)) throw error
+  tx.rollback(before)
+  tx.assertions.note(subject, error)
+}
+
+/** For a user's way out of trouble: a rollback, or the cancelling of a move. `checkInvariant` only notes a failure in it. */
+export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work: Work<A>): Work<A> {
+  const { assertions } = tx
+  if (assertions === undefined) return yield* work
+  const outer = assertions.unstoppable
+  assertions.unstoppable = subject
+  try {
+    return yield* work
+  } finally {
+    assertions.unstoppable = outer
+  }
+}

@@ -1,0 +1,134 @@
+import * as Result from "effect/Result"
+import { afterEach, describe, expect, it, vi } from "vitest"
+import { assert } from "../../../core/assert.ts"
+import { InvariantViolation } from "../../../core/errors.ts"
+import { complete } from "../../../core/files/work.ts"
+import { namespaceLabel } from "../../../core/model/stack.ts"
+import { checkInvariant } from "../../../core/store/assertions.ts"
+import type { Applied } from "../../../core/store/change.ts"
+import { Transaction } from "../../../core/store/transaction.ts"
+import { diagnose } from "../../../nodes/diagnosis/diagnose.ts"
+import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
+import { Dispatcher } from "../../../nodes/manager/dispatcher/dispatcher.ts"
+import { DependencyGate } from "../../../scheduler/dependencies/gate.ts"
+import { Reaper } from "../../../scheduler/orchestrator/reaper.ts"
+import { LoneManager } from "./lone-manager.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+const realManager = () => new LoneManager({ logAssertion: () => {} })
+
+const web = (Image: string) => ({
+  Name: "shop_web",
+  Labels: { [namespaceLabel]: "shop" },
+  TaskTemplate: { ContainerSpec: { Image } },
+})
+const create: ControlRequest = { op: "service.create", spec: web("web:1") }
+
+const problemsOf = ({ manager, now }: LoneManager, later_ms = 0) =>
+  complete(diagnose({ reader: manager.store, now: now + later_ms }))
+    .filter(({ Kind }) => Kind === "assertion")
+    .map(({ Cause }) => Cause)
+
+function pass(lone: LoneManager, span_ms: number): void {
+  for (const end = lone.now + span_ms; lone.now < end; ) lone.wake()
+}
+
+const changesSpec = (step: Applied): boolean => step.table === "services" && step.before?.Spec !== step.after?.Spec
+
+/** From now on, each new spec of a service breaks an invariant. */
+function breakServices(): void {
+  for (const method of ["create", "update"] as const) {
+    const write = Transaction.prototype[method]
+    vi.spyOn(Transaction.prototype, method).mockImplementation(function (this: Transaction, ...args: Array<unknown>) {
+      const before = this.steps.length
+      const written = Reflect.apply(write, this, args)
+      checkInvariant(this, !this.steps.slice(before).some(changesSpec), "a service is wrong")
+      return written
+    })
+  }
+}
+
+const breakLoop = (loop: typeof Reaper | typeof DependencyGate) =>
+  vi.spyOn(loop.prototype, "turn").mockImplementation(function* ({ tx }) {
+    tx.create("secrets", { ID: "half done", Spec: { Name: "half done" } })
+    yield
+    assert(false, "it is wrong")
+  })
+
+describe("a failed assertion", () => {
+  it("ends the step of a simulated manager", () => {
+    breakServices()
+    expect(() => new LoneManager().ask(create)).toThrow(InvariantViolation)
+  })
+
+  it("makes a real manager refuse the request, and is a problem for a day", () => {
+    const lone = realManager()
+    breakServices()
+    expect(lone.ask(create)).toMatchObject({ failure: { status: 500, message: expect.stringContaining("assertion") } })
+    expect(lone.manager.store.count("services")).toBe(0)
+
+    expect(problemsOf(lone)).toEqual(["an assertion has failed for the request service.create: a service is wrong"])
+    expect(problemsOf(lone, 86_400_000)).toEqual([])
+  })
+
+  it("does not stop a rollback, but is reported", () => {
+    const lone = realManager()
+    const update = (rollback: boolean) => {
+      const version = [...lone.manager.store.all("services")][0]?.Version.Index ?? 0
+      return lone.ask({ op: "service.update", name: "shop_web", version, spec: web("web:2"), rollback })
+    }
+    lone.ask(create)
+    update(false)
+    breakServices()
+
+    expect(Result.isSuccess(update(true))).toBe(true)
+    expect([...lone.manager.store.all("services")]).toMatchObject([{ Spec: web("web:1") }])
+    expect(problemsOf(lone)).toHaveLength(1)
+  })
+
+  it("discards the writes of a control loop, and the other loops go on", () => {
+    const lone = realManager()
+    const turn = breakLoop(Reaper)
+    lone.ask(create)
+    pass(lone, 60_000)
+
+    expect(lone.manager.store.count("secrets")).toBe(0)
+    expect(lone.manager.store.count("tasks")).toBe(1)
+    expect(problemsOf(lone)).toEqual(['an assertion has failed for the control loop "reap": it is wrong'])
+    expect(turn.mock.calls.length).toBeLessThan(10)
+  })
+
+  it("in a loop that guards the others makes them wait until it works again", () => {
+    const lone = realManager()
+    const turn = breakLoop(DependencyGate)
+    expect(Result.isSuccess(lone.ask(create))).toBe(true)
+    expect(lone.manager.store.count("tasks")).toBe(0)
+
+    turn.mockRestore()
+    pass(lone, 10_000)
+    expect(lone.manager.store.count("tasks")).toBe(1)
+  })
+
+  it("anywhere else discards the cycle, whose requests are then executed again", () => {
+    const lone = realManager()
+    lone.ask({ op: "swarm.inspect" })
+    vi.spyOn(Dispatcher.prototype, "write").mockImplementationOnce(() => {
+      throw new InvariantViolation("it is wrong")
+    })
+
+    expect(Result.isSuccess(lone.ask(create))).toBe(true)
+    expect(lone.manager.store.count("services")).toBe(1)
+    expect(problemsOf(lone)).toEqual(["an assertion has failed for a control cycle: it is wrong"])
+  })
+
+  it("cannot happen while the log is applied", () => {
+    const lone = new LoneManager()
+    lone.ask(create)
+    breakServices()
+    lone.restart()
+    expect(lone.ask({ op: "service.inspect", name: "shop_web", insertDefaults: false })).toMatchObject({
+      success: { Spec: { Name: "shop_web" } },
+    })
+  })
+})
