@@ -1,11 +1,11 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
-import { lastLogLine } from "../../client/problems/last-lines.ts"
+import { quoteLog } from "../../client/problems/last-lines.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { describeLastLine } from "../../nodes/protocol/problem.ts"
 import { needingHistory } from "./supported.ts"
 
-/** A manager's explanation, with the last log line of each crash that it names. */
+/** A manager's explanation, with the error from the log of each crash that it names. */
 export async function askWhy(engine: Engine, name: string): Promise<Why> {
   const { Statements, Problems } = await needingHistory(api.explainState(engine, name))
 
@@ -15,7 +15,9 @@ export async function askWhy(engine: Engine, name: string): Promise<Why> {
     return Problems && State ? undefined : CrashedTask
   }
   const tasks = [...new Set(Statements.flatMap((statement) => taskOf(statement) ?? []))]
-  const lines = new Map(await Promise.all(tasks.map(async (task) => [task, await lastLogLine(engine, task)] as const)))
+  const lines = new Map(
+    await Promise.all(tasks.map(async (task) => [task, (await quoteLog(engine, task))?.Line] as const)),
+  )
 
   return {
     Statements: Statements.flatMap((statement): ReadonlyArray<WhyStatement> => {

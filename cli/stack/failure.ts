@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { ifAnswered } from "../../client/errors.ts"
-import { lastLogLines } from "../../client/problems/last-lines.ts"
+import { quoteLog } from "../../client/problems/last-lines.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
 import { sentence, type Why } from "../../nodes/protocol/history.ts"
 import { type Problem, remediesOf } from "../../nodes/protocol/problem.ts"
@@ -71,6 +71,6 @@ const bodyOf = async (cli: Cli, problem: Problem): Promise<string> =>
 
 async function logOf(cli: Cli, taskId: string | undefined): Promise<string> {
   if (taskId === undefined) return ""
-  const lines = (await lastLogLines(cli.engine, taskId)) ?? ["(no logs)"]
+  const lines = (await quoteLog(cli.engine, taskId))?.Lines ?? ["(no logs)"]
   return (lines.length === 0 ? ["(no output)"] : lines).map((line) => `  | ${shownText(line)}\n`).join("")
 }

@@ -48,7 +48,8 @@ export const getLastLines = (
   engine: Engine,
   taskId: string,
   options?: RequestOptions,
-): Promise<{ readonly Lines: List<string> }> => getObject(engine, at("drydock/tasks", taskId, "/last-lines"), options)
+): Promise<{ readonly Lines: List<string>; readonly Line?: string }> =>
+  getObject(engine, at("drydock/tasks", taskId, "/last-lines"), options)
 
 /** Query: `service`, `since` (seconds since 1970) and `limit`. */
 export const listHistory = (engine: Engine, options?: RequestOptions): Promise<History> =>

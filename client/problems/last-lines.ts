@@ -1,4 +1,4 @@
-import { lastLinesOf, logLinesRead_max, tellingLine } from "../../nodes/diagnosis/log-lines.ts"
+import { logLinesRead_max, type Quote, quoteOf } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
@@ -11,12 +11,13 @@ const timeout_ms = 10_000
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what frames begin with
 const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s\S]{4}/g, "")
 
-/** The end of a task's log, without passwords. Undefined if it cannot be read, or may contain secrets. */
-export async function lastLogLines(engine: Engine, taskId: string): Promise<ReadonlyArray<string> | undefined> {
+/** Undefined if the task's log cannot be read, or may contain secrets. */
+export async function quoteLog(engine: Engine, taskId: string): Promise<Quote | undefined> {
   const signal = AbortSignal.timeout(timeout_ms)
   try {
     return await api.getLastLines(engine, taskId, { signal }).then(
-      ({ Lines }) => Lines,
+      // Managers of 0.7.0 send only the lines.
+      (quote) => (quote.Line === undefined ? quoteOf(quote.Lines.join("\n"), { spec: {} }) : quote),
       (error: unknown) => (isNotFound(error) ? readHere(engine, taskId, signal) : Promise.reject(error)),
     )
   } catch (error) {
@@ -26,20 +27,13 @@ export async function lastLogLines(engine: Engine, taskId: string): Promise<Read
 }
 
 /** For Docker's swarm, and for managers before 0.7.0. A client cannot read secrets, so it could not remove them. */
-async function readHere(
-  engine: Engine,
-  taskId: string,
-  signal: AbortSignal,
-): Promise<ReadonlyArray<string> | undefined> {
+async function readHere(engine: Engine, taskId: string, signal: AbortSignal): Promise<Quote | undefined> {
   const [task] = await api.listTasks(engine, { filters: [["id", taskId]], signal })
   if (task === undefined || task.Spec.ContainerSpec?.Secrets?.length) return undefined
   const query = { stdout: 1, stderr: 1, tail: logLinesRead_max }
   const body = await api.getUnknown(engine, at("tasks", taskId, "/logs"), { query, signal })
-  return lastLinesOf(withoutFrames(body === undefined ? "" : String(body)), { spec: task.Spec })
+  return quoteOf(withoutFrames(body === undefined ? "" : String(body)), { spec: task.Spec })
 }
-
-export const lastLogLine = async (engine: Engine, taskId: string): Promise<string | undefined> =>
-  tellingLine((await lastLogLines(engine, taskId)) ?? [])
 
 /** Problems whose logs a screen reads. More do not fit on it. */
 const problems_max = 10
@@ -47,13 +41,17 @@ const problems_max = 10
 /** How long a new problem may hold up a frame, so that it appears together with its line. */
 const wait_ms = 1_500
 
+/** Attempts to read one task's log. A busy node may not answer in time, and an engine may not have the last lines yet. */
+const attempts_max = 5
+
 interface Reading {
   readonly task: string
-  isDone: boolean
+  readonly attempt: number
+  state: "pending" | "failed" | "done"
   line: string | undefined
 }
 
-/** Adds last lines to the problems of a cluster that is polled. Each task's log is read once. */
+/** Adds last lines to the problems of a cluster that is polled. A task's log is read once, unless no line comes. */
 export class LastLines {
   readonly #engine: Engine
   /** By the ID of the problem. */
@@ -71,9 +69,11 @@ export class LastLines {
     const first: Array<Promise<void>> = []
     for (const { ID, CrashedTask: task = "" } of mayRead ? wanted : []) {
       const before = this.#readings.get(ID)
-      if (before && (before.task === task || !before.isDone)) continue
+      const attempt = before?.task === task ? before.attempt + 1 : 1
+      const isRetry = before?.state === "failed" && attempt <= attempts_max
+      if (before?.state === "pending" || (before?.task === task && !isRetry)) continue
       // In a crash loop, the line of the task before stays until the next has arrived.
-      const reading = { task, isDone: false, line: before?.line }
+      const reading: Reading = { task, attempt, state: "pending", line: before?.line }
       this.#readings.set(ID, reading)
       const done = this.#read(reading)
       if (before === undefined) first.push(done)
@@ -88,8 +88,9 @@ export class LastLines {
 
   async #read(reading: Reading): Promise<void> {
     // Nobody may be waiting any more, and a screen without the line is better than none.
-    reading.line = await lastLogLine(this.#engine, reading.task).catch(() => undefined)
-    reading.isDone = true
+    const quote = await quoteLog(this.#engine, reading.task).catch(() => undefined)
+    if (quote) reading.line = quote.Line
+    reading.state = quote?.Line === undefined ? "failed" : "done"
   }
 }
 

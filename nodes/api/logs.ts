@@ -3,7 +3,7 @@ import * as Stream from "effect/Stream"
 import { atLeast } from "../../core/api-version.ts"
 import { apiError } from "../../core/errors.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { lastLinesOf, logLinesRead_max, textOf } from "../diagnosis/log-lines.ts"
+import { logLinesRead_max, quoteOf, textOf } from "../diagnosis/log-lines.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { Gateway } from "./backend.ts"
@@ -42,7 +42,7 @@ const lastLines = Effect.fnUntraced(function* (gateway: Gateway, taskId: string)
 
   const options = { follow: false, stdout: true, stderr: true, tail: logLinesRead_max }
   const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
-  return json({ Lines: lastLinesOf(textOf(parts.flatMap(({ entries }) => entries)), secrets) })
+  return json(quoteOf(textOf(parts.flatMap(({ entries }) => entries)), secrets))
 })
 
 const logs = Effect.fnUntraced(function* (gateway: Gateway, call: Call, selector: LogSelector, spec: TaskSpec) {

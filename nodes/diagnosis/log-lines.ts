@@ -6,6 +6,7 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { failureWithDetail, redactorOf, type Secrets } from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
+import { errorLineOf } from "./error-line.ts"
 
 /** Lines that are read from the end of a log. Most of them may be a stack trace. */
 export const logLinesRead_max = 200
@@ -63,15 +64,24 @@ function endOf(log: string): string {
 const cleaned = (log: string, secrets: Secrets): string =>
   maskSecrets(redactorOf(secrets).redact(endOf(log)).replace(new RegExp(escapeSequence, "g"), ""))
 
-/** The end of a task's log, without passwords and secrets. */
-export const lastLinesOf = (log: string, secrets: Secrets): ReadonlyArray<string> =>
-  withShortTraces(cleaned(log, secrets))
+/** What is quoted of a task's log, without passwords and secrets. */
+export interface Quote {
+  /** Its end. If the error stands above that, the error comes first. */
+  readonly Lines: ReadonlyArray<string>
+  /** The line that says why the program has ended. Absent if the log is empty. */
+  readonly Line?: string
+}
+
+export function quoteOf(log: string, secrets: Secrets): Quote {
+  const lines = withShortTraces(cleaned(log, secrets))
     .split(/\r?\n/)
     .filter((line) => line.trim() !== "")
-    .slice(-lines_max)
+  const error = errorLineOf(lines)
+  if (error === undefined) return { Lines: [] }
 
-/** The last of those lines that says something: no part of a stack trace, and not the version that Node prints below one. */
-export function tellingLine(lines: ReadonlyArray<string>): string | undefined {
-  const line = lines.findLast((text) => !/^(\s|[}\]]+$|Node\.js v\d)/.test(text)) ?? lines.at(-1)
-  return line && failureWithDetail("exit", line, undefined).Detail
+  const isAbove = error.at < lines.length - lines_max
+  const Lines = isAbove ? [lines[error.at] ?? "", "...", ...lines.slice(2 - lines_max)] : lines.slice(-lines_max)
+  // A line of JSON has been decoded, which may have brought a secret to light.
+  const Line = failureWithDetail("exit", error.text, secrets).Detail
+  return { Lines, ...(Line !== undefined && { Line }) }
 }

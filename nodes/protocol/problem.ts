@@ -30,7 +30,7 @@ export interface Problem {
   readonly Nodes?: ReadonlyArray<string>
   /** The ID of a task whose log may say more, and can be shown. */
   readonly CrashedTask?: string
-  /** The last line of that log, without passwords. Managers keep no logs, so a client adds it. */
+  /** The line of that log that says why it has ended, without passwords. Managers keep no logs, so a client adds it. */
   readonly LastLine?: string
   readonly Advice: string
   readonly Repair?: Repair
@@ -63,7 +63,7 @@ export type RepairAction =
   | { readonly Type: "start-engine"; readonly Host: string }
   | { readonly Type: "reconnect-hosts" }
 
-export const describeLastLine = (line: string): string => `last log line: ${line}`
+export const describeLastLine = (line: string): string => `in its log: ${line}`
 
 export const evidenceOf = ({ LastLine, Evidence }: Problem): ReadonlyArray<string> =>
   LastLine === undefined ? Evidence : [describeLastLine(LastLine), ...Evidence]

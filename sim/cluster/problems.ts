@@ -3,7 +3,7 @@ import { listReader } from "../../core/store/list-reader.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"
-import { lastLinesOf, logLinesRead_max, secretsOfTask, tellingLine, textOf } from "../../nodes/diagnosis/log-lines.ts"
+import { logLinesRead_max, quoteOf, secretsOfTask, textOf } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
 import type { Host } from "./host.ts"
@@ -39,7 +39,7 @@ export function problemsOf(world: World, reader: Reader = listReader({})): Reado
 
     const container = task.Status.ContainerStatus?.ContainerID ?? ""
     const entries = world.host(task.NodeID ?? "")?.engine.logs(container, { tail: logLinesRead_max }) ?? []
-    const LastLine = tellingLine(lastLinesOf(textOf(entries), secrets))
+    const LastLine = quoteOf(textOf(entries), secrets).Line
     return LastLine === undefined ? problem : { ...problem, LastLine }
   })
 }

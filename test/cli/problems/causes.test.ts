@@ -4,7 +4,7 @@ import { database, file, hostPort, script, server, Troubled, unwrapped, where } 
 
 describe("the first frame has the cause and what to change, and no command, for a new service with", () => {
   it.each([
-    ["a crash", script("echo DB_URL is missing; exit 3"), /exited with code 3.*last log line: DB_URL is missing/],
+    ["a crash", script("echo DB_URL is missing; exit 3"), /exited with code 3.*in its log: DB_URL is missing/],
     ["a wrong program", "image: alpine, command: [nosuch]", /"nosuch": executable file not found.*correct command/],
     ["a wrong tag", "image: nginx:nosuch", /could not pull the image nginx:nosuch.*name and tag/],
     [

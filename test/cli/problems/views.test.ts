@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { LastLines } from "../../../client/problems/last-lines.ts"
 import { problemsIn } from "../../../client/problems/listed.ts"
-import { lastLinesOf, tellingLine } from "../../../nodes/diagnosis/log-lines.ts"
+import { quoteOf } from "../../../nodes/diagnosis/log-lines.ts"
 import { dashboardFacts } from "../../../web/dashboard/facts.ts"
 import { file, hostPort, script, server, Troubled, unwrapped, where } from "./troubled.ts"
 
@@ -114,16 +114,16 @@ it("a screen reads the log of a crash once, however often it polls", async () =>
 
 it("the last line is the error above a stack trace", () => {
   const log = "\x1b[31mError: no module\x1b[0m\n    at a (a.js)\n    at b (b.js) {\n  code: 1\n}\n\nNode.js v22.1.0\n"
-  expect(tellingLine(lastLinesOf(log, { spec: {} }))).toBe("Error: no module")
+  expect(quoteOf(log, { spec: {} }).Line).toBe("Error: no module")
 })
 
 it("a password is removed wherever it stands in a log", () => {
   fc.assert(
     fc.property(fc.string(), fc.stringMatching(/^[a-z0-9]{8,20}$/), fc.string(), (before, password, after) => {
-      const lines = lastLinesOf(before + password + after, {
+      const quote = quoteOf(before + password + after, {
         spec: { ContainerSpec: { Env: [`DB_PASSWORD=${password}`] } },
       })
-      expect(lines.join("\n")).not.toContain(password)
+      expect(JSON.stringify(quote)).not.toContain(password)
     }),
   )
 })
@@ -136,7 +136,7 @@ it.each([
   "<password>tr0ub4dor</password>",
 ])("a value is removed that is only a part of the secret %s", (content) => {
   const secrets = [{ id: "1", spec: { Name: "key", Labels: {}, Data: btoa(content) } }]
-  expect(lastLinesOf("shop: bad password tr0ub4dor", { spec: {}, secrets })).toEqual(["shop: bad password ***"])
+  expect(quoteOf("shop: bad password tr0ub4dor", { spec: {}, secrets }).Lines).toEqual(["shop: bad password ***"])
 })
 
 it("no view passes on an escape sequence from a log, or shows a password that one interrupts", async () => {

@@ -170,7 +170,7 @@ it("why STACK shows the release, a failing constraint, and a crash's last line w
   await world.deploy(file(crash, `db: { ${server(nowhere)} }, web: { image: nginx }`), "--timeout", "20s")
   const { text } = await world.run("why", "shop")
   expect(text).toMatch(/^stack shop has 1 of 3 services running or complete\nrelease 1 was deployed/)
-  expect(text).toContain("last log line: cannot use ***\n")
+  expect(text).toContain("in its log: cannot use ***\n")
   expect(text).toContain("none meets the constraint node.labels.disk==ssd")
   expect(await metrics(world)).toContain('drydock_service_condition{service="shop_db",state="degraded"} 1')
 })

@@ -69,7 +69,7 @@ describe("the screen on three real managers", () => {
       Secrets,
     }
     await api.createService(engine(0), { body: { Name: "api", TaskTemplate: { ContainerSpec } } })
-    await shows(/▸✗ api .* exited with code 1/, "last log line: bad key ***")
+    await shows(/▸✗ api .* exited with code 1/, "in its log: bad key ***")
 
     await engine(0).delete("/services/api")
     await shows("✓ healthy")

@@ -1,4 +1,4 @@
-import { lastLinesOf } from "../../../../nodes/diagnosis/log-lines.ts"
+import { quoteOf } from "../../../../nodes/diagnosis/log-lines.ts"
 
 /** What a task was given. */
 export interface Given {
@@ -11,5 +11,5 @@ export function quote(log: string, { secret, variable }: Given): string {
   const Data = Buffer.from(secret ?? "").toString("base64")
   const secrets = secret === undefined ? [] : [{ id: "1", spec: { Name: "key", Labels: {}, Data } }]
   const Env = variable === undefined ? [] : [variable]
-  return lastLinesOf(log, { spec: { ContainerSpec: { Env } }, secrets }).join("\n")
+  return quoteOf(log, { spec: { ContainerSpec: { Env } }, secrets }).Lines.join("\n")
 }

@@ -1,0 +1,138 @@
+/*
+ * Finds the line of a log that says why its program has ended. That is rarely the last one: runtimes print a stack trace
+ * below it, and servers report their shutdown. The signs are those that most programs share, and none names a program.
+ */
+
+/** An error that is followed by more statements than this was survived. */
+const statements_max = 25
+
+/** So many other statements may stand between an error and the one that it has led to. */
+const gap_max = 2
+
+/** Lines that are quoted together, if an error is only their heading. */
+const continued_max = 4
+
+const errorLevel = /(?<![\w/.-])(?:fatal|panic|emerg|crit|critical|severe|error|err|exception)(?![\w/-]|\.\w)/i
+const otherLevel =
+  /(?<![\w/.-])(?:(?:[Ii]nfo|[Dd]ebug|[Nn]otice|[Nn]ote|[Ww]arn(?:ing)?)(?=["\]:]| +\w+=|\t)|(?:INFO|DEBUG|TRACE|NOTICE|WARN(?:ING)?)\b|(?:LOG|DETAIL|HINT|STATEMENT):)/
+const exception = /\w(?:Error|Exception)(?::| \[|$)/
+
+/** What the system has refused, or what is damaged. Other errors follow from these. */
+const rootCause =
+  /\bE(?:ACCES|ADDRINUSE|CONN[A-Z]+|MFILE|NOENT|NOSPC|NOTFOUND|PERM|ROFS|TIMEDOUT)\b|(?:[Pp]ermission denied|not permitted|[Cc]onnection refused|already in use|[Nn]o such (?:file|host)|[Nn]o space|[Rr]ead-only file|out of memory|[Tt]oo many|corrupt)/
+const cause =
+  /\b(?:unknown|unrecogni[sz]ed|invalid|illegal|unexpected|unsupported|incompatible|undefined|missing|required|denied|refused|expired|timed out|not (?:found|set|defined|exist|allowed|supported)|must|cannot|can't|could not|couldn't|unable to|failed to(?! (?:boot|start)\W*$))\b/i
+
+/** A program says that it ends, or where the reason is. */
+const farewell =
+  /\b(?:abort|exit|shut(?:ting)? ?down|terminat|giving up|failed to (?:boot|start)|contains errors|(?:see|check) .{0,80}\blogs?\b|log of)/i
+
+/** Frames, the fields of an error, and what runtimes print around them. */
+const trace = /^(?:\s|[}\])]+[;,]?$|#\d+ |goroutine \d+ \[|Node\.js v\d|(?:Stack trace|Traceback \(.*\)):$)/
+
+/** The line above one of these names its function. */
+const sourceLine = /^\t\S+:\d+(?: \+0x\w+)?$/
+
+/** An error's cause, which is indented like its frames. */
+const nestedError = /^\s+(?:\[cause\]: )?[\w.$]*(?:Error|Exception): /
+
+const timestamp =
+  /^\[?\d{4}[-/]\d\d[-/]\d\d[T ] ?\d?\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d| [A-Z]{3}(?= \[))?\]? +/
+
+/** A line that is no part of a stack trace. */
+interface Statement {
+  readonly text: string
+  /** Its index in the log. */
+  readonly at: number
+  readonly isError: boolean
+  /** An uncaught error is what has ended the program, whatever came before. */
+  readonly hasTrace: boolean
+}
+
+export interface ErrorLine {
+  readonly text: string
+  /** The index of the line, or of the first of them. */
+  readonly at: number
+}
+
+/** If no line looks like an error, it is the last statement. `lines` has no empty ones. */
+export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined {
+  const statements = statementsOf(lines).slice(-statements_max)
+  const errors = lastErrorsOf(statements)
+  const [last] = errors
+  if (last === undefined) return statements.at(-1) ?? lastOf(lines)
+
+  const reason = errors.find(saysWhy)
+  if (reason === undefined) return withNeighbours(statements, errors.at(-1) ?? last)
+  return reason.hasTrace ? reason : (errors.find(({ text }) => rootCause.test(text)) ?? reason)
+}
+
+const lastOf = (lines: ReadonlyArray<string>): ErrorLine | undefined =>
+  lines.length === 0 ? undefined : { text: lines.at(-1) ?? "", at: lines.length - 1 }
+
+function statementsOf(lines: ReadonlyArray<string>): ReadonlyArray<Statement> {
+  const inTrace = lines.map(
+    (line, at) => (trace.test(line) && !nestedError.test(line)) || sourceLine.test(lines[at + 1] ?? ""),
+  )
+  return lines.flatMap((line, at) => {
+    if (inTrace[at]) return []
+    const text = messageOf(line.trim())
+    const isThrown = exception.test(text) || errorLevel.test(text)
+    const hasTrace = isThrown && [at - 1, at + 1, at + 2].some((other) => inTrace[other])
+    return { text, at, isError: isError(text), hasTrace }
+  })
+}
+
+/** The level that comes first in a line is its own. */
+function isError(text: string): boolean {
+  const error = text.search(errorLevel)
+  const other = text.search(otherLevel)
+  if (other >= 0) return error >= 0 && error < other
+  return error >= 0 || exception.test(text) || namesCause(text)
+}
+
+const namesCause = (text: string): boolean => rootCause.test(text) || cause.test(text)
+
+/** The last error, and those that have led up to it, the latest first. */
+function lastErrorsOf(statements: ReadonlyArray<Statement>): ReadonlyArray<Statement> {
+  const errors: Array<Statement> = []
+  let gap = 0
+  for (const statement of statements.toReversed()) {
+    if (statement.isError) {
+      errors.push(statement)
+      gap = 0
+    } else if (errors.length > 0 && ++gap > gap_max) break
+  }
+  return errors
+}
+
+const saysWhy = ({ text, hasTrace }: Statement): boolean =>
+  namesCause(text) || exception.test(text) || hasTrace || !(farewell.test(text) || isHeading(text))
+
+const isHeading = (text: string): boolean => /(?::|\*\*\*|===)$/.test(text)
+
+/** An error that does not say why: the reason is in the line before it, or in those below it. */
+function withNeighbours(statements: ReadonlyArray<Statement>, error: Statement): ErrorLine {
+  const index = statements.indexOf(error)
+  const before = statements[index - 1]
+  if (before && namesCause(before.text)) return before
+  const texts = statements.slice(index, index + continued_max).map(({ text }) => text)
+  return isHeading(error.text) ? { text: texts.join(" "), at: error.at } : error
+}
+
+/** Without its time, which would fill the room on a screen. Of a line of JSON: the level, the message and the error. */
+function messageOf(line: string): string {
+  const fields = fieldsOf(line)
+  const texts = (...keys: ReadonlyArray<string>): ReadonlyArray<string> =>
+    keys.map((key) => fields[key]).filter((value) => typeof value === "string")
+  const message = texts("msg", "message", "error", "err")
+  return message.length === 0 ? line.replace(timestamp, "") : [...texts("level", "severity"), ...message].join(": ")
+}
+
+function fieldsOf(line: string): Readonly<Record<string, unknown>> {
+  try {
+    return line.startsWith("{") ? JSON.parse(line) : {}
+  } catch {
+    return {}
+  }
+}
