@@ -69,10 +69,10 @@ export const NodeDescription = struct("swarm.NodeDescription", {
 })
 export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 
-export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned"] as const
+export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned", "lacks-cpu"] as const
 export const nodeProblems_max = 20
 
-/** Something that a node knows to be broken. `Subject` is a port such as "80/tcp", the ID of another node, or a clone's address. */
+/** Something that a node knows to be broken. `Subject` is a port such as "80/tcp", the ID of another node, a clone's address, or "cpu". */
 const NodeProblem = struct("NodeProblem", {
   Type: always(word("NodeProblemType", nodeProblemTypes)),
   Subject: always(text),

@@ -263,7 +263,7 @@ export const startDaemon: (
       ...(runner.networksApplied && { networksApplied: runner.networksApplied }),
       failed: options.failed,
     })
-    const { node } = live
+    const { node, cpu } = live
     yield* Effect.forkScoped(addresses.run)
     const stopWatching = clock.watch((event) => {
       eventLogger.clock(event)
@@ -279,7 +279,8 @@ export const startDaemon: (
     })
     const report = (): void =>
       guarded(() => {
-        node.runtime.setProblems(nodeProblems(ingress.ports(), peers))
+        cpu.read()
+        node.runtime.setProblems(nodeProblems(ingress.ports(), peers, cpu.isLacking))
         diskWatch.check()
       })
     // Started together with the clock's timer, so that an idle process wakes once for both.

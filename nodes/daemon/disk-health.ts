@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import { type DiskReport, slowFlush_ms } from "../../core/model/node.ts"
 import { StorageError } from "../../raft/storage/sqlite.ts"
+import type { CpuHealth } from "./cpu-health.ts"
 
 /** A single flush of this length is reported, also before it has ended. */
 const stalled_ms = 2_000
@@ -14,11 +15,18 @@ const probe_ms = { well: 30_000, unwell: 5_000 }
 /** Who writes. One may fail while the others succeed: a database stays closed to writes after a failed flush. */
 export type Writer = "database" | "identity" | "probe"
 
-/** Judges the disk of the data directory by the writes to it. */
+/** A write that has not ended: when it began, and for how long the process had stood still until then. */
+interface Pending {
+  readonly since: Instant
+  readonly stalled_ms: Millis
+}
+
+/** Judges the disk of the data directory by the writes to it. A write during which the process stood still says nothing. */
 export class DiskHealth {
   readonly #now: () => Instant
+  readonly #cpu: Pick<CpuHealth, "read" | "stalled_ms">
   readonly #failures = new Map<Writer, "full" | "failing">()
-  readonly #pendingSince = new Map<Writer, Instant>()
+  readonly #pending = new Map<Writer, Pending>()
   /** The last two flushes. A single slow one may have included a checkpoint, or a large snapshot. */
   #flushes_ms: readonly [Millis, Millis] = [0, 0]
   #lastFlushAt: Instant
@@ -26,7 +34,8 @@ export class DiskHealth {
   /** The flush time in the last report. */
   #reported_ms: Millis = 0
 
-  constructor(now: () => Instant) {
+  constructor(now: () => Instant, cpu: Pick<CpuHealth, "read" | "stalled_ms">) {
+    this.#cpu = cpu
     this.#now = now
     this.#lastFlushAt = now()
     this.#probedAt = now()
@@ -34,16 +43,19 @@ export class DiskHealth {
 
   /** `flush` resolves with the milliseconds that it took, or rejects with the disk's error. */
   watch(writer: Writer, flush: Promise<Millis>): void {
-    this.#pendingSince.set(writer, this.#now())
+    const pending = { since: this.#now(), stalled_ms: this.#cpu.stalled_ms }
+    this.#pending.set(writer, pending)
     if (writer === "probe") this.#probedAt = this.#now()
     flush.then(
       (took_ms) => {
         this.forget(writer)
-        this.#flushes_ms = [this.#flushes_ms[1], took_ms]
+        if (took_ms >= slowFlush_ms) this.#cpu.read()
+        if (took_ms < slowFlush_ms || !this.#wasStalled(pending, took_ms))
+          this.#flushes_ms = [this.#flushes_ms[1], took_ms]
         this.#lastFlushAt = this.#now()
       },
       (error) => {
-        this.#pendingSince.delete(writer)
+        this.#pending.delete(writer)
         this.#failures.set(writer, isFull(error) ? "full" : "failing")
       },
     )
@@ -51,12 +63,12 @@ export class DiskHealth {
 
   /** The writer has stopped, so its last write says nothing about the disk any more. */
   forget(writer: Writer): void {
-    this.#pendingSince.delete(writer)
+    this.#pending.delete(writer)
     this.#failures.delete(writer)
   }
 
   get isProbeDue(): boolean {
-    if (this.#pendingSince.has("probe")) return false
+    if (this.#pending.has("probe")) return false
     const isUnwell = this.#failures.has("probe") || this.#flushes_ms[1] >= slowFlush_ms
     // Only another probe can end the failure of a probe.
     const since = this.#failures.has("probe") ? this.#probedAt : this.#lastFlushAt
@@ -70,7 +82,8 @@ export class DiskHealth {
     const ended_ms = isSingle ? last_ms : Math.min(earlier_ms, last_ms)
 
     const now = this.#now()
-    const pending_ms = now - Math.min(now, ...this.#pendingSince.values())
+    const telling = [...this.#pending.values()].filter((pending) => !this.#wasStalled(pending, now - pending.since))
+    const pending_ms = Math.max(0, ...telling.map(({ since }) => now - since))
     return pending_ms >= Math.max(stalled_ms, write_flushes * ended_ms) ? pending_ms : ended_ms
   }
 
@@ -88,6 +101,10 @@ export class DiskHealth {
     const hasChanged = Math.abs(flush_ms - this.#reported_ms) > this.#reported_ms / 4
     if (hasChanged) this.#reported_ms = Math.round(flush_ms / 100) * 100
     return { State: "slow", FlushMillis: this.#reported_ms }
+  }
+
+  #wasStalled({ stalled_ms: before_ms }: Pending, span_ms: Millis): boolean {
+    return this.#cpu.stalled_ms - before_ms >= span_ms / 2
   }
 }
 

@@ -11,12 +11,14 @@ export interface PeerFindings {
 export function nodeProblems(
   ports: ReadonlyArray<PortStanding>,
   { excluded, silent }: PeerFindings,
+  lacksCpu = false,
 ): ReadonlyArray<NodeProblem> {
   const all = (Type: NodeProblem["Type"], subjects: ReadonlyArray<string>): ReadonlyArray<NodeProblem> =>
     subjects.toSorted().map((Subject) => ({ Type, Subject }))
   const taken = ports.filter(({ isTaken }) => isTaken).map((port) => `${port.publishedPort}/${port.protocol}`)
   const onlySilent = silent.filter((id) => !excluded.includes(id))
   const problems = [
+    ...all("lacks-cpu", lacksCpu ? ["cpu"] : []),
     ...all("port-taken", taken),
     ...all("peer-excluded", excluded),
     ...all("overlay-silent", onlySilent),

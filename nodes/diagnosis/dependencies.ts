@@ -6,12 +6,14 @@ import type { Reader } from "../../core/store/reader.ts"
 import { serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
+import { outagesBehind } from "./outages.ts"
 
 /** Follows `depends_on`: a service that only waits joins the problem that it waits for, and one that crashes comes after it. */
 export function* withDependencies(
   { reader }: ClusterFacts,
-  problems: ReadonlyArray<Problem>,
+  known: ReadonlyArray<Problem>,
 ): Work<ReadonlyArray<Problem>> {
+  const problems = [...known, ...(yield* outagesBehind(reader, known))]
   const causes = new Map<string, string>()
   for (const { ID, Services } of problems.toReversed()) for (const name of Services) causes.set(name, ID)
   const byId = new Map(problems.map((problem) => [problem.ID, afterItsDependency(reader, problem, causes)]))
@@ -48,4 +50,13 @@ function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMa
   if (broken === undefined) return problem
   const { Repair: _, ...rest } = problem
   return { ...rest, Kind: "dependency", Advice: `repair ${broken.Service} first, which it depends on` }
+}
+
+/** How many services it needs, also through others. A service has more of them than each that it depends on. */
+export function depthOf(reader: Reader, { Kind, Subject }: Problem): number {
+  if (Kind !== "dependency") return 0
+  const names = new Set([Subject.Name])
+  for (const name of names)
+    for (const { Service } of dependenciesOf(serviceNamed(reader, name)?.Spec ?? {})) names.add(Service)
+  return names.size - 1
 }

@@ -2,11 +2,12 @@ import type { Work } from "../../core/files/work.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { type Problem, problemKinds, type RepairAction } from "../protocol/problem.ts"
 import { assertionProblems } from "./assertions.ts"
-import { withDependencies } from "./dependencies.ts"
+import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
 import { managersProblem } from "./managers.ts"
 import { networkProblems } from "./network.ts"
 import { nodeProblems } from "./nodes.ts"
+import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
 import { examineService } from "./services.ts"
@@ -38,7 +39,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
     ...assertionProblems(facts),
-  ].sort(worstFirst)
+  ].sort(worstFirst(facts))
 
   if (facts.listed) return problems.map(withoutRepair)
   if (managers?.Level !== "failure") return problems
@@ -62,8 +63,14 @@ function rankOf({ Kind, Level, Services }: Problem): number {
   return Level === "warning" ? rank + problemKinds.length + 1 : rank
 }
 
-const worstFirst = (a: Problem, b: Problem): number =>
-  rankOf(a) - rankOf(b) || b.Services.length - a.Services.length || naturalCompare(a.Subject.Name, b.Subject.Name)
+const worstFirst =
+  ({ reader }: ClusterFacts) =>
+  (a: Problem, b: Problem): number =>
+    rankOf(a) - rankOf(b) ||
+    Number(isOutage(b)) - Number(isOutage(a)) ||
+    depthOf(reader, a) - depthOf(reader, b) ||
+    b.Services.length - a.Services.length ||
+    naturalCompare(a.Subject.Name, b.Subject.Name)
 
 const needsQuorum = (action: RepairAction | undefined): boolean =>
   action !== undefined && !["start-hosts", "start-engine", "reconnect-hosts"].includes(action.Type)

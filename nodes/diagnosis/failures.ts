@@ -1,6 +1,6 @@
 import type { Work } from "../../core/files/work.ts"
 import type { Incident } from "../../core/model/history.ts"
-import type { Node } from "../../core/model/node.ts"
+import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
@@ -9,10 +9,12 @@ import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import { isOwnFailure, recordsOfService } from "../manager/history/records.ts"
 import type { Problem } from "../protocol/problem.ts"
+import { blameFor } from "./blame.ts"
 import { repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, isOpen, ofService } from "./facts.ts"
+import { knownErrorOf } from "./engine-errors.ts"
+import { about, type ClusterFacts, isOpen, ofNode, ofService } from "./facts.ts"
 import { rollbackFor } from "./rollback.ts"
-import { describeEnd, incidentOf } from "./task-end.ts"
+import { describeEnd, incidentOf, pointOf } from "./task-end.ts"
 
 /** How a service suffers from tasks that have ended. `task` is absent if the cluster no longer keeps it. */
 interface Failure {
@@ -38,6 +40,10 @@ export function* failingService(
   }
 
   const end = describeEnd(facts.reader, service, incident, task)
+  const blame = isOwnFailure(incident) ? blameFor(facts, service, incident, task) : undefined
+  const node = facts.reader.get("nodes", task?.NodeID ?? "")
+  if (blame === "host" && node) return [brokenEngine(node, incident, { service, state, evidence: end.Evidence })]
+
   const problem: Problem = {
     ...heading,
     ...end,
@@ -49,9 +55,30 @@ export function* failingService(
     const advice = "start it again. With restart_policy.condition: any and no max_attempts, that is automatic"
     return [{ ...problem, ...repairedBy(advice, { Type: "restart-service", Service: service.Spec.Name }) }]
   }
-  if (!isOwnFailure(incident)) return [problem]
-  const part = incident.Type === "pull-failed" ? "image" : "container"
-  return [{ ...problem, ...(yield* rollbackFor(facts, service, part, end.Advice)) }]
+  if (blame === undefined || blame === "host") return [problem]
+  if (blame === "unknown")
+    return [{ ...problem, Advice: `${end.Advice}. If it names none, restart Docker on ${incident.Node ?? "its node"}` }]
+  return [{ ...problem, ...(yield* rollbackFor(facts, service, blame, end.Advice)) }]
+}
+
+interface Victim {
+  readonly service: Service
+  readonly state: Failure["state"]
+  readonly evidence: ReadonlyArray<string>
+}
+
+/** Every version of the service would fail there, so no rollback is offered. */
+function brokenEngine(node: Node, { Detail = "" }: Incident, { service, state, evidence }: Victim): Problem {
+  const host = nodeName(node)
+  const advice = knownErrorOf(Detail)?.advice(host) ?? `restart Docker on ${host}: the same task runs on another node`
+  const needsDeploy = state === "paused" || state === "given up"
+  return {
+    ...about("node", ofNode(node), "engine"),
+    Cause: `the Docker engine of ${host} cannot start tasks: ${pointOf(Detail)}`,
+    Evidence: [symptomOf(service, state), ...evidence],
+    Services: [service.Spec.Name],
+    Advice: needsDeploy ? `${advice}. Then deploy again` : advice,
+  }
 }
 
 function failureOf(

@@ -18,6 +18,7 @@ export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Proble
   yield* each(reader.all("nodes"), (node) => {
     if (!node.Status.Problems || isLost(facts, node.ID)) return
     for (const report of problemsOf(node, find)) {
+      if (report.Type === "lacks-cpu") continue
       const Cause = describeProblem(node, report, find)
       const key = report.Type === "port-taken" ? `${node.ID} ${report.Subject}` : report.Subject
       const first = problems.get(key)

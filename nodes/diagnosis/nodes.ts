@@ -1,6 +1,7 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { type DiskReport, describeDisk, type Node, nodeName } from "../../core/model/node.ts"
-import { isStopped } from "../manager/dispatcher/node-records.ts"
+import { describeLackOfCpu } from "../../scheduler/condition/node-problems.ts"
+import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { quorumOf } from "../protocol/quorum.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
@@ -9,7 +10,7 @@ import { about, type ClusterFacts, type Consequence, isLost, ofNode } from "./fa
 /** Consequences that are spelled out for one node. */
 const consequences_max = 8
 
-/** Lost nodes, each with all that follows from it, and bad disks. `explained`: IDs of nodes to leave out. */
+/** Lost nodes, each with all that follows from it, bad disks and lack of CPU. `explained`: IDs of nodes to leave out. */
 export function* nodeProblems(
   facts: ClusterFacts,
   consequences: ReadonlyArray<Consequence>,
@@ -27,11 +28,25 @@ export function* nodeProblems(
     if (explained.includes(node.ID)) return
     const disk = diskOf(facts, node)
     if (disk) problems.push(diskProblem(node, disk))
-    const isUnreachable = facts.managers?.some(({ nodeId, running }) => nodeId === node.ID && !running)
-    if (isUnreachable || isLost(facts, node.ID)) problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
+    if (isUnreachable(facts, node) || isLost(facts, node.ID))
+      problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
+    else if (lacksCpu(node)) problems.push(cpuProblem(node))
   })
   return problems
 }
+
+const isUnreachable = ({ managers = [] }: ClusterFacts, { ID }: Node): boolean =>
+  managers.some(({ nodeId, running }) => nodeId === ID && !running)
+
+const lacksCpu = ({ Status }: Node): boolean =>
+  Status.State === "ready" && (Status.Problems ?? []).some(({ Type }) => Type === "lacks-cpu")
+
+const cpuProblem = (node: Node): Problem => ({
+  ...about("node", ofNode(node), "cpu"),
+  Level: "warning",
+  Cause: describeLackOfCpu(node),
+  Advice: `find what keeps ${nodeName(node)} busy or swapping (top names it), and limit or move that. A virtual machine may be throttled`,
+})
 
 function diskOf({ managers, hosts }: ClusterFacts, { ID, Status }: Node): DiskReport | undefined {
   const manager = managers?.find(({ nodeId }) => nodeId === ID)
@@ -107,6 +122,8 @@ function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"
     return { Cause: `the daemon of ${name} was shut down`, Advice: `start the daemon on ${name}` }
   if (State === "disconnected")
     return { Cause: `${name} gets no tasks: ${Message ?? "it is disconnected"}`, Advice: `restart Docker on ${name}` }
+  if (hasOnlyLostEngine(node.Status) && !isUnreachable(facts, node))
+    return { Cause: `${name} is down: ${Message}`, Advice: `restart Docker on ${name}` }
   const Advice = `check that ${name} is on, that Docker and the daemon run there, and that it reaches the managers on port 2377`
   if (State !== "down") return { Cause: `${name} is unreachable for the other managers`, Advice }
 

@@ -1,5 +1,6 @@
 import type { Work } from "../../core/files/work.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../core/model/stack.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -19,16 +20,15 @@ const suspects = {
     reservations: TaskTemplate.Resources?.Reservations,
     endpoint: EndpointSpec,
   }),
+  mounts: mountsOf,
+  ports: ({ EndpointSpec }: ServiceSpec) => EndpointSpec,
   container: ({ TaskTemplate, EndpointSpec }: ServiceSpec) => ({ ...TaskTemplate, ForceUpdate: 0, EndpointSpec }),
 }
 
+export type Suspect = keyof typeof suspects
+
 /** `advice`, and a rollback if the last change is to blame, an earlier spec has worked, and the way back is safe. */
-export function* rollbackFor(
-  facts: ClusterFacts,
-  service: Service,
-  part: keyof typeof suspects,
-  advice: string,
-): Work<Remedy> {
+export function* rollbackFor(facts: ClusterFacts, service: Service, part: Suspect, advice: string): Work<Remedy> {
   const { reader } = facts
   const { Name } = service.Spec
   const stack = stackNameOf(service.Spec) ?? ""
@@ -43,7 +43,9 @@ export function* rollbackFor(
     return { Advice: advice }
 
   // The services of a release belong together, so they go back together.
-  const good = isOfBadRelease ? releases.findLast(isGood) : undefined
+  // If the last release is a rollback, the user or the leader has just left all that came after its target.
+  const newest = last?.Release.Restores ?? Number.POSITIVE_INFINITY
+  const good = releases.findLast((record) => isOfBadRelease && isGood(record) && record.Release.Number <= newest)
   const before = good?.Services.find((spec) => spec.Name === Name)
   if (good && before && helps(before) && (yield* isSafeRelease(facts, good))) {
     const Release = good.Release.Number

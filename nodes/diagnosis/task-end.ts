@@ -11,6 +11,7 @@ import { memoryText } from "../../scheduler/explain/details.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { describeIncident } from "../manager/history/words.ts"
 import type { Problem } from "../protocol/problem.ts"
+import { knownErrorOf } from "./engine-errors.ts"
 import { secretsIn } from "./log-lines.ts"
 
 /** Why a task has ended. Docker's swarm says some things only in its error. */
@@ -57,13 +58,15 @@ function causeOf(incident: Incident, { Resources, ContainerSpec }: TaskSpec): Pi
     const image = ContainerSpec?.Image?.replace(/(?<=:[^/@]+)@sha256:\w+$/, "")
     return { Cause: `${Node} could not pull the image ${image}`, Evidence: Detail ? [Detail] : [] }
   }
-  // The engine names each of its layers before it gets to the point.
-  const [, point] = /^.*(?:container process|container init|on endpoint \S+ \(\w+\)): (.+)/.exec(Detail) ?? []
   return {
-    Cause: describeIncident(Type === "error" && point ? { ...incident, Detail: point } : incident),
+    Cause: describeIncident(Type === "error" && Detail ? { ...incident, Detail: pointOf(Detail) } : incident),
     Evidence: [],
   }
 }
+
+/** The engine names each of its layers before it gets to the point. */
+export const pointOf = (error: string): string =>
+  /^.*(?:container process|container init|on endpoint \S+ \(\w+\)): (.+)/.exec(error)?.[1] ?? error
 
 /** As `docker service ps` has it. */
 function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: Incident): string {
@@ -75,42 +78,8 @@ function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: I
   return `${subject}: ${State}${code}${Err ? `: ${maskSecrets(Err)}` : ""}`
 }
 
-/** Errors of Docker and of registries. They choose the advice, but no part of them goes into it. */
-const knownErrors: ReadonlyArray<readonly [RegExp, (host: string) => string]> = [
-  [/no space left/i, (host) => `free space in Docker's folder on ${host}: delete old images or logs, but no volumes`],
-  [
-    /source path does not exist/,
-    (host) => `create that path on ${host}, correct it under volumes, or constrain the service to a node that has it`,
-  ],
-  [
-    /port is already allocated|address already in use/,
-    (host) => `stop what holds that port on ${host} (ss -lntup names it), or publish another`,
-  ],
-  [/no matching manifest|exec format error/, () => "build the image for the platform of your nodes"],
-  [
-    /exec: |executable file not found/,
-    () => "correct command or entrypoint: the image must have that program, and it must be executable",
-  ],
-  [/unable to find (user|group)/, () => "set user to a name that the image has, or to a number"],
-  [
-    /failed to mount|error while mounting/,
-    (host) => `check the volume's driver_opts, and that ${host} reaches its server`,
-  ],
-  [
-    /toomanyrequests/,
-    () => "log in to the registry and deploy with --with-registry-auth, or wait until its rate limit ends",
-  ],
-  [
-    /access denied|unauthorized|no basic auth/,
-    () => "check the image's name. If it is private, log in and deploy with --with-registry-auth",
-  ],
-  [/addresses may be exhausted/, () => "run fewer tasks on its networks, or create them again with larger subnets"],
-  [/x509: /, (host) => `make Docker on ${host} trust the registry's certificate`],
-  [/dial tcp|Client\.Timeout|no such host/, (host) => `check that this server is up, and that ${host} can reach it`],
-]
-
 function adviceFor({ Type, Node = "its node", ExitCode, Detail = "" }: Incident, { Resources }: TaskSpec): string {
-  const known = knownErrors.find(([pattern]) => pattern.test(Detail))?.[1](Node)
+  const known = knownErrorOf(Detail)?.advice(Node)
   switch (Type) {
     case "pull-failed":
       return known ?? "correct the image's name and tag, or push it"

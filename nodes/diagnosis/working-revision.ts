@@ -2,7 +2,7 @@ import type { Work } from "../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { RevisionRecord } from "../../core/model/revision.ts"
-import type { Service } from "../../core/model/service.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import { specId } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -18,20 +18,37 @@ export const failureTimes = (reader: Reader, { ID, Spec }: Service): ReadonlyArr
     .filter(({ Event }) => Event.Kind === "task" && Event.ServiceID === ID && isOwnFailure(Event.Cause))
     .map(({ CreatedAt }) => fromRfc3339(CreatedAt))
 
-/** The latest revision with other tasks than the present one that the cluster has seen working. Jobs have none. */
+/**
+ * The latest revision with other tasks than the present one that the cluster has seen working. Jobs have none.
+ * A revision that somebody has left for an earlier one never counts: it had a fault, although its tasks may have run.
+ */
 export function* lastWorkingRevision(reader: Reader, service: Service): Work<RevisionRecord | undefined> {
   if (service.JobStatus) return undefined
+  const revisions = revisionsOf(reader, service.ID)
+  const firstUseOf = (spec: ServiceSpec): number => revisions.findIndex(({ Spec }) => haveSameTasks(Spec, spec))
+  const hasReturned = firstUseOf(service.Spec) >= 0
+
   let until = fromRfc3339(presentDeploy(service).At)
-  for (const revision of revisionsOf(reader, service.ID).toReversed()) {
-    const { TaskTemplate, EndpointSpec, Mode } = revision.Spec
-    const isSame =
-      isEqualSpec(TaskTemplate, service.Spec.TaskTemplate) && isEqualSpec(EndpointSpec, service.Spec.EndpointSpec)
-    if (!isSame && Mode?.Replicated?.Replicas !== 0 && hasWorked(reader, service, revision, until)) return revision
+  let returnedTo = hasReturned ? firstUseOf(service.Spec) : revisions.length
+  let hasPassedOthers = false
+  for (const revision of revisions.toReversed()) {
+    const isPresent = haveSameTasks(revision.Spec, service.Spec)
+    const firstUse = firstUseOf(revision.Spec)
+    const hasRun = revision.Spec.Mode?.Replicated?.Replicas !== 0
+    const isCandidate = hasRun && (isPresent ? hasPassedOthers : firstUse <= returnedTo)
+    // If the service has gone back to a version that worked, and fails all the same, no version is the cause.
+    if (isCandidate && hasWorked(reader, service, revision, until)) return isPresent ? undefined : revision
+
+    hasPassedOthers ||= !isPresent
+    returnedTo = Math.min(returnedTo, firstUse)
     until = fromRfc3339(revision.Deploy.At)
     yield
   }
   return undefined
 }
+
+const haveSameTasks = (one: ServiceSpec, other: ServiceSpec): boolean =>
+  isEqualSpec(one.TaskTemplate, other.TaskTemplate) && isEqualSpec(one.EndpointSpec, other.EndpointSpec)
 
 /** `until`: when the next revision replaced it. */
 function hasWorked(reader: Reader, service: Service, { Spec, Deploy }: RevisionRecord, until: Instant): boolean {

@@ -1,5 +1,6 @@
 import type { ManagerStatus, Node } from "../../core/model/node.ts"
 import { groupOf } from "./consensus-group.ts"
+import { hasOnlyLostEngine } from "./dispatcher/node-records.ts"
 import type { Manager } from "./manager.ts"
 
 /**
@@ -12,7 +13,8 @@ export function withManagerStatus(manager: Manager, nodes: Iterable<Node>): Read
   const { leaderId } = manager
   const reachability = (node: Node, raftId = 0): ManagerStatus["Reachability"] => {
     if (node.ID === leaderId || reachable.has(raftId)) return "reachable"
-    if (status.role === "leader" || node.Status.State === "down") return "unreachable"
+    const isSilent = node.Status.State === "down" && !hasOnlyLostEngine(node.Status)
+    if (status.role === "leader" || isSilent) return "unreachable"
     // A follower relies on its leader, which gets this node's heartbeats.
     return leaderId !== undefined && node.Status.State === "ready" ? "reachable" : "unknown"
   }

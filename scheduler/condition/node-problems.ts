@@ -6,7 +6,8 @@ type FindNode = (id: string) => Node | undefined
 export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<NodeProblem> {
   if (Status.State !== "ready") return []
   return (Status.Problems ?? []).filter(
-    ({ Type, Subject }) => Type === "port-taken" || Type === "cloned" || find(Subject)?.Status.State === "ready",
+    ({ Type, Subject }) =>
+      (Type !== "overlay-silent" && Type !== "peer-excluded") || find(Subject)?.Status.State === "ready",
   )
 }
 
@@ -16,6 +17,8 @@ export function subjectOf({ Subject }: NodeProblem, find: FindNode): string {
   return peer ? nodeName(peer) : Subject
 }
 
+export const describeLackOfCpu = (node: Node): string => `${nodeName(node)} lacks CPU: its daemon is kept waiting`
+
 export function describeProblem(node: Node, problem: NodeProblem, find: FindNode): string {
   const subject = subjectOf(problem, find)
   switch (problem.Type) {
@@ -23,6 +26,8 @@ export function describeProblem(node: Node, problem: NodeProblem, find: FindNode
       return `${nodeName(node)} cannot open the published port ${subject}`
     case "cloned":
       return `a second host at ${subject} has the node ID of ${nodeName(node)}, and was refused`
+    case "lacks-cpu":
+      return describeLackOfCpu(node)
     case "overlay-silent":
       return `${nodeName(node)} gets no answer from ${subject} on an overlay network`
     case "peer-excluded":

@@ -4,6 +4,7 @@ import { createServer } from "node:https"
 import type { AddressInfo } from "node:net"
 import { afterEach, describe, expect, it } from "vitest"
 import { WebSocket, WebSocketServer } from "ws"
+import type { NodeProblem } from "../../core/model/node.ts"
 import { decodeChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { AgentMessage } from "../../nodes/protocol/dispatcher.ts"
@@ -234,7 +235,17 @@ describe("a node of 0.1.0", () => {
   it("is not sent reports of disks before 0.7.0: it would close the link", () => {
     const report = { kind: "disk", disk: { State: "full" } } as const
     for (const release of ["0.1.0", "0.4.0", "0.6.0"]) expect(dialectOf(release)?.send(report)).toEqual([])
-    expect(dialectOf("0.7.0")).toBeUndefined()
+    expect(dialectOf("0.7.0")?.send(report)).toEqual([report])
+  })
+
+  it("is not told of a lack of CPU before 0.8.0, but of the other problems", () => {
+    const taken = { Type: "port-taken", Subject: "80/tcp" } as const
+    const beat = (...problems: ReadonlyArray<NodeProblem>): Envelope => ({
+      kind: "agent",
+      message: { type: "heartbeat", session: "s", problems },
+    })
+    expect(dialectOf("0.7.0")?.send(beat({ Type: "lacks-cpu", Subject: "cpu" }, taken))).toEqual([beat(taken)])
+    expect(dialectOf("0.8.0")).toBeUndefined()
   })
 
   it("is not sent entries with what it cannot hold: it would end over them, or lose them", () => {

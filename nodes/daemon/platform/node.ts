@@ -16,6 +16,7 @@ import type { Platform } from "../../node/platform.ts"
 import { SwarmNode } from "../../node/swarm-node.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
+import { CpuHealth } from "../cpu-health.ts"
 import { isOnHost } from "../data-path-address.ts"
 import { DiskHealth } from "../disk-health.ts"
 import { Alarm } from "../driver/alarm.ts"
@@ -62,6 +63,7 @@ export interface LiveNode {
   readonly links: NodeLinks
   readonly member: LiveMemberStorage
   readonly disk: DiskHealth
+  readonly cpu: CpuHealth
 }
 
 /** Starts a node from its stored identity. It stops when the scope ends, as if the process had been killed. */
@@ -89,7 +91,8 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       },
       admit: admitThrough(() => node),
     })
-    const disk = new DiskHealth(clock.now)
+    const cpu = new CpuHealth(clock.now)
+    const disk = new DiskHealth(clock.now, cpu)
     const identityFile = new IdentityFile(
       join(dataDir, "node.json"),
       (error) => log.error("cannot write this node's identity to disk: retrying", { reason: String(error) }),
@@ -175,7 +178,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     guarded(() => node.start())
     // Until its database is loaded, a manager would tell clients that it is none.
     yield* Effect.callback<void>((resume) => node.runtime.storage.whenLoaded(() => resume(Effect.void)))
-    return { node, links, member, disk }
+    return { node, links, member, disk, cpu }
   })
 
 const logAssertion = ({ stack, message }: Error): void => reportUnless("an assertion has failed", stack ?? message)

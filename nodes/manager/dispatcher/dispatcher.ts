@@ -23,6 +23,7 @@ import {
   orphanTasks,
   registerNode,
   setNodeState,
+  setSilent,
   setStopped,
   withdrawTasks,
 } from "./node-records.ts"
@@ -180,7 +181,7 @@ export class Dispatcher {
       if (session) this.#expired.set(nodeId, session)
       this.#sessions.end(nodeId)
       const isBack = registrations.has(nodeId) || this.#incoming.registrations.has(nodeId)
-      if (!isBack && setNodeState(tx, nodeId, "down", message, detail)) this.#liveness.down(now, nodeId)
+      if (!isBack && setSilent(tx, nodeId, message, detail)) this.#liveness.down(now, nodeId)
       yield
     }
     this.#engines.write(tx, now)

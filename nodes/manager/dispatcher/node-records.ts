@@ -121,10 +121,24 @@ export function setEngineError(tx: Transaction, nodeId: string, error: string | 
   if (node !== undefined) tx.update("nodes", { ...node, Status: { ...addressOf(node), ...standing(node, error) } })
 }
 
+const noEnginePrefix = "the engine does not answer: "
+
+/** Whether the node's daemon was still sending heartbeats when the leader last wrote its status. */
+export const hasOnlyLostEngine = ({ State, Message }: NodeStatus): boolean =>
+  State === "disconnected" || (State === "down" && Message?.startsWith(noEnginePrefix) === true)
+
+/** A node misses its heartbeats. Returns false if it was down already, for want of its engine. */
+export function setSilent(tx: Transaction, nodeId: string, Message: string, Detail: string): boolean {
+  const node = tx.get("nodes", nodeId)
+  if (node?.Status.State === "down" && hasOnlyLostEngine(node.Status))
+    tx.update("nodes", { ...node, Status: { ...node.Status, Message, Detail, DownSince: downSince(node) } })
+  return setNodeState(tx, nodeId, "down", Message, Detail)
+}
+
 /** A node with an unreachable engine gets no new tasks, but keeps its tasks until it is marked down. */
 function standing(node: Node, error: string | undefined): NodeStatus {
   if (error === undefined) return { State: "ready" }
-  const Message = `the engine does not answer: ${error}`
+  const Message = `${noEnginePrefix}${error}`
   return node.Status.State === "down"
     ? { ...unseenFlag(node), State: "down", Message, DownSince: downSince(node) }
     : { ...unseenFlag(node), State: "disconnected", Message }

@@ -16,23 +16,31 @@ export interface Dialect {
 /** Undefined for a peer that speaks as this release does. `newestFormat`: of the store, if its release does not say. */
 export function dialectOf(release: string, newestFormat: number = storeFormat): Dialect | undefined {
   const format = readsSecondFormat(release) ? newestFormat : 1
-  const takesDisks = takesDiskReports(release)
-  if (format >= storeFormat && takesDisks) return undefined
+  // Earlier releases would close the link at an envelope of the kind "disk", or at a problem that they do not know.
+  const takesDisks = isAtLeast(release, 7)
+  const takesCpu = isAtLeast(release, 8)
+  if (format >= storeFormat && takesCpu) return undefined
   const refusal = formatRefusal(format)
   const older = release === firstRelease ? new FirstRelease() : undefined
   return {
-    send: (envelope) => {
-      if (envelope.kind === "disk" && !takesDisks) return []
+    send: (given) => {
+      if (given.kind === "disk" && !takesDisks) return []
+      const envelope = takesCpu ? given : withoutLackOfCpu(given)
       return refusal(envelope) ?? older?.send(envelope) ?? [envelope]
     },
     receive: (envelope) => older?.receive(envelope) ?? [envelope],
   }
 }
 
-/** Releases before 0.7.0 would close the link at an envelope of the kind "disk". */
-function takesDiskReports(release: string): boolean {
+function withoutLackOfCpu(envelope: Envelope): Envelope {
+  if (envelope.kind !== "agent" || envelope.message.type !== "heartbeat" || !envelope.message.problems) return envelope
+  const problems = envelope.message.problems.filter(({ Type }) => Type !== "lacks-cpu")
+  return { ...envelope, message: { ...envelope.message, problems } }
+}
+
+function isAtLeast(release: string, minor_min: number): boolean {
   const [major = 0, minor = 0] = release.split(".").map(Number)
-  return major > 0 || minor >= 7
+  return major > 0 || minor >= minor_min
 }
 
 /** The engine label with the release of Drydock that a node runs. Managers of today set it from what the node's link says. */

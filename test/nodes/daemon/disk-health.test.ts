@@ -4,13 +4,14 @@ import { StorageError } from "../../../raft/storage/sqlite.ts"
 
 function watched() {
   const clock = { now: 0 }
-  const health = new DiskHealth(() => clock.now)
+  const cpu = { stalled_ms: 0, read: () => {} }
+  const health = new DiskHealth(() => clock.now, cpu)
   const write = async (outcome: number | Error, writer: Writer = "database"): Promise<void> => {
     const flush = typeof outcome === "number" ? Promise.resolve(outcome) : Promise.reject(outcome)
     health.watch(writer, flush)
     await Promise.allSettled([flush])
   }
-  return { clock, health, write }
+  return { clock, cpu, health, write }
 }
 
 describe("a disk", () => {
@@ -39,6 +40,24 @@ describe("a disk", () => {
     health.watch("database", new Promise(() => {}))
     clock.now = 7_000
     expect(health.report()).toEqual({ State: "slow", FlushMillis: 7_000 })
+  })
+
+  it("is not blamed for a flush during which the process stood still", async () => {
+    const { clock, cpu, health } = watched()
+    const flush = Promise.resolve(3_000)
+    health.watch("database", flush)
+    clock.now = cpu.stalled_ms = 3_000
+    expect(health.report()).toBeUndefined()
+    await flush
+    expect(health.report()).toBeUndefined()
+  })
+
+  it("is slow if a flush still does not end long after the process stood still", () => {
+    const { clock, cpu, health } = watched()
+    health.watch("database", new Promise(() => {}))
+    cpu.stalled_ms = 3_000
+    clock.now = 10_000
+    expect(health.report()).toMatchObject({ State: "slow" })
   })
 
   it("is failing for as long as the database is, although other writes succeed", async () => {

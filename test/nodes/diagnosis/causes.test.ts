@@ -59,7 +59,7 @@ describe("a new service has one problem, and no command, if its container", () =
     ["has a wrong program", { reject: 'exec: "nosuch": executable file not found' }, /"nosuch".*correct command/],
     ["mounts a missing path", { reject: "bind source path does not exist: /srv" }, /\/srv.*create that path on node1/],
     ["finds its port taken", { reject: "port is already allocated" }, /stop what holds that port on node1/],
-    ["finds the disk full", { reject: "no space left on device" }, /free space .* but no volumes/],
+    ["meets an unknown error", { reject: "odd" }, /setting that the engine's error names. If it names none, restart/],
   ])("%s", ([, behaviour, text, deploy = {}]) => {
     const world = new StackWorld(["node1"])
     world.behaviours.set("app:x", behaviour)
@@ -163,6 +163,29 @@ describe("the list of problems, root causes first, after", () => {
         world.availability("node2", "drain")
         world.after(1).exit("app").after(1)
       },
+    ],
+    [
+      "a crash of a service whose database is scaled to 0, and of one that needs the first",
+      ["task shop_db: db", "dependency shop_mid: mid", "dependency shop_app: app"],
+      (world) => {
+        const chain = { db: app(), mid: app({}, "app:1", needsDb), app: app({}, "app:1", { depends_on: ["mid"] }) }
+        world.deployStack(chain).after(600).setReplicas("db", 0).after(1).exit("mid").exit("app").after(1)
+      },
+    ],
+    ...[needsDb, {}].map((more): readonly [string, ReadonlyArray<string>, Story] => [
+      `a crash of a service with ${JSON.stringify(more)} while a database is rolled back`,
+      ["task shop_db: db", `${more === needsDb ? "dependency" : "task"} shop_app: app`, "warning: release shop_db: db"],
+      (world) => {
+        const db = app({ update_config: { failure_action: "rollback" } }, "db:1")
+        world.deployStack({ db, app: app({}, "app:1", more) }).after(600)
+        world.behaviours.set("db:1", { start: 60_000 })
+        world.setImage("db", "app:crashes").after(10).exit("app").after(1)
+      },
+    ]),
+    [
+      "a lack of CPU, beside a crash",
+      ["task shop_app: app", "warning: node node2:"],
+      (world) => report(working(world).exit("app"), { Problems: [{ Type: "lacks-cpu", Subject: "cpu" }] }),
     ],
     [
       "a slow disk, beside a crash",

@@ -1,0 +1,76 @@
+/* Errors of Docker and of registries. They choose the advice, but no part of them goes into it. */
+
+import type { Suspect } from "./rollback.ts"
+
+export interface KnownError {
+  /** The part of the spec that causes it, or the host, if any spec would fail there. */
+  readonly blames: Suspect | "host"
+  readonly advice: (host: string) => string
+}
+
+/** The first that matches counts: the engine wraps a precise error in general ones. */
+const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
+  [
+    /no space left/i,
+    "host",
+    (host) => `free space in Docker's folder on ${host}: delete old images or logs, but no volumes`,
+  ],
+  [
+    /source path does not exist/,
+    "mounts",
+    (host) => `create that path on ${host}, correct it under volumes, or constrain the service to a node that has it`,
+  ],
+  [
+    /port is already allocated|address already in use/,
+    "ports",
+    (host) => `stop what holds that port on ${host} (ss -lntup names it), or publish another`,
+  ],
+  [/no matching manifest|exec format error/, "image", () => "build the image for the platform of your nodes"],
+  [
+    /exec: |executable file not found/,
+    "container",
+    () => "correct command or entrypoint: the image must have that program, and it must be executable",
+  ],
+  [/unable to find (user|group)/, "container", () => "set user to a name that the image has, or to a number"],
+  [
+    /failed to mount|error while mounting/,
+    "mounts",
+    (host) => `check the volume's driver_opts, and that ${host} reaches its server`,
+  ],
+  [
+    /toomanyrequests/,
+    "image",
+    () => "log in to the registry and deploy with --with-registry-auth, or wait until its rate limit ends",
+  ],
+  [
+    /access denied|unauthorized|no basic auth/,
+    "image",
+    () => "check the image's name. If it is private, log in and deploy with --with-registry-auth",
+  ],
+  [
+    /addresses may be exhausted/,
+    "container",
+    () => "run fewer tasks on its networks, or create them again with larger subnets",
+  ],
+  [/x509: /, "image", (host) => `make Docker on ${host} trust the registry's certificate`],
+  [
+    /dial tcp|Client\.Timeout|no such host/,
+    "container",
+    (host) => `check that this server is up, and that ${host} can reach it`,
+  ],
+  [
+    /ip6?tables|nftables|IP tables/i,
+    "host",
+    (host) => `restart Docker on ${host}. That restores its firewall rules, which a reload of the firewall removes`,
+  ],
+  [
+    /input\/output error|too many open files|cannot allocate memory/i,
+    "host",
+    (host) => `check the kernel's log on ${host}, and restart Docker there`,
+  ],
+]
+
+export function knownErrorOf(text: string): KnownError | undefined {
+  const [, blames, advice] = knownErrors.find(([pattern]) => pattern.test(text)) ?? []
+  return blames && advice && { blames, advice }
+}
