@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { quote } from "../core/go/quote.ts"
 import type { ConfigSpec, SecretSpec } from "../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
+import { withChecks } from "./convert/checks.ts"
 import { type ConvertContext, refuse } from "./convert/context.ts"
 import { parseImage } from "./convert/image.ts"
 import { convertNetworks, type StackNetworks } from "./convert/networks.ts"
@@ -25,7 +26,7 @@ export interface StackSpecs extends StackNetworks {
   readonly configs: ReadonlyArray<ConfigSpec>
   /** Those of a project are in the order of their dependencies. */
   readonly services: ReadonlyArray<ServiceSpec>
-  /** Names of the services that are left out, if only some are deployed. */
+  /** Names of the services that are left out: only some are deployed, or the cluster cannot judge checks. */
   readonly skipped?: ReadonlyArray<string>
   /** A project's keys that have no effect because of their value or of the cluster. The others are in `LoadedStack.ignored`. */
   readonly dropped?: ReadonlyArray<DroppedKey>
@@ -89,7 +90,7 @@ export const convertStack = (
   }
   if (errors.length > 0) return failure()
   const directory = (source ?? forDeploy)?.directory
-  if (directory === undefined) return Result.succeed(specs)
+  if (directory === undefined) return checked(specs, context, target)
   const { services, dropped, notes } = source
     ? withProjectKeys(specs.services, context, source, target)
     : withStackRestrictions(specs.services, context, directory, target)
@@ -100,5 +101,16 @@ export const convertStack = (
   }
   if (errors.length > 0) return Result.fail(errors)
   const all = [...(forDeploy?.notes ?? []), ...notes, ...(shipsFiles ? [] : projectFileNotes(context, directory))]
-  return Result.succeed({ ...specs, services, dropped, notes: all })
+  return checked({ ...specs, services, dropped, notes: all }, context, target)
+}
+
+function checked(
+  specs: StackSpecs,
+  context: ConvertContext,
+  target: StackTarget | undefined,
+): Result.Result<StackSpecs, ReadonlyArray<ComposeError>> {
+  const { services, skipped, dropped } = withChecks(specs.services, context, target)
+  if (context.errors.length > 0) return Result.fail(context.errors)
+  if (skipped.length === 0) return Result.succeed({ ...specs, services })
+  return Result.succeed({ ...specs, services, skipped, dropped: [...(specs.dropped ?? []), ...dropped] })
 }

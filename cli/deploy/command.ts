@@ -1,5 +1,7 @@
 import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
+import { droppedText } from "../../compose/convert/project/target.ts"
+import { checkLabel } from "../../core/model/check.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { bool, list, text } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -39,6 +41,7 @@ export const command = define({
     "project-name": projectFlags["project-name"],
     prune: bool("Remove services that are no longer in the project"),
     pull: bool("Get the present version of every tag, also for services with data"),
+    "skip-checks": bool("Do not let the project's checks decide this release. The history records it"),
   },
   examples: [
     ["drydock deploy", "Build the project in this folder, and run it on the cluster"],
@@ -58,6 +61,7 @@ export const command = define({
     const built = await buildAndShip(cli, deployment, { dryRun, lines, timeout_ms })
     await checkImageVolumes(cli, built, lines)
     const { specs } = built
+    cli.err(droppedText(specs.dropped?.filter(({ key }) => key === checkLabel) ?? []))
     const showPlan = (plan: Deployed): void => {
       // The answer to the commit has the same warnings.
       if (dryRun || plan.Refusals.length > 0) checkPlan(cli, plan)
@@ -69,6 +73,7 @@ export const command = define({
       const deployed = await submitStack(deadline, specs, {
         ...jobOptions(flags),
         undo: true,
+        ...(flags["skip-checks"] && { skipChecks: true }),
         prune: flags.prune,
         ...submitOptions(deployment),
         ...origin,

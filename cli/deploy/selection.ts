@@ -33,7 +33,10 @@ export function selectedSpecs(specs: StackSpecs, selected: ReadonlyArray<string>
   return {
     ...specs,
     services,
-    skipped: specs.services.filter((spec) => !services.includes(spec)).map(({ Name }) => Name),
+    skipped: [
+      ...(specs.skipped ?? []),
+      ...specs.services.filter((spec) => !services.includes(spec)).map(({ Name }) => Name),
+    ],
     secrets: specs.secrets.filter(({ Name }) => files.includes(`secret ${Name}`)),
     configs: specs.configs.filter(({ Name }) => files.includes(`config ${Name}`)),
     networks: specs.networks.filter(({ name }) => networks.includes(name)),

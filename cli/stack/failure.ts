@@ -21,7 +21,8 @@ export async function explain(cli: Cli, followed: Followed): Promise<string> {
   const [first, ...others] = why?.Problems ?? (await diagnoseHere(cli, followed))
   if (first === undefined) {
     // The service is only slow, has recovered, or was removed by the rollback.
-    const task = condition && blamedTask(condition)
+    // A check that has run out of time has not ended, but its log shows how far it has got.
+    const task = condition && (blamedTask(condition) ?? (followed.isCheck ? condition.slots[0]?.task : undefined))
     const cause = followed.cause ?? (verdict === "timed out" ? slowTask(why) : undefined)
     return head(cause ?? followed.reason) + (await logOf(cli, task?.NodeID ? task.ID : undefined))
   }

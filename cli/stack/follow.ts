@@ -2,6 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Task } from "../../client/types.ts"
 import { complete } from "../../core/files/work.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { conditionInDeploy, type Look } from "../../nodes/manager/stacks/judge.ts"
 import { supervisedRelease } from "../../nodes/manager/stacks/verdicts.ts"
 import { type Deployed, kindOfWait, type ShownRelease } from "../../nodes/protocol/release.ts"
@@ -28,6 +29,7 @@ export interface Followed extends Outcome {
   /** The last failure that the cluster's history has of this deployment. */
   readonly cause: string | undefined
   readonly condition: ServiceCondition<Task> | undefined
+  readonly isCheck: boolean
 }
 
 const pollMs = 200
@@ -43,6 +45,7 @@ interface Watched {
   readonly causes: CauseFeed
   /** Only to show its progress, and to explain its verdict. */
   condition?: ServiceCondition<Task>
+  isCheck?: boolean
   /** As of the last look. */
   verdict?: Verdict | undefined
   reason?: string | undefined
@@ -105,7 +108,11 @@ class StackWatch {
       const viewed = this.#view.services.get(watched.id)
       if (viewed && Verdict !== "superseded") {
         watched.condition = complete(conditionInDeploy(viewed.service, viewed.tasks, look))
-        if (!Verdict || Verdict !== watched.verdict) await this.#showProgress(watched, viewed, look)
+        watched.isCheck = isCheck(viewed.service.Spec)
+        // Its tasks may still be those of its last run.
+        if (watched.isCheck && !Verdict) this.#screen.showWait(watched, Reason ?? "checking", true)
+        if (!watched.isCheck && (!Verdict || Verdict !== watched.verdict))
+          await this.#showProgress(watched, viewed, look)
       }
       watched.verdict = Verdict
       watched.reason = Reason
@@ -155,9 +162,10 @@ export async function follow(deadline: Deadline, deployed: Deployed, options: Fo
   /** `rest`: for the services that have no outcome. */
   const end = (rest: Outcome): FollowedRelease => ({
     release: stack.release,
-    followed: stack.services.map(({ id, name, verdict, reason, causes, condition }) => ({
+    followed: stack.services.map(({ id, name, verdict, reason, causes, condition, isCheck = false }) => ({
       id,
       name,
+      isCheck,
       condition,
       cause: verdict || (condition && blamedTask(condition)) ? causes.latest : undefined,
       reason,

@@ -15,6 +15,8 @@ import { linesOf } from "./output.ts"
 interface Watched {
   readonly name: string
   readonly condition?: ServiceCondition<Task>
+  readonly isCheck?: boolean
+  readonly reason?: string | undefined
 }
 
 /** Shows how the services of a release get on. */
@@ -56,7 +58,7 @@ export class StackProgress implements Progress {
   }
 
   showVerdict(service: Watched, verdict: Verdict): void {
-    this.#showText(service, verdict)
+    this.#showText(service, resultOfCheck(service, verdict) ?? verdict)
   }
 
   #showText({ name }: Watched, text: string): void {
@@ -109,7 +111,8 @@ export class ProjectProgress implements Progress {
     const isWell = exitCodes[verdict] === 0
     if (!isWell) this.#hidden.delete(service.name)
     // Only the result line says "converged", since the release may still fail.
-    this.#set(service, verdict === "converged" ? describeRunning(service) : verdict, isWell ? "done" : "failed")
+    const text = verdict === "converged" ? describeRunning(service) : verdict
+    this.#set(service, resultOfCheck(service, verdict) ?? text, isWell ? "done" : "failed")
   }
 
   showCauses(causes: ReadonlyArray<ShownEvent>): void {
@@ -127,3 +130,7 @@ function describeRunning({ condition }: Watched): string {
   const running = condition?.running ?? 1
   return running === 1 ? "running" : `${running} tasks running`
 }
+
+/** "passed", or "not run" with the reason. */
+const resultOfCheck = ({ isCheck, reason }: Watched, verdict: Verdict): string | undefined =>
+  isCheck && exitCodes[verdict] === 0 ? reason : undefined

@@ -23,7 +23,7 @@ import { checkPlan, linesOf, stepLines } from "./output.ts"
 
 export interface SubmitOptions
   extends Pick<PlanOptions, "prune" | "rotate" | "rerunJobs">,
-    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations"> {
+    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations" | "skipChecks"> {
   readonly resolveImage: ResolveImage
   /** The caller knows that its engine is a manager. */
   readonly isManagerChecked?: boolean

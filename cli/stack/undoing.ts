@@ -5,6 +5,7 @@ import { type Deadline, silence_ms_max } from "./deadline.ts"
 import type { Verdict } from "./exit-codes.ts"
 import { linesOf } from "./output.ts"
 import { rollbackLines } from "./plan/rollback.ts"
+import { failsOnlyChecks, notTheCause } from "./release-words.ts"
 
 export interface Undone {
   readonly verdict: Verdict
@@ -64,8 +65,9 @@ function endOf({ Releases }: StackHistory, release: number): Undone | undefined 
     return State === "deploying" || Undo ? undefined : replaced
   }
 
-  const { State, Reason } = rollback.Outcome ?? {}
+  const { State, Reason, Failures } = rollback.Outcome ?? {}
   if (State === "deploying") return undefined
   if (State === "good") return { verdict: "rolled back", ending: "was rolled back" }
+  if (failsOnlyChecks(Failures)) return { verdict: "failed", ending: `was rolled back. ${notTheCause}: ${Reason}` }
   return rollback.Failed ? { verdict: "failed", ending: `its rollback has not converged: ${Reason}` } : replaced
 }

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../client/errors.ts"
 import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
+import { notRunMessage } from "../../core/model/check.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
@@ -12,6 +13,7 @@ import { exitCodes, type Verdict, worst } from "./exit-codes.ts"
 import type { Followed, FollowOptions } from "./follow.ts"
 import { stackFilter } from "./namespace.ts"
 import { linesOf } from "./output.ts"
+import { failsOnlyChecks, notTheCause } from "./release-words.ts"
 
 /** The flags that `stack deploy` and `stack rollback` share. */
 export const releaseFlags = {
@@ -105,7 +107,11 @@ async function report(
     const undone = await watchUndo(deadline, stack, release.Number)
     cli.err(linesOf([`Release ${release.Number} has failed, and ${undone.ending}`]))
     verdict = undone.verdict
-  }
+  } else if (release?.Restores && failsOnlyChecks(release.Outcome?.Failures)) cli.err(linesOf([notTheCause]))
+
+  for (const { name, isCheck, reason } of followed)
+    if (isCheck && reason?.startsWith(`${notRunMessage}: `))
+      cli.err(linesOf([`The check ${name} decides nothing, because it was ${reason}`]))
 
   const { namePlaceholders } = await import("./placeholders.ts")
   if (verdict === "converged" || verdict === "timed out") await ifAnswered(namePlaceholders(cli, stack))

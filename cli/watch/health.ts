@@ -3,7 +3,7 @@ import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { Quorum } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { NodeRow } from "./node-rows.ts"
-import { withoutDataState } from "./service-condition.ts"
+import { failingCheckState, withoutDataState } from "./service-condition.ts"
 import type { ServiceRow } from "./services.ts"
 import { counted, type Level } from "./words.ts"
 
@@ -29,7 +29,9 @@ export function clusterHealth(
   // Without a leader nobody updates the store, so what it says of services and workers may be out of date.
   if (quorum.problem !== undefined) return { level: "bad", text: quorum.problem }
   const degraded = services.flatMap(({ condition: { level, state } }) =>
-    level === "bad" ? [state === withoutDataState || state === "down" ? state : "degraded"] : [],
+    level === "bad" && state !== failingCheckState
+      ? [state === withoutDataState || state === "down" ? state : "degraded"]
+      : [],
   )
   const failures = [
     ...tally(degraded, "service"),
@@ -48,16 +50,25 @@ export function clusterHealth(
   if (failures.length + changes.length === 0) {
     // A daemon that was shut down leaves its containers running, so its node does not count as down yet.
     const failure = problems.find(({ Level }) => Level === "failure")
-    return failure ? { level: "bad", text: shownLine(failure.Cause) } : { level: "good", text: "healthy" }
+    return failure ? { level: "bad", text: shownLine(failure.Cause) } : { level: "good", text: claimOf(services) }
   }
   // A task that waits for its predecessor to free a port counts as degraded, but nothing has failed.
   const isFailing = problems.some(({ Level }) => Level === "failure")
   return { level: isFailing ? "bad" : "warn", text: [...failures, ...changes].join(", ") }
 }
 
+/** That processes run does not show that they serve. Only the user's own checks do, each for its stack. */
+function claimOf(services: ReadonlyArray<ServiceRow>): string {
+  if (services.length === 0) return "no services"
+  const checked = new Set(services.filter(({ isPassing }) => isPassing).map(({ stack }) => stack))
+  const isProven = services.every(({ stack, isPassing }) => checked.has(stack) && isPassing !== false)
+  return isProven ? "healthy" : "all tasks run"
+}
+
 /** The first problem that the counts of services and nodes do not show, and how many more there are. */
 function uncounted(problems: ReadonlyArray<Problem>, services: ReadonlyArray<ServiceRow>): ReadonlyArray<string> {
-  const counts = new Set(services.filter(({ condition }) => condition.level === "bad").map(({ name }) => name))
+  const bad = services.filter(({ condition }) => condition.level === "bad" && condition.state !== failingCheckState)
+  const counts = new Set(bad.map(({ name }) => name))
   const [first, ...others] = problems.filter(({ Kind, Level, Subject, Services }) => {
     if (Subject.Kind === "node") return Kind !== "node"
     return Level === "failure" && !Services.some((name) => counts.has(name))

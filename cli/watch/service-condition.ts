@@ -1,8 +1,10 @@
+import { isCheck, notRunMessage } from "../../core/model/check.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { describeReason } from "../../nodes/manager/history/condition-words.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
 import type { ServiceCondition, ServiceState } from "../../scheduler/condition/condition.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { counted, type Level } from "./words.ts"
@@ -37,6 +39,7 @@ export function shownCondition(
 ): Condition {
   const moving = status.volumes?.find(({ Move, Services }) => Move && Services.includes(service.Spec.Name))
   if (moving) return moveCondition(moving)
+  if (problem?.Kind === "check") return { level: "bad", state: failingCheckState, reason: problem.Cause }
   const [level, state] = looks[condition.state]
   const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"
   const reason = problem?.Cause ?? progressOf(service, condition)
@@ -44,6 +47,8 @@ export function shownCondition(
   if (service.UpdateStatus?.State === "rollback_paused") return { ...shown, state: "rollback paused" }
   return condition.state === "running" && condition.desired === 0 ? { ...shown, state: "no tasks" } : shown
 }
+
+export const failingCheckState = "failing"
 
 export const withoutDataState: string = looks["without-data"][1]
 
@@ -59,8 +64,10 @@ export function hasHealthCheck({ Spec }: Service): boolean {
 }
 
 /** What a service without a problem is waiting for. */
-function progressOf(service: Service, { state, reasons: [reason], slots }: ServiceCondition<Task>): string {
-  if (reason) return describeReason(reason)
+function progressOf(service: Service, condition: ServiceCondition<Task>): string {
+  const { state, reasons, slots } = condition
+  if (reasons[0]) return describeReason(reasons[0])
+  if (isCheck(service.Spec)) return describeCheck(service, condition)
   // Nothing tells a script that is done from a server that has quit, so this is said but is no problem.
   if (state === "completed" && !service.JobStatus && slots.every(({ next }) => next === undefined))
     return "exited with code 0, and is not restarted"
@@ -70,4 +77,11 @@ function progressOf(service: Service, { state, reasons: [reason], slots }: Servi
   return state === "running" && service.UpdateStatus?.State === "rollback_completed"
     ? "the last update was rolled back"
     : ""
+}
+
+function describeCheck(service: Service, condition: ServiceCondition<Task>): string {
+  const check = checkStateOf(service, condition)
+  if (check.state === "not run") return `check ${notRunMessage}${check.gap ? `: ${check.gap}` : ""}`
+  if (check.state === "passed") return service.JobStatus ? "check has passed" : "check passes"
+  return check.state === "pending" ? "check has no result" : "check fails"
 }

@@ -1,4 +1,5 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
+import { checkKindOf } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
@@ -6,6 +7,7 @@ import type { Task } from "../../core/model/task.ts"
 import { specId } from "../../core/model/task.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
 import { outlooks, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"
 import { withShortImages } from "../format/short-images.ts"
@@ -34,6 +36,8 @@ export interface ServiceRow {
   readonly update: string
   readonly stuck: boolean
   readonly health: Health | undefined
+  /** Only for a watching check. */
+  readonly isPassing?: boolean
   readonly condition: Condition
   /** Its reason is in the list of problems. */
   readonly hasProblem: boolean
@@ -75,6 +79,7 @@ export function serviceRows(
         stuck: update.includes("paused"),
         hasProblem: worst.has(service.Spec.Name),
         health: healthOf(service, own),
+        ...(checkKindOf(service.Spec) === "watching" && { isPassing: checkStateOf(service, own).state === "passed" }),
         condition: { ...condition, reason: printable(withShortImages(condition.reason), glyphs.unicode) },
       }
     })
@@ -127,6 +132,12 @@ export function isConverged(status: ClusterStatus): boolean {
 
 /** A task runs only once its container is healthy. Without a check of the service's own an image may still have one: then something shows while it fails. */
 function healthOf(service: Service, { running, slots }: ServiceCondition<Task>): Health | undefined {
+  if (checkKindOf(service.Spec) === "watching") {
+    const results = slots.flatMap(({ state, task }) => (state === "running" && task.Status.Check) || [])
+    const unhealthy = results.filter(({ IsFailing }) => IsFailing).length
+    return { healthy: results.length - unhealthy, starting: running - results.length, unhealthy }
+  }
+
   const starting = slots.filter(({ state, next }) => state !== "lost" && next?.Status.State === "starting").length
   const unhealthy = slots.filter(({ state, task }) => state === "failing" && wasUnhealthy(task)).length
   const isChecked = hasHealthCheck(service) || unhealthy > 0

@@ -4,6 +4,7 @@ import { convertStack, type StackSpecs } from "../../compose/convert.ts"
 import type { ComposeError } from "../../compose/errors.ts"
 import type { LoadedStack, ReadFile } from "../../compose/load.ts"
 import { stackOf } from "../../compose/spec/stack.ts"
+import { checkLabel } from "../../core/model/check.ts"
 import type { Labels } from "../../core/model/common.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
@@ -75,6 +76,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
   const dropped = (converted.success.dropped ?? []).filter(({ key }) => !isHandledKey(key))
   // Without a cluster, nothing is known about what its nodes allow.
   for (const { service, key, reason } of options.target ? dropped : []) {
+    if (key === checkLabel) continue
     if (key === "network_mode" && loaded.project.services.get(service)?.network_mode === "bridge") continue
     const message = `service ${service} cannot have ${key}: ${reason}`
     refusals.push(
@@ -85,7 +87,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
 
   const ignored = [
     ...[...stack.ignored.unsupported, ...stack.ignored.deprecated].filter((key) => !isHandledKey(key)),
-    ...dropped.map(({ key, service }) => `${key} of ${service}`),
+    ...dropped.flatMap(({ key, service }) => (key === checkLabel ? [] : `${key} of ${service}`)),
     ...[...loaded.project.services].flatMap(([key, { platform }]) =>
       platform && !shipped.images.has(key) ? `platform of ${key}` : [],
     ),

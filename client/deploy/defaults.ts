@@ -1,6 +1,7 @@
 // What a project's services get on a cluster, unless its file says otherwise.
 
 import type { Project } from "../../compose/spec/types.ts"
+import { isCheck } from "../../core/model/check.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
@@ -16,11 +17,11 @@ import type { PresentService } from "./present.ts"
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const claims = specs.flatMap((spec) => claimsOfSpec(spec).map((claim) => ({ ...claim, spec })))
   const isOwner = ({ spec, mount }: (typeof claims)[number]): boolean =>
-    modeOf(spec) === "replicated" && !mount.ReadOnly
+    modeOf(spec) === "replicated" && !mount.ReadOnly && !isCheck(spec)
   const following = claims.filter((claim) => {
     const users = claims.filter(({ name }) => name === claim.name)
     const isDecided = claim.label !== undefined || users.some(({ label }) => label === "stay" || label === "follow")
-    // A job or a reader goes where the data is. With the label it would have a say in that.
+    // A job, a check or a reader goes where the data is. With the label it would have a say in that.
     return !isDecided && (isOwner(claim) || !users.some(isOwner))
   })
   return specs.map((spec) => {

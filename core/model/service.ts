@@ -115,6 +115,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly Replaces?: string
   /** The IDs of the tasks of migrations that must finish first (not shown by the Engine API). */
   readonly After?: ReadonlyArray<string>
+  /** A check whose new tasks must wait until the leader starts it (not shown by the Engine API). */
+  readonly AwaitsRelease?: true
   /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
   readonly RollbackRun?: Version
   /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */

@@ -25,6 +25,7 @@ export interface ServiceFailure {
   readonly Name: string
   readonly Verdict: "failed" | "paused" | "rolled back" | "timed out" | "superseded"
   readonly Reason: string
+  readonly IsCheck?: true
 }
 
 /** The automatic rollback of a failed release. */
@@ -60,6 +61,8 @@ export interface Release {
   /** The git commit and the user, as the client names them. They are not verified. */
   readonly Commit?: string
   readonly User?: string
+  /** The stack has checks, and the user has skipped them. */
+  readonly SkippedChecks?: true
   /** Absent if Drydock 0.5.0 has stored it. Such a release counts as good unless it is `Failed`. */
   readonly Outcome?: ReleaseOutcome
   /** Its outcome is "failed" or "failed later". Drydock 0.5.0 reads and writes only this. */
@@ -70,7 +73,16 @@ export interface Release {
   readonly Removed: ReadonlyArray<string>
 }
 
-/** What a release has to show before it is good. All lists have names of services. */
+/** A check that a release has to pass. Its times are steady ones. */
+export interface CheckRun {
+  readonly Name: string
+  /** Absent while it waits for the other services. */
+  readonly StartedAt?: number
+  /** Absent until its first container starts. */
+  readonly Deadline?: number
+}
+
+/** What a release has to show before it is good. The strings are names of services. */
 export interface Trial {
   /** Those that it has changed, and those that no release before it was seen working with. */
   readonly Unproven: ReadonlyArray<string>
@@ -86,6 +98,8 @@ export interface Trial {
   readonly UndoFor?: ReadonlyArray<string>
   /** Those that its command has left out. */
   readonly Skipped?: ReadonlyArray<string>
+  /** They are not among the `Unproven`, so a leader before 0.8.0 decides without them. */
+  readonly Checks?: ReadonlyArray<CheckRun>
 }
 
 /** A stack as a release left it. Secrets and configs are not copied: the specs refer to them. */

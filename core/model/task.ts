@@ -1,3 +1,4 @@
+import type { CheckResult } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
 import type { Cause, Incident } from "./history.ts"
@@ -33,6 +34,8 @@ export interface TaskStatus {
   readonly Gap?: string
   /** Its volumes that the spec does not name (not shown by the Engine API). */
   readonly Volumes?: ReadonlyArray<TaskVolume>
+  /** Of a watching check, once it has a result. Its task is "running" whatever that is. */
+  readonly Check?: CheckResult
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }

@@ -3,6 +3,7 @@
 import { cleanPath } from "../go/path.ts"
 import { parseAddress } from "../ip.ts"
 import { containerKeysOf, hostIpsOf } from "./carried/container-keys.ts"
+import { isCheck } from "./check.ts"
 import { modeOf, replicasOf } from "./defaults.ts"
 import { type MountUse, usesOf } from "./mounts.ts"
 import { earlyNamesLabel } from "./project-labels.ts"
@@ -28,7 +29,8 @@ interface Ends {
   readonly hasLoopbackPort: boolean
   readonly folders: ReadonlyArray<MountUse>
   readonly paths: ReadonlyArray<MountUse>
-  readonly isJob: boolean
+  /** A job or a check. It goes where the others are, and keeps none of them from moving. */
+  readonly isGuest: boolean
 }
 
 const known = new WeakMap<ServiceSpec, Ends>()
@@ -44,6 +46,7 @@ function findEnds(spec: ServiceSpec): Ends {
   const mode = modeOf(spec)
   const isGlobal = mode.startsWith("global")
   const isJob = mode === "replicated-job"
+  const isGuest = isJob || isCheck(spec)
   const keys = isGlobal ? [] : Object.keys(Labels).filter((label) => label.startsWith(togetherLabel))
 
   // A project was written for one host. The author of a stack has chosen what spreads, and so has that of replicas.
@@ -56,7 +59,7 @@ function findEnds(spec: ServiceSpec): Ends {
       hasLoopbackPort: false,
       folders: [],
       paths: [],
-      isJob,
+      isGuest,
     }
 
   const isOnHostNetwork = usesHostNetwork(spec)
@@ -72,7 +75,7 @@ function findEnds(spec: ServiceSpec): Ends {
     hasLoopbackPort,
     folders: shared.filter(({ kind }) => kind === "host"),
     paths: shared.filter(({ kind }) => kind === "path"),
-    isJob,
+    isGuest,
   }
 }
 
@@ -87,7 +90,7 @@ export function mayHaveTies(spec: ServiceSpec): boolean {
 
 export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyArray<Tie> {
   const [a, b] = [endsOf(first), endsOf(second)]
-  const areServers = !a.isJob && !b.isJob
+  const areServers = !a.isGuest && !b.isGuest
   const ties: Array<Tie> = []
 
   if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })

@@ -47,6 +47,20 @@ tests:
           - exp_labels: { severity: critical, service: db }
             exp_annotations: { summary: No task of db is running. }
 
+  - name: a check fails across a change of leader, and another only during an update
+    interval: 1m
+    input_series:
+      - { series: 'drydock_check_failing{instance="m1",service="shop_check"}', values: "0 1 1 stale" }
+      - { series: 'drydock_check_failing{instance="m2",service="shop_check"}', values: "_x3 1x3" }
+      - { series: 'drydock_check_failing{instance="m2",service="blog_check"}', values: "_x3 1 0x3" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: DrydockCheckFailing }
+      - eval_time: 3m
+        alertname: DrydockCheckFailing
+        exp_alerts:
+          - exp_labels: { severity: critical, service: shop_check }
+            exp_annotations: { summary: "The check shop_check fails. See: drydock why shop_check" }
+
   - name: failures add up over leaders, and a single one is no alert
     interval: 1m
     input_series:

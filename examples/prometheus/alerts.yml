@@ -35,6 +35,14 @@ groups:
         annotations:
           summary: "{{ $labels.service }} is missing {{ $value }} of its replicas."
 
+      # The wait covers an update that stops a task before its replacement starts.
+      - alert: DrydockCheckFailing
+        expr: max by (service) (drydock_check_failing) == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The check {{ $labels.service }} fails. See: drydock why {{ $labels.service }}"
+
       - alert: DrydockTasksFailing
         expr: sum by (service) (increase(drydock_service_task_failures_total[15m])) > 3
         labels: { severity: warning }

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import { reportStartLabel } from "../../core/model/carried/dependencies.ts"
+import { type CheckKind, checkKindOfTask } from "../../core/model/check.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
@@ -21,6 +22,7 @@ import {
   isSubnetTaken,
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
+import { checkResultOf } from "./check-result.ts"
 import { type Container, containerFrom, exitError, ownerOf, replacementReason, stopCommand } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
@@ -72,6 +74,8 @@ export class TaskController {
   readonly #mountCheck = new MountCheck()
   /** The container and the task's `Retimed` for which the times of files were last set. */
   #retimed: string | undefined
+  /** The health of a watching check when its output was last read. */
+  #readHealth: Container["health"]
 
   private constructor(options: ControllerOptions, taskId: string, status: TaskStatus, found: Container | undefined) {
     this.taskId = taskId
@@ -229,6 +233,10 @@ export class TaskController {
       case "remove":
         this.#container = undefined
         break
+      case "health":
+        this.#readHealth = this.#container?.health
+        this.#progress.showCheck(checkResultOf(this.#container?.health === "unhealthy", reply, this.#assignment))
+        break
       case "list":
         this.#nameTaken = false
         this.#adopt(reply.containers, now)
@@ -267,6 +275,7 @@ export class TaskController {
         break
       case "stop":
       case "remove":
+      case "health":
       case "list":
         if (gone) this.#container = undefined
         else this.#retryAt = now + this.#options.timing.engineRetry
@@ -303,15 +312,19 @@ export class TaskController {
     this.#fail(now, "the container exited while its engine was down")
   }
 
-  /** Once that is true the task will be stopped, even if a later health check passes. */
+  /** Once that is true the task will be stopped, even if a later health check passes. A watching check never is. */
   get isUnhealthy(): boolean {
-    return this.#container?.health === "unhealthy"
+    return this.#container?.health === "unhealthy" && this.#checkKind !== "watching"
+  }
+
+  get #checkKind(): CheckKind | undefined {
+    return checkKindOfTask(this.#assignment?.spec)
   }
 
   health({ containerId, health }: Extract<EngineEvent, { type: "health" }>): void {
     if (containerId !== this.#container?.id) return
     // An unhealthy container is being stopped, so later results are ignored.
-    if (this.#container?.health !== "unhealthy") this.#setContainer({ health })
+    if (!this.isUnhealthy) this.#setContainer({ health })
     if (this.isUnhealthy) this.#progress.failure ??= { Type: "unhealthy" }
   }
 
@@ -389,11 +402,12 @@ export class TaskController {
     if (container === undefined && this.#filesError !== undefined)
       return this.#fail(now, `starting container failed: ${this.#filesError}`)
     if (container?.state !== "running") return this.#ended(now)
-    if (container.health === "unhealthy") return this.#stop(now)
+    if (this.isUnhealthy) return this.#stop(now)
     const hook = this.#hooks?.afterStart(container.id)
     if (hook !== undefined) return hook
     if (this.#hooks?.startFailure) return this.#fail(now, this.#hooks.startFailure)
-    if (container.health !== "starting") return this.#move(now, "running", "started")
+    // Drains and updates wait for a task to run, and must not wait for a check to pass.
+    if (container.health !== "starting" || this.#checkKind === "watching") return this.#move(now, "running", "started")
     // With hooks, the report also keeps a restarted daemon from running `post_start` again.
     if (this.#hooks || this.#assignment?.serviceLabels?.[reportStartLabel]) this.#progress.showStart(now, this.#facts)
     return undefined
@@ -433,7 +447,10 @@ export class TaskController {
 
   #watch(now: Instant): EngineCommand | undefined {
     if (this.#container?.state !== "running") return this.#ended(now)
-    if (this.#container.health === "unhealthy") return this.#stop(now)
+    if (this.isUnhealthy) return this.#stop(now)
+    const { id, health = "starting" } = this.#container
+    if (this.#checkKind === "watching" && health !== "starting" && health !== this.#readHealth)
+      return { op: "health", containerId: id }
     const reason = replacementReason(this.#container, this.#needAssignment().spec)
     if (reason === undefined) return this.#retime(this.#container.id)
 
@@ -448,9 +465,12 @@ export class TaskController {
   #ended(now: Instant): undefined {
     const container = this.#container
     if (container === undefined) return this.#fail(now, `No such container: ${this.#name}`)
-    if (container.exitCode === 0 && container.state === "exited") {
+    // A script that a simulated engine could not run has not failed.
+    const isUnjudged = this.#checkKind === "script" && this.#progress.gap !== undefined
+    if ((container.exitCode === 0 || isUnjudged) && container.state === "exited") {
       // A server exits with 0 when its engine shuts down, and must not be taken for a script that has finished.
-      if (this.#wasSignalled && this.#assignment?.spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true")
+      const mayFinish = this.#assignment?.spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true"
+      if (this.#wasSignalled && (mayFinish || this.#checkKind === "script"))
         return this.#fail(now, "the container was stopped by its engine or by hand")
       if (this.status.State === "starting") this.#move(now, "running", "started")
       return this.#move(now, "complete", "finished")

@@ -1,5 +1,6 @@
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { CheckResult } from "../../core/model/check.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Incident } from "../../core/model/history.ts"
 import { type TaskVolume, taskVolumes_max, volumeText_max } from "../../core/model/kept-volumes.ts"
@@ -58,6 +59,13 @@ export class TaskProgress {
 
   showPrefetch(Prefetched: NonNullable<TaskStatus["Prefetched"]>): void {
     if (this.#status.State === "running") this.#status = { ...this.#status, Prefetched }
+  }
+
+  /** Only a change between passing and failing is news, since every report is written to the Raft log. */
+  showCheck(result: Omit<CheckResult, "Number">): void {
+    const { State, Check } = this.#status
+    if (State !== "running" || Check?.IsFailing === result.IsFailing) return
+    this.#status = { ...this.#status, Check: { Number: (Check?.Number ?? 0) + 1, ...result } }
   }
 
   /** Sets the container's volumes, and keeps what was known about them. Managers refuse a status that exceeds a limit. */

@@ -122,6 +122,13 @@ export class Tasks {
     if (!keepsTasks) this.#removeExcept(assign, restoredAt !== this.#restoredAt)
     this.#restoredAt = restoredAt
     this.#hasHeardLeader = true
+
+    // A leader that was restored from a backup may have an earlier result. Any other ignores the repetition.
+    for (const controller of this.controllers.values()) {
+      if (controller.status.Check === undefined) continue
+      this.#noted.delete(controller.taskId)
+      this.#note(controller)
+    }
   }
 
   /** The node leaves its swarm, which is also the first step of undoing a recovery. */

@@ -1,10 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { itemsPerYield, type Work } from "../../core/files/work.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
 import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { problemsOf, subjectOf } from "../../scheduler/condition/node-problems.ts"
 import { withoutData } from "../../scheduler/volumes/left-data.ts"
@@ -78,6 +80,7 @@ async function renderReplicas(store: Reader): Promise<string> {
   const desired = new Family("drydock_service_replicas_desired", "gauge", "Tasks that the service should have")
   const running = new Family("drydock_service_replicas_running", "gauge", "Running tasks on nodes that are not down")
   const states = new Family("drydock_service_condition", "gauge", "1 for the state that the service is in")
+  const checks = new Family("drydock_check_failing", "gauge", "1 while the check fails, or if its last run has failed")
   const left = new Map<string, string>()
   await inPortions(store.find("volumes", "state", "left"), (record) => {
     for (const { Service, Message } of withoutData(store, record)) left.set(Service, Message)
@@ -87,6 +90,10 @@ async function renderReplicas(store: Reader): Promise<string> {
       const labels = { service: service.Spec.Name }
       const condition = yield* conditionIn(store, service, Date.now(), left.get(service.Spec.Name))
       states.add({ ...labels, state: condition.state }, 1)
+      if (isCheck(service.Spec)) {
+        const { state } = checkStateOf(service, condition)
+        checks.add(labels, state === "failing" || state === "failed" ? 1 : 0)
+      }
       yield 1 + Math.min(condition.slots.length, itemsPerYield)
       if (isJobMode(modeOf(service.Spec))) continue
       desired.add(labels, Math.max(0, condition.desired - condition.completed))
@@ -100,7 +107,7 @@ async function renderReplicas(store: Reader): Promise<string> {
     count = 0
     await nextTurn()
   }
-  return desired.text + running.text + states.text
+  return desired.text + running.text + states.text + checks.text
 }
 
 async function renderNodes(store: Reader): Promise<string> {

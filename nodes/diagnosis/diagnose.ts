@@ -2,6 +2,7 @@ import type { Work } from "../../core/files/work.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { type Problem, problemKinds, type RepairAction } from "../protocol/problem.ts"
 import { assertionProblems } from "./assertions.ts"
+import { checkProblems } from "./checks.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
 import { managersProblem } from "./managers.ts"
@@ -32,6 +33,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...(yield* networkProblems(facts)),
     ...(yield* volumeProblems(facts)),
     ...merged(findings.filter(isProblem)),
+    ...(yield* checkProblems(facts)),
   ])
   const problems = [
     ...(managers ? [managers] : []),

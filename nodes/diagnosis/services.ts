@@ -1,6 +1,7 @@
 import { counted } from "../../core/counted.ts"
 import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, minutes } from "../../core/instant.ts"
+import { checkKindOf } from "../../core/model/check.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -42,7 +43,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
     ...(yield* examinePending(facts, room, service, next)),
     ...unallocated(service, next),
     ...slowStart(facts, service, next),
-    ...(yield* failingService(facts, service, condition)),
+    ...(checkKindOf(service.Spec) === "script" ? [] : yield* failingService(facts, service, condition)),
   ]
 }
 

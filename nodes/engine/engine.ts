@@ -35,6 +35,8 @@ export type EngineCommand =
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
   /** `keepsVolumes`: its anonymous volumes stay. */
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
+  /** Reads what a container's health check has printed. */
+  | { readonly op: "health"; readonly containerId: string }
   /** Runs a command in a running container. It is done when that has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**
@@ -151,6 +153,8 @@ export type EngineReply =
   /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
   | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "remove" }
+  /** `failedCheck`: the output of the last run that has failed, as far as the engine keeps them. */
+  | { readonly op: "health"; readonly failedCheck: string; readonly gap?: string }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** `isCut`: the log goes on, and another command has to read the rest. */

@@ -106,7 +106,7 @@ export class Leader {
   readonly #options: LeaderOptions
   readonly #controlPlane: ControlPlane
   readonly #history: HistoryRecorder
-  readonly #releases = new ReleaseSupervisor()
+  readonly #releases = new ReleaseSupervisor((nodeId, since) => this.dispatcher.wasHeard(nodeId, since))
   readonly #queue = new RequestQueue()
   /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
   #results: Array<RequestResult> = []

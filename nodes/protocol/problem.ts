@@ -8,6 +8,7 @@ export const problemKinds = [
   "placement",
   "task",
   "dependency",
+  "check",
   "release",
   "assertion",
 ] as const

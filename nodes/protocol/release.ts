@@ -70,6 +70,8 @@ export interface ReleaseOptions {
   readonly undo?: boolean
   /** Stops the running migrations instead of waiting for them. */
   readonly stopMigrations?: boolean
+  /** The release is judged without its checks. */
+  readonly skipChecks?: boolean
 }
 
 /**
@@ -149,7 +151,7 @@ export interface ReleaseWait {
   readonly Name: string
   readonly Reason: string
   /** "migration": one that is left to finish. "one-shot": the service runs, but finished last time. Absent before 0.7.0. */
-  readonly Kind?: "migration" | "one-shot" | "other"
+  readonly Kind?: "migration" | "one-shot" | "check" | "other"
 }
 
 /** A manager with Drydock 0.6.0 says it only in these words. */

@@ -1,5 +1,5 @@
 import { each, type Work } from "../../core/files/work.ts"
-import { type Dependency, dependenciesOf, type Wait } from "../../core/model/carried/dependencies.ts"
+import { type Dependency, dependenciesOf, otherServices, type Wait } from "../../core/model/carried/dependencies.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -14,6 +14,7 @@ import { earlierRunner, hasJobFailed, isRunByRollback } from "./run-once.ts"
 
 /** What a held service still waits for. */
 export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<Wait>> {
+  if (service.AwaitsRelease) return [otherServices]
   const waits: Array<Wait> = []
   for (const dependency of dependenciesOf(service.Spec)) {
     const { Service, Condition, Optional } = dependency

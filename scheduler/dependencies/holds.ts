@@ -24,7 +24,7 @@ export function holdReason({ Hold, Spec }: Service): string | undefined {
 
 /** Holds a service's new spec until its conditions have been checked. `before` is undefined for a new service. */
 export function* hold(tx: Transaction, service: Service, before: Service | undefined): Work<void> {
-  const followsTasks = service.Replaces !== undefined || service.After !== undefined
+  const followsTasks = service.Replaces !== undefined || service.After !== undefined || service.AwaitsRelease
   if (!service.Hold && !followsTasks && dependenciesOf(service.Spec).length === 0 && !isRunOnce(service.Spec)) return
   const Serving = service.Hold ? service.Hold.Serving : before && servingVersion(tx, before)
   const IsRollback = service.UpdateStatus?.State === "rollback_started"
@@ -68,7 +68,7 @@ export function* keepWaiting(tx: Transaction, service: Service, For: ReadonlyArr
 
 /** Lets a service's latest spec go ahead. The loops that follow see the change, and start its tasks or its update. */
 export function* release(tx: Transaction, held: Service): Work<void> {
-  const { Hold, UpdateStatus: _status, Replaces: _replaces, After: _after, ...service } = held
+  const { Hold, UpdateStatus: _status, Replaces: _replaces, After: _after, AwaitsRelease: _awaits, ...service } = held
   yield* explainTasks(tx, tx.update("services", Hold?.IsRollback ? rollingBack(service, tx.wallTime) : service))
 }
 

@@ -1,3 +1,4 @@
+import { isCheck } from "../../core/model/check.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { isForVolume } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
@@ -135,9 +136,11 @@ export function ownPolicy(record: VolumeRecord, live: ReadonlyArray<LiveUser>): 
 const strongest = (labels: ReadonlyArray<VolumePolicy | undefined>): VolumePolicy | undefined =>
   (["stay", "follow"] as const).find((policy) => labels.includes(policy))
 
-/** Whether it is a job or a reader on the volume of another service. */
+/** Whether it is a job, a check or a reader on the volume of another service. */
 const isJobOrReader = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
-  Users.length > 1 && !protects(user.Label) && (claim.mount.ReadOnly || modeOf(service.Spec) !== "replicated")
+  Users.length > 1 &&
+  !protects(user.Label) &&
+  (claim.mount.ReadOnly || modeOf(service.Spec) !== "replicated" || isCheck(service.Spec))
 
 function isGuest(reader: Reader, record: VolumeRecord, candidate: LiveUser, bound: ReadonlyArray<LiveUser>): boolean {
   if (isSpread(candidate)) return true

@@ -125,7 +125,7 @@ describe.skipIf(missingDocker() !== undefined)("the tutorial", () => {
 
   it("ends with a healthy cluster, and its last commands also work if no data was lost", async () => {
     // On a busy host the simulation falls behind the tutorial's sleeps.
-    await expect.poll(() => type("drydock watch --once"), { timeout: hang_ms }).toMatch(/drydock .*\bhealthy/)
-    expect(await type(chapters.at(-1)?.blocks.at(-1) ?? "")).toMatch(/drydock .*\bhealthy/)
+    await expect.poll(() => type("drydock watch --once"), { timeout: hang_ms }).toMatch(/drydock .*\ball tasks run/)
+    expect(await type(chapters.at(-1)?.blocks.at(-1) ?? "")).toMatch(/drydock .*\ball tasks run/)
   })
 })

@@ -22,7 +22,7 @@ export interface Facts {
   readonly readyCount: number
   readonly services: ReadonlyArray<ServiceRow>
   readonly serviceCount: number
-  readonly healthyCount: number
+  readonly upCount: number
   readonly events: ReadonlyArray<{ readonly time: string; readonly level: Level; readonly text: string }>
 }
 
@@ -49,7 +49,7 @@ export function dashboardFacts(status: ClusterStatus): Facts {
     readyCount: nodes.filter(({ state }) => state === "ready").length,
     services: problemsFirst(services).slice(0, shown_max.rows),
     serviceCount: services.length,
-    healthyCount: services.filter(({ condition }) => condition.level === "good").length,
+    upCount: services.filter(({ condition }) => condition.level === "good").length,
     events: events.slice(0, shown_max.events).map(({ at, level, text }) => ({ time: clock(at), level, text })),
   }
 }

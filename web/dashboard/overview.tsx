@@ -100,10 +100,10 @@ const UseCell = ({ use }: { readonly use: Use | undefined }) =>
     </td>
   )
 
-const Services = ({ facts: { services, serviceCount, healthyCount } }: Pick<OverviewProps, "facts">) => (
+const Services = ({ facts: { services, serviceCount, upCount } }: Pick<OverviewProps, "facts">) => (
   <section class="panel" aria-label="Services">
     <h2>
-      Services: {healthyCount} of {serviceCount} healthy
+      Services: {upCount} of {serviceCount} up
     </h2>
     <table>
       <Head names={["Service", "Replicas", "State", "Ports", "Image"]} />

@@ -7,6 +7,7 @@ import { listLiveTasks } from "../../../client/find-target.ts"
 import type { ContainerSummary, Service, Task } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { humanDuration } from "../../../core/go/units.ts"
+import { checkKindOfTask } from "../../../core/model/check.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
@@ -91,6 +92,10 @@ function stateOf(
 ): Pick<ContainerSummary, "State" | "Status"> {
   const age = humanDuration(now - Date.parse(Status.Timestamp))
   const hasCheck = (Spec.ContainerSpec?.Healthcheck?.Test?.[0] ?? "NONE") !== "NONE"
+  if (Status.State === "running" && checkKindOfTask(Spec) === "watching") {
+    const health = Status.Check?.IsFailing ? "unhealthy" : "healthy"
+    return { State: "running", Status: `Up ${age} (${Status.Check ? health : "health: starting"})` }
+  }
   if (Status.State === "running") return { State: "running", Status: `Up ${age}${hasCheck ? " (healthy)" : ""}` }
   if (Status.State === "starting") return { State: "running", Status: `Up ${age} (health: starting)` }
   if (isTerminal(Status.State))

@@ -125,7 +125,7 @@ function servicesPanel(state: State, { cluster, glyphs }: Model, items: Readonly
   const hasSelection = index >= offset
   const good = cluster.services.filter(({ condition }) => condition.level === "good").length
   return {
-    title: `Services: ${good} of ${cluster.services.length} healthy`,
+    title: `Services: ${good} of ${cluster.services.length} up`,
     hasSelection,
     preferred: 1 + Math.max(1, rows.length),
     draw(width, height) {

@@ -90,7 +90,7 @@ function asJob(spec: ServiceSpec, release: string, needsHealthCheck: boolean): S
   }
 }
 
-function jobMode(spec: ServiceSpec): ServiceMode {
+export function jobMode(spec: ServiceSpec): ServiceMode {
   const mode = modeOf(spec)
   if (isJobMode(mode)) return spec.Mode ?? {}
   if (mode === "global") return { GlobalJob: {} }

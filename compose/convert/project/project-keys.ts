@@ -1,5 +1,6 @@
 import { absolutePath } from "../../../core/client-path.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
+import { asksForCheck } from "../../../core/model/check.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ProjectSource, ReadFile } from "../../load.ts"
@@ -50,7 +51,7 @@ export function withProjectKeys(
   for (const spec of services) {
     const name = descope(namespace, spec.Name)
     const { restart, deploy } = project.services.get(name) ?? {}
-    if (restart === "no" && !deploy?.restart_policy && !isRunOnce(spec)) {
+    if (restart === "no" && !deploy?.restart_policy && !isRunOnce(spec) && !asksForCheck(spec.Labels)) {
       const reason = 'tasks that exit are replaced. To prevent that, set deploy.restart_policy.condition to "none"'
       remarks.dropped.push({ service: name, key: "restart", reason })
     }

@@ -71,6 +71,9 @@ export interface Wait {
   readonly SawUpdate?: boolean
 }
 
+/** What a check waits for. It has no condition of its own, so that older clients can describe it too. */
+export const otherServices: Wait = { Service: "the other services", Condition: "service_healthy" }
+
 /** A service's latest spec is held back until its dependencies meet their conditions. */
 export interface Hold {
   readonly For: ReadonlyArray<Wait>

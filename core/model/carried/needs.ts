@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { cleanPath } from "../../go/path.ts"
 import { parseAddress } from "../../ip.ts"
+import { checkKindOfTask } from "../check.ts"
 import type { Labels } from "../common.ts"
 import { shippedImagesOf } from "../shipped-image.ts"
 import type { TaskSpec } from "../task-spec.ts"
@@ -23,8 +24,11 @@ const none: ReadonlyArray<Need> = []
 const known = new WeakMap<Labels, ReadonlyArray<Need>>()
 
 export function needsOf(spec: TaskSpec | undefined): ReadonlyArray<Need> {
-  const needs = needsOfLabels(spec?.ContainerSpec?.Labels)
-  return shippedImagesOf(spec).length === 0 ? needs : [...needs, { kind: "feature", name: "shipped-images" }]
+  let needs = needsOfLabels(spec?.ContainerSpec?.Labels)
+  if (shippedImagesOf(spec).length > 0) needs = [...needs, { kind: "feature", name: "shipped-images" }]
+  // An older agent would stop it when it fails.
+  if (checkKindOfTask(spec) === "watching") needs = [...needs, { kind: "feature", name: "checks" }]
+  return needs
 }
 
 function needsOfLabels(labels: Labels | undefined): ReadonlyArray<Need> {

@@ -144,6 +144,11 @@ export class Commands {
         return this.#stop(command, answer)
       case "remove":
         return Effect.andThen(this.#remove(command, answer), this.#sweep)
+      case "health":
+        return Effect.map(this.#inspect(command.containerId), ({ State }) => {
+          const failed = State.Health?.Log?.findLast(({ ExitCode }) => ExitCode !== 0)
+          answer({ op: "health", failedCheck: failed?.Output ?? "" })
+        })
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)
       case "list":

@@ -122,6 +122,10 @@ export class Dispatcher {
     return this.#liveness.isOverdue(now, nodeId)
   }
 
+  wasHeard(nodeId: string, since: Instant): boolean {
+    return this.#liveness.wasHeard(nodeId, since)
+  }
+
   receive(now: Instant, from: Peer, message: SessionMessage): ReadonlyArray<Dispatch> {
     if (message.type === "register") this.#register(now, from, message)
     else if (message.type === "leave") this.#incoming.leaving.add(from.id)

@@ -18,8 +18,9 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   }
 
   if (!isProgress(task.Status, status)) return
-  // A prefetch does not change since when the task runs.
-  const Status = status.Prefetched ? { ...status, Timestamp: task.Status.Timestamp } : status
+  // Neither a prefetch nor a check's result changes since when the task runs.
+  const Status =
+    status.Prefetched || (status.Check && !isLater) ? { ...status, Timestamp: task.Status.Timestamp } : status
   tx.update("tasks", { ...task, Status })
 }
 
@@ -32,5 +33,6 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (facts !== 0) return facts > 0
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
+  if (after.Check || before.Check) return (after.Check?.Number ?? 0) > (before.Check?.Number ?? 0)
   return !isTerminal(after.State) && fromRfc3339(after.Timestamp) > fromRfc3339(before.Timestamp)
 }

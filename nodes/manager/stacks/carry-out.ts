@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import type { Work } from "../../../core/files/work.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Release, ReleaseRecord, Trial } from "../../../core/model/stack.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
@@ -7,11 +8,12 @@ import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
+import { checksOf, failureActionOf, holdCheck, skipCheck } from "./check-runs.ts"
 import { awaitMigrations, hasNewRun, type Migration, runningMigrations } from "./migrations.ts"
 import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
-import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
+import { differingServices, forgetEmptyStack, hasWorked, recordRelease, releasesOf, specsOf } from "./records.ts"
 import { settleJobs } from "./settle-jobs.ts"
 import { refusalOf, type Step, servicesWith } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
@@ -39,9 +41,11 @@ export function* carryOut(
 ): Work<Remarks> {
   const { tx, stack, by } = context
   // Without a step, the stack may still differ from its last release: a service may have been rolled back.
-  const recorded = releasesOf(tx, stack).at(-1)?.Services ?? []
-  const drifted = yield* differingServices(recorded, specsOf(tx, stack))
-  const isNew = steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined
+  const last = releasesOf(tx, stack).at(-1)
+  const drifted = yield* differingServices(last?.Services ?? [], specsOf(tx, stack))
+  // To accept a release without the checks that it has not passed is a decision, which the history records.
+  const waivesChecks = request.skipChecks === true && last?.Trial?.Checks !== undefined && !hasWorked(last)
+  const isNew = steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined || waivesChecks
   if (isNew) yield* closeLastRelease(tx, stack)
   else reopenLastRelease(tx, stack, request)
 
@@ -50,17 +54,23 @@ export function* carryOut(
   if (remarks.Refusals.length > 0 || !isNew || !keepsReleases(tx)) return remarks
 
   const changed = servicesWith(steps, "create", "update", "replace", "retry")
+  const checks = checksOf(tx, stack)
+  const skipsChecks = checks.length > 0 && request.skipChecks === true
+  if (skipsChecks) for (const check of checks) skipCheck(context, check)
+  const Checks = skipsChecks ? [] : checks.map(({ Spec: { Name } }) => ({ Name }))
   const Trial: Trial = {
     ...(yield* nextTrial(tx, stack, [...changed, ...drifted])),
     ...(OneShots.length > 0 && { OneShots }),
     ...limitsOf(tx, request),
-    ...guardOf(context, request, [...changed, ...guarded]),
+    ...(Checks.length > 0 && { Checks }),
+    ...guardOf(context, request, [...changed, ...guarded, ...Checks.map(({ Name }) => Name)]),
   }
   const release: Omit<Release, "Number"> = {
     Action: origin.Restores ? "rollback" : "deploy",
     ...origin,
     ...(by && { By: by }),
     ...(request.user && { User: request.user }),
+    ...(skipsChecks && { SkippedChecks: true }),
     Created: servicesWith(steps, "create"),
     Updated: servicesWith(steps, "update", "replace"),
     Removed: servicesWith(steps, "remove"),
@@ -70,7 +80,7 @@ export function* carryOut(
   return remarks
 }
 
-/** A service that the deploy has left alone is no reason to undo it. */
+/** A service that the deploy has left alone is no reason to undo it, unless it is a check. */
 function guardOf(
   { tx, stack }: ReleaseContext,
   request: ReleaseRequest,
@@ -79,9 +89,7 @@ function guardOf(
   if (request.op !== "stack.deploy" || !request.undo) return {}
   const { Skipped } = request.stack
   const UndoFor = specsOf(tx, stack)
-    .filter(
-      ({ Name, UpdateConfig }) => changed.includes(Name) && (UpdateConfig?.FailureAction ?? "rollback") === "rollback",
-    )
+    .filter((spec) => changed.includes(spec.Name) && failureActionOf(spec) === "rollback")
     .map(({ Name }) => Name)
   return { UndoFor, ...(Skipped && { Skipped }) }
 }
@@ -122,7 +130,8 @@ export function* takeSteps(
 
     const service = serviceOf(step)
     if (service === undefined) continue
-    awaitMigrations(tx, service, before, running)
+    if (!isCheck(service.Spec)) awaitMigrations(tx, service, before, running)
+    else if (isChange && keepsReleases(tx)) holdCheck(tx, service, before)
     if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)
   }
 

@@ -1,6 +1,7 @@
 import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
 import { isOptionalJob } from "../../../core/model/carried/dependencies.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
@@ -14,6 +15,8 @@ import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
 import type { ReleaseWait, ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
+import type { CheckStep } from "./check-runs.ts"
+import { CheckExaminer, verdictOnCheck } from "./checks.ts"
 import { Judge, type Look, type Outcome, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
@@ -32,6 +35,8 @@ export interface Findings {
   readonly undecided: ReadonlyArray<Undecided>
   /** When they may change without a write to the store. */
   readonly until: Instant | undefined
+  /** By the name of the check. */
+  readonly checkSteps: ReadonlyMap<string, CheckStep>
 }
 
 interface Seen {
@@ -49,15 +54,17 @@ const unfinishedReason =
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
   readonly #slack_ms: number
+  readonly #checks: CheckExaminer
 
   /** `slack_ms`: how much of a monitor period may be missing. */
-  constructor(slack_ms = 0) {
+  constructor(slack_ms = 0, checks = new CheckExaminer()) {
     this.#slack_ms = slack_ms
+    this.#checks = checks
   }
 
   /** It knows what this one has seen, and its looks do not change this one. */
   copy(): Examiner {
-    const copy = new Examiner(this.#slack_ms)
+    const copy = new Examiner(this.#slack_ms, this.#checks.copy())
     for (const [id, judge] of this.#judges) copy.#judges.set(id, judge.copy())
     return copy
   }
@@ -71,19 +78,46 @@ export class Examiner {
     failsFast = false,
   ): Work<ReadonlyArray<ServiceVerdict>> {
     const subjects: Array<Subject<Task>> = []
+    const ofChecks: Array<ServiceVerdict> = []
     for (const spec of record.Services) {
       const [service] = tx.find("services", "name", spec.Name)
       if (service === undefined) continue
+      if (isCheck(spec)) {
+        const wait = release?.WaitsFor?.find(({ Name }) => Name === spec.Name)
+        ofChecks.push(wait ? { ID: service.ID, Reason: wait.Reason } : yield* verdictOnCheck(tx, record, service))
+        continue
+      }
       const tasks = yield* presentTasks(tx, service)
       const isAsReleased = isSameSpec(spec, service.Spec)
       subjects.push({ service: isAsReleased ? withoutEarlierRollback(service) : service, tasks, isAsReleased })
     }
     const judgeOf = (id: string): Judge<Task> => Judge.of(this.#judges, id, failsFast)
-    return yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms))
+    return [...(yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms))), ...ofChecks]
   }
 
   /** `now`: by any monotonic clock. */
   *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
+    const services = yield* this.#examineServices(tx, record, now)
+    const failures = [...services.failures]
+    const undecided = [...services.undecided]
+    const checkSteps = new Map<string, CheckStep>()
+    let { until } = services
+
+    for (const run of trialOf(record).Checks ?? []) {
+      // After a failure it will not get its turn, and the release must not wait for it.
+      if (run.StartedAt === undefined && services.failures.length > 0) continue
+      const finding = yield* this.#checks.examine(tx, record, run, services.undecided.length === 0, now)
+      if (finding.type === "failed") failures.push(finding.failure)
+      if (finding.type !== "undecided") continue
+
+      undecided.push({ Name: run.Name, Reason: finding.Reason, Kind: "check", isUnwell: false })
+      if (finding.step) checkSteps.set(run.Name, finding.step)
+      until = earliest(until, finding.until)
+    }
+    return { failures, undecided, until, checkSteps }
+  }
+
+  *#examineServices(tx: Transaction, record: ReleaseRecord, now: Instant): Work<Omit<Findings, "checkSteps">> {
     const { Unproven, Ignored = [], OneShots = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
     const look = lookAt(tx, now, this.#slack_ms)
@@ -94,6 +128,7 @@ export class Examiner {
 
     const seen: Array<Seen> = []
     for (const spec of record.Services) {
+      if (isCheck(spec)) continue
       // A deploy of some services leaves the others stopped.
       if (isStopped(spec) && record.Release.Action !== "found") continue
       const [service] = tx.find("services", "name", spec.Name)

@@ -1,6 +1,7 @@
 // A release lets a running migration finish, and a rollback runs none again.
 
 import { isRunOnce, stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
@@ -21,7 +22,7 @@ export interface Migration {
 export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean): ReadonlyArray<Migration> =>
   reader
     .find("services", "stack", stack)
-    .filter((job) => job.JobStatus && (anyJob || runsOnce(reader, job)))
+    .filter((job) => job.JobStatus && !isCheck(job.Spec) && (anyJob || runsOnce(reader, job)))
     .flatMap((job) =>
       reader
         .find("tasks", "service", job.ID)
@@ -41,6 +42,11 @@ export function removalRefusals(steps: ReadonlyArray<Step>, running: ReadonlyArr
   return [{ Message: `${WaitsFor} has to finish before a service is removed ${stopMigrationHint}`, WaitsFor }]
 }
 
+export const getsNewTasks = (service: Service, before: Service | undefined): boolean =>
+  service.JobStatus
+    ? service.JobStatus.JobIteration.Index !== before?.JobStatus?.JobIteration.Index
+    : service.SpecVersion.Index !== before?.SpecVersion.Index
+
 /** Has the dependency gate hold back the new tasks of a service that a step has written. */
 export function awaitMigrations(
   tx: Transaction,
@@ -48,11 +54,8 @@ export function awaitMigrations(
   before: Service | undefined,
   running: ReadonlyArray<Migration>,
 ): void {
-  const getsTasks = service.JobStatus
-    ? service.JobStatus.JobIteration.Index !== before?.JobStatus?.JobIteration.Index
-    : service.SpecVersion.Index !== before?.SpecVersion.Index
   const After = running.filter((migration) => delays(migration, service.Spec.Name)).map(({ task }) => task.ID)
-  if (getsTasks && After.length > 0) tx.update("services", { ...service, After })
+  if (getsNewTasks(service, before) && After.length > 0) tx.update("services", { ...service, After })
 }
 
 /** Whether a service is a job whose latest run has no task yet. */
@@ -63,7 +66,7 @@ export const hasNewRun = (reader: Reader, job: Service): boolean =>
  * Completes a job's new run without a container. With tasks that say so, every manager and client takes the job for
  * done, whatever its version.
  */
-export function skipRun(context: NewTaskContext, job: Service): void {
+export function skipRun(context: NewTaskContext, job: Service, Message = skippedMessage): void {
   const { tx } = context
   const places: ReadonlyArray<SlotOrNode> =
     modeOf(job.Spec) === "global-job"
@@ -71,6 +74,6 @@ export function skipRun(context: NewTaskContext, job: Service): void {
       : Array.from({ length: jobSizeOf(job.Spec).totalCompletions }, (_, Slot) => ({ Slot }))
   for (const place of places) {
     const task = newTask(context, job, place, job.Deploy?.Revision, "complete")
-    tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message: skippedMessage } })
+    tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message } })
   }
 }

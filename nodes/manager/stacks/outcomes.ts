@@ -8,6 +8,7 @@
 
 import type { Work } from "../../../core/files/work.ts"
 import { minutes } from "../../../core/instant.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -117,6 +118,7 @@ export function* nextTrial(tx: Transaction, stack: string, changed: ReadonlyArra
   const Ignored: Array<string> = []
   for (const service of tx.find("services", "stack", stack)) {
     const { Name } = service.Spec
+    if (isCheck(service.Spec)) continue
     if (unproven.has(Name)) Unproven.push(Name)
     else if (outlooks[(yield* conditionIn(tx, service, tx.wallTime)).state] !== "well") Ignored.push(Name)
   }
@@ -130,7 +132,8 @@ export function reopenLastRelease(tx: Transaction, stack: string, options: Relea
   if (!record || !outcome || hasWorked(record) || outcome.State === "deploying") return
 
   const { Deadline: _deadline, FailsFast: _fast, UndoFor: _guarded, ...trial } = trialOf(record)
-  const Trial = { ...trial, ...limitsOf(tx, options), UndoFor: guardedServices(tx, stack) }
+  const Checks = trial.Checks?.map(({ Name }) => ({ Name }))
+  const Trial = { ...trial, ...(Checks && { Checks }), ...limitsOf(tx, options), UndoFor: guardedServices(tx, stack) }
   setOutcome(tx, { ...record, Trial }, { State: "deploying" })
 }
 
@@ -153,7 +156,10 @@ export function* recordOutsideChanges(tx: Transaction, stack: string, next: "dep
     .at(-1)
     ?.Release.Outcome?.Failures?.filter(({ Name, Verdict }) => Verdict === "rolled back" && isStillRolledBack(tx, Name))
   const crashes = uncuredCrashes(releasesOf(tx, stack).at(-1), present)
-  const Trial = yield* nextTrial(tx, stack, rewritten)
+  // A change by hand runs no checks, so it does not make up for those that the last release has not passed.
+  const last = releasesOf(tx, stack).at(-1)
+  const Checks = last && !hasWorked(last) ? last.Trial?.Checks : undefined
+  const Trial = { ...(yield* nextTrial(tx, stack, rewritten)), ...(Checks && { Checks }) }
   const found = recordRelease(tx, stack, { Action: "found", Created: [], Updated: [], Removed: [] }, { Trial })
   if (remains?.length) setOutcome(tx, found, outcomeWith("failed", remains))
   else if (crashes.length > 0) setOutcome(tx, found, outcomeWith("failed", crashes))

@@ -3,6 +3,7 @@ import { type ApiError, rpcError } from "../../../core/errors.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { taggedImage } from "../../../core/image-name.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -50,7 +51,7 @@ export function* planServices(
     }
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
-    if (step.Action === "keep" && isJobMode(modeOf(Spec)) && !isRunOnce(Spec))
+    if (step.Action === "keep" && isJobMode(modeOf(Spec)) && !isRunOnce(Spec) && !isCheck(Spec))
       remarks.Warnings.push(
         `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,
       )
@@ -62,9 +63,9 @@ export function* planServices(
 /** Checking and comparing a spec, in the units of WorkMeter. */
 export const specWork = 50
 
-/** A service becomes a job when others begin to wait for it to complete, and the other way round. */
+/** A service becomes a job when others begin to wait for it to complete or it becomes a script that checks, and the other way round. */
 const changesRole = (present: ServiceSpec, wanted: ServiceSpec): boolean =>
-  modeOf(present) !== modeOf(wanted) && (isRunOnce(present) || isRunOnce(wanted))
+  modeOf(present) !== modeOf(wanted) && [present, wanted].some((spec) => isRunOnce(spec) || isCheck(spec))
 
 /** An engine reads the driver and options of a volume only when it creates it. */
 function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyArray<string> {

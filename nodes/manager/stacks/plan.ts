@@ -1,4 +1,7 @@
 import type { Work } from "../../../core/files/work.ts"
+import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
+import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
 import type { DataConflict } from "../../../scheduler/data/finding.ts"
 import { dataFindings } from "../../../scheduler/data/findings.ts"
@@ -27,6 +30,8 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   const staying = state.services.filter((service) => !pruned.has(service))
   const own = staying.map(({ Spec }) => Spec).filter((spec) => stackNameOf(spec) === wanted.Name)
   const Findings = [...checkWriters(wanted, staying, remarks), ...dataFindings(wanted.Services, own, state.data)]
+
+  refuseWaitsForChecks(wanted, own, remarks)
 
   const networks = planNetworks(wanted, state, remarks)
   const files = yield* planFiles(wanted, state, options, remarks)
@@ -66,4 +71,13 @@ function checkWriters(
     Volume: volume,
     Message: message,
   }))
+}
+
+/** Each would wait for the other. The files cannot show it if only one of the two is deployed now. */
+function refuseWaitsForChecks({ Services }: WantedStack, staying: ReadonlyArray<ServiceSpec>, remarks: Remarks): void {
+  const specs = new Map([...staying, ...Services].map((spec) => [spec.Name, spec]))
+  const checks = new Set([...specs.values()].filter(isCheck).map(({ Name }) => Name))
+  for (const spec of checks.size > 0 ? specs.values() : [])
+    for (const { Service } of dependenciesOf(spec))
+      if (checks.has(Service)) remarks.Refusals.push({ Message: dependsOnCheckError(spec.Name, Service) })
 }

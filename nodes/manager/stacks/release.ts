@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { collect, type Work } from "../../../core/files/work.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, Undo } from "../../../core/model/stack.ts"
@@ -221,7 +222,7 @@ function conflicts(
   return [{ Message: `${what}. To replace it, run the command again` }]
 }
 
-/** The services that the request is about, among the stack's `specs`. */
+/** The services that the request is about, among the stack's `specs`. They include its checks, unless it skips those. */
 function* releasedServices(
   reader: Reader,
   request: ReleaseRequest,
@@ -230,8 +231,9 @@ function* releasedServices(
   const byName = new Map(specs.map((spec) => [spec.Name, spec]))
   const names =
     request.op === "stack.deploy" ? request.stack.Services.map(({ Name }) => Name) : [...byName.keys()].sort()
+  const checks = specs.filter(isCheck).map(({ Name }) => Name)
   const services: Array<ReleasedService> = []
-  for (const Name of names) {
+  for (const Name of [...names.filter((name) => !checks.includes(name)), ...(request.skipChecks ? [] : checks)]) {
     yield specWork
     const spec = byName.get(Name)
     if (spec)

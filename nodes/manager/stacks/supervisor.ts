@@ -9,6 +9,8 @@ import { Timers } from "../../../core/timers.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
 import type { ControlContext } from "../controlapi/context.ts"
 import { forgetPreviousSpec } from "../controlapi/services.ts"
+import { freeChecks, takeCheckSteps } from "./check-runs.ts"
+import { CheckExaminer, type WasHeard } from "./checks.ts"
 import { Examiner } from "./examiner.ts"
 import { reviewLateFailures } from "./late-failures.ts"
 import { advance } from "./outcomes.ts"
@@ -47,7 +49,13 @@ export class ReleaseSupervisor {
   readonly #changed = new Set<string>()
   /** By release and client. */
   readonly #waiters = new Map<string, { readonly examiner: Examiner; readonly askedAt: Instant }>()
+  readonly #wasHeard: WasHeard | undefined
   #hasBegun = false
+
+  /** Without `wasHeard`, all nodes count as alive until the store says otherwise. */
+  constructor(wasHeard?: WasHeard) {
+    this.#wasHeard = wasHeard
+  }
 
   /**
    * For a client that waits. It gets a copy of the release's examiner, so that waiting changes no outcome. It keeps the
@@ -119,6 +127,7 @@ export class ReleaseSupervisor {
     const reviewAt = mayFailLater ? (yield* isolated(tx, subject, reviewLateFailures(tx, stack)))?.value : undefined
     const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
     const record = releasesOf(tx, stack).at(-1)
+    if (record) freeChecks(context, record)
     if (record === undefined || record.Release.Outcome?.State === "good") {
       this.#watches.delete(stack)
       return nextReview
@@ -133,14 +142,16 @@ export class ReleaseSupervisor {
     }
 
     const findings = yield* examiner.examine(tx, record, now)
-    forgetUndoneSpecs(context, advance(tx, record, findings))
+    forgetUndoneSpecs(context, advance(tx, takeCheckSteps(tx, record, findings.checkSteps), findings))
     return earliest(nextReview, findings.until)
   }
 
   #watch(record: ReleaseRecord, now: Instant): Watch {
     const version = versionOf(record)
     const known = this.#watches.get(record.Stack)
-    const watch = known?.version === version ? known : { version, since: now, examiner: new Examiner() }
+    if (known?.version === version) return known
+
+    const watch = { version, since: now, examiner: new Examiner(0, new CheckExaminer(this.#wasHeard)) }
     this.#watches.set(record.Stack, watch)
     return watch
   }

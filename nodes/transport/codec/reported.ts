@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema"
 import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
+import { type CheckResult, checkLines_max } from "../../../core/model/check.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
 import { detail_max, failureTypes } from "../../../core/model/history.ts"
 import { places_max, type TaskVolume, taskVolumes_max, volumeText_max } from "../../../core/model/kept-volumes.ts"
@@ -109,6 +110,13 @@ const ReportedTaskVolume = Schema.Struct({
   SetAside: Schema.optionalKey(Text(volumeText_max)),
 }) satisfies Shape<TaskVolume>
 
+const ReportedCheck = Schema.Struct({
+  Number: Count,
+  IsFailing: Schema.Boolean,
+  Output: Schema.optionalKey(list(Text(detail_max), checkLines_max)),
+  Gap: Schema.optionalKey(Text(detail_max)),
+}) satisfies Shape<CheckResult>
+
 export const ReportedStatus = Schema.Struct({
   Timestamp: Time,
   State: Schema.Literals(taskStates),
@@ -125,5 +133,6 @@ export const ReportedStatus = Schema.Struct({
   Failure: Schema.optionalKey(ReportedFailure),
   Gap: Schema.optionalKey(Text(detail_max)),
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),
+  Check: Schema.optionalKey(ReportedCheck),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),
 }) satisfies Shape<TaskStatus>

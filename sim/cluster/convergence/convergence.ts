@@ -114,13 +114,20 @@ export class Convergence {
     }
     const { store } = leader.manager
     if (store.count("nodes") === 0) yield { text: "the swarm has no nodes yet" }
-    for (const { Stack, Release } of store.all("releases"))
+    const checking = new Set<string>()
+    for (const { Stack, Release, Trial } of store.all("releases")) {
       if (Release.Outcome?.Undo?.State === "pending") yield { text: `${Stack} is about to be rolled back` }
+      const isOpen = Release.Outcome?.State === "deploying" && releasesOf(store, Stack).at(-1)?.Release === Release
+      if (!isOpen || Trial?.Checks === undefined) continue
+      for (const { Name } of Trial.Checks) checking.add(Name)
+      yield { text: `release ${Release.Number} of ${Stack} has not passed its checks yet` }
+    }
     for (const service of store.all("services")) {
       const problem = serviceProblem(store, service)
       if (problem === undefined) continue
       const mayBeUndone = problem.isFinal && guardedServices(store, stackNameOf(service.Spec) ?? "").length > 0
-      yield mayBeUndone ? { ...problem, isFinal: false } : problem
+      // A check may still show the result of its last run.
+      yield mayBeUndone || checking.has(service.Spec.Name) ? { ...problem, isFinal: false } : problem
     }
     for (const record of store.find("volumes", "state", "moving"))
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }

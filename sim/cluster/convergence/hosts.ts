@@ -106,6 +106,8 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   if (container === undefined || !isUp(container.State)) return "has exited, but the managers list it as running"
   const hidden = host.engine.hiddenState(container.Id)
   if (hidden !== undefined) return `${hidden}, but the managers list it as running`
+  // The managers know that this watching check fails, or cannot be run.
+  if (task.Status.Check?.IsFailing || task.Status.Check?.Gap) return undefined
   if (container.State.Health === "unhealthy" || host.node?.agent?.isUnhealthy(task.ID)) return "is unhealthy"
   return lastFailedCheck(host, task)
 }

@@ -1,10 +1,12 @@
 import { complete } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
+import { checkKindOf } from "../../../core/model/check.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Service, UpdateState } from "../../../core/model/service.ts"
 import { isLeaving, type Task, type TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
+import { checkStateOf } from "../../../scheduler/condition/check.ts"
 import { monitorOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { probationOf } from "../../../scheduler/condition/slot.ts"
@@ -23,12 +25,23 @@ export function serviceProblem(store: ClusterStore, service: Service): Problem |
   const isMoving = condition.slots.some(
     ({ state, task, next }) => state === "running" && (isLeaving(task) || next !== task),
   )
-  if (outlook === "well" && !isMoving) return undefined
+  if (outlook === "well" && !isMoving) return watchingProblem(service, condition)
   // With every node drained, a global service is where it was asked to be.
   const isActive = ({ Spec }: Node): boolean => Spec.Availability === "active"
   if (condition.desired === 0 && modeOf(service.Spec) === "global" && ![...store.all("nodes")].some(isActive))
     return undefined
   return { text: `${service.Spec.Name}: ${progressOf(service, condition)}`, service, isFinal: outlook === "stuck" }
+}
+
+/** Waiting may help, since a watching check goes on. */
+function watchingProblem(service: Service, condition: ServiceCondition<Task>): Problem | undefined {
+  if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined
+  const { state } = checkStateOf(service, condition)
+  if (state === "passed" || state === "not run") return undefined
+  return {
+    text: `${service.Spec.Name}: ${state === "pending" ? "the check has no result yet" : "not passing"}`,
+    service,
+  }
 }
 
 /** Reports whose timestamp was in the future, because their host's clock is ahead, and when each was first seen. */

@@ -10,7 +10,7 @@ import { type KernelEnvironment, missingUser } from "./container-kernel.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 import { ContainerRun, type RunEvent, type RuntimeEvent } from "./container-run.ts"
 import type { Containers } from "./containers.ts"
-import { gapLines_max, gapOf } from "./gaps.ts"
+import { gapLines_max, gapOf, gapOfScript, isPlaceholderScript, isScriptCheck } from "./gaps.ts"
 import type { HealthProbe } from "./health.ts"
 import type { LatencyModel } from "./latency-model.ts"
 import { logLimit } from "./log-limit.ts"
@@ -78,6 +78,7 @@ export class ContainerRuntime {
     this.#begin(now, container.Id, run)
     // An image's own server listens by the time that its start is answered.
     if (container.Argv.length === 0) run.kernel?.run(now)
+    if (isPlaceholderScript(container, run)) this.#schedule(now + 1, container.Id, run, { kind: "exit", exitCode: 0 })
     return this.#pid
   }
 
@@ -209,7 +210,9 @@ export class ContainerRuntime {
     if (how.outOfMemory) outbox.emitContainerMessage(now, container, "oom")
     outbox.emitNetworkMessages(now, container, "disconnect")
     outbox.emitContainerMessage(now, container, "die", { exitCode: String(how.exitCode) })
-    const gap = gapOf(run, () => logs.read(id, undefined, gapLines_max))
+    const gap = isScriptCheck(container)
+      ? gapOfScript(container, run, logs.read(id, undefined, undefined))
+      : gapOf(run, () => logs.read(id, undefined, gapLines_max))
     const failed = run.failedCheck !== undefined && { failedCheck: run.failedCheck, ...(gap && { gap }) }
     for (const command of run.stops) {
       outbox.emit({ type: "done", command, reply: { op: "stop", exitCode: how.exitCode, ...failed } })
@@ -296,6 +299,7 @@ export class ContainerRuntime {
     const result = act(kernel, container)
     kernel.run(now)
     if (run.outcome) this.end(now, id, run.outcome)
+    else if (isPlaceholderScript(container, run)) this.end(now, id, { exitCode: 0 })
     else this.#setAlarm(id, run)
     return result
   }

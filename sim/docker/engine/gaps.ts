@@ -1,7 +1,11 @@
 // Tells a task's own failure from one that the simulation has caused. Simulated programs report what they lack as an
 // error or a notice, which users' programs pass on only as text. A notice alone proves nothing: it must be the last word.
+
 import { textOf } from "../../../core/files/bytes.ts"
+import { familiarName } from "../../../core/image-name.ts"
+import { checkKindOfTask } from "../../../core/model/check.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
+import { baseOf, type SimulatedContainer } from "./container.ts"
 import type { ContainerRun } from "./container-run.ts"
 
 export const isNotice = (line: string): boolean => /not simulated|the simulation .*could not install/i.test(line)
@@ -52,4 +56,25 @@ export function gapOf(run: ContainerRun, readLog: () => ReadonlyArray<LogEntry>)
   if (stops.length > 0 || outcome === undefined || outcome.exitCode >= 128) return undefined
   // After `main().catch(console.error)`, a server exits with 0.
   return outcome.exitCode > 0 ? inLog() : errorInLog()
+}
+
+/** A check is the user's judge, so it counts as not run if any part of it was skipped, whatever its exit code. */
+export const firstNotice = (output: string): string | undefined =>
+  output.split("\n").find(isNotice) ?? closingNotice(output)
+
+export const isScriptCheck = ({ Request }: SimulatedContainer): boolean => checkKindOfTask(Request.spec) === "script"
+
+/** A placeholder runs until it is stopped. In the place of a script it would only use up the check's time. */
+export const isPlaceholderScript = (container: SimulatedContainer, { plain, kernel }: ContainerRun): boolean =>
+  isScriptCheck(container) && (plain?.serves !== undefined || kernel?.standsFor !== undefined)
+
+/** What the simulation lacks to run a script that is a check. */
+export function gapOfScript(
+  container: SimulatedContainer,
+  run: ContainerRun,
+  log: ReadonlyArray<LogEntry>,
+): string | undefined {
+  if (!isPlaceholderScript(container, run)) return firstNotice(textOf(log.map(({ data }) => data).join("")))
+  const image = familiarName(baseOf(container).replace(/@.*/, ""))
+  return `${run.kernel?.standsFor ?? `the program of ${image}`} is not simulated`
 }

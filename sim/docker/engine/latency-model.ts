@@ -32,4 +32,4 @@ export class LatencyModel {
 
 /** What takes as long as what. */
 const latencyOf = (op: Exclude<LaterCommand["op"], "pull">): keyof Latencies =>
-  op === "stop" || op === "logs" || op === "unpack" || op === "retime" ? "list" : op
+  op === "stop" || op === "logs" || op === "unpack" || op === "retime" || op === "health" ? "list" : op

@@ -60,6 +60,7 @@ const releasing = {
   undo: "plain",
   rerunJobs: "plain",
   stopMigrations: "plain",
+  skipChecks: "plain",
   user: "hidden",
   localNetworks: "text",
 } as const

@@ -135,7 +135,7 @@ it("a rollback runs an old migration only with --rerun-jobs", async () => {
   const shop = await opened()
   await shop.push(2)
   expect(await rollBack(shop)).toContain("job shop_migrate does not run again")
-  expect([shop.answer(), shop.started("migrate").length, shop.healthLine()]).toEqual([1, 2, "healthy"])
+  expect([shop.answer(), shop.started("migrate").length, shop.healthLine()]).toEqual([1, 2, "all tasks run"])
   expect((await shop.run("stack", "logs", "shop")).code).toBe(0)
   await rollBack(shop, 0, "--to", "2", "--rerun-jobs")
   expect(shop.started("migrate")).toHaveLength(3)

@@ -156,7 +156,7 @@ export class Model {
     }
     this.#isSettled = true
 
-    expect(shop.healthLine() === "healthy", `the screen agrees\n${shop.healthLine()}`).toBe(isWell)
+    expect(shop.healthLine() === "all tasks run", `the screen agrees\n${shop.healthLine()}`).toBe(isWell)
     const release = (await shop.releases()).at(-1)
     expect(!release?.Failed, `the history agrees\n${JSON.stringify(release)}`).toBe(isWell)
     expect(release?.Outcome?.State, "a release ends").not.toBe("deploying")

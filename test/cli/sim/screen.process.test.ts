@@ -15,7 +15,7 @@ describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a runni
   it("starts with the cluster's health, marks the leader, and invites the first experiment", async () => {
     await terminal.start(120, 30)
     await terminal.type(`node ${main} sim --demo --seed two --port 0 --speed 5`)
-    const screen = await shows("✓ healthy", "6/6 tasks", "leader ◆", "Try c: crash the leader")
+    const screen = await shows("✓ all tasks run", "6/6 tasks", "leader ◆", "Try c: crash the leader")
     expect(screen.split("leader ◆")).toHaveLength(2)
     expect(screen).toMatch(/▸● manager\d +leader ◆/)
   })
@@ -27,7 +27,7 @@ describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a runni
     expect(screen).toMatch(/● manager\d +leader ◆/)
     expect(screen).not.toMatch(new RegExp(`✗ ${leader} .*●`))
     await terminal.keys("s", "y")
-    await shows("✓ healthy", "Try more")
+    await shows("✓ all tasks run", "Try more")
   })
 
   it("takes commands after the first manager has crashed", async () => {

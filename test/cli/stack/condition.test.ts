@@ -86,7 +86,7 @@ describe("the command, the library, the screen, why and the rehearsal agree", ()
     const isWell = outlooks[state] === "well"
     const { code, text } = await world.deploy(file(keys), "--timeout", "20s")
     expect(code, text).toBe(isWell ? 0 : state === "down" ? 2 : 5)
-    expect(world.healthLine()).toBe(isWell ? "healthy" : `1 service ${state}`)
+    expect(world.healthLine()).toBe(isWell ? "all tasks run" : `1 service ${state}`)
     expect(JSON.parse((await world.run("why", "--json", "shop_app")).text).Statements[0].State).toBe(state)
     expect(converges(file(keys))).toBe(isWell)
     if (exception === undefined) expect(startsInRehearsal(file(keys))).toBe(isWell)
@@ -124,7 +124,7 @@ describe("a deploy", () => {
     world.cluster.run(5_000)
     world.cluster.act({ do: "drain", host: "worker1" })
     expect((await world.deploy(text)).code).toBe(0)
-    expect(world.healthLine()).toMatch(/^healthy/)
+    expect(world.healthLine()).toMatch(/^all tasks run/)
   })
 
   it("names a paused node, where a global service keeps its old task", async () => {
@@ -192,7 +192,7 @@ it.each([
   for (const name of ["worker1", "shop_app", "shop"]) expect((await world.run("why", name)).text).toContain(words)
   expect(await metrics(world)).toContain(`type="${Type}"`)
   report()
-  expect(world.healthLine()).toBe("healthy")
+  expect(world.healthLine()).toBe("all tasks run")
   expect(await metrics(world)).not.toContain(`type="${Type}"`)
 })
 

@@ -52,7 +52,7 @@ describe("the screen on three real managers", () => {
   })
 
   it("shows health, the leader, and what the log's entries did", async () => {
-    await shows("✓ healthy", "via machine0", /machine\d +leader ◆ +ready .*\d% .*\d\w?\/\d/, /web +3\/3 +running/)
+    await shows("✓ all tasks run", "via machine0", /machine\d +leader ◆ +ready .*\d% .*\d\w?\/\d/, /web +3\/3 +running/)
     io.keyboard.write("2")
     await shows(/web running on machine\d/)
     io.keyboard.write("1")
@@ -72,7 +72,7 @@ describe("the screen on three real managers", () => {
     await shows(/▸✗ api .* exited with code 1/, "in its log: bad key ***")
 
     await engine(0).delete("/services/api")
-    await shows("✓ healthy")
+    await shows("✓ all tasks run")
   })
 
   it("goes on with another manager when the watched one dies, and sends commands there", async () => {

@@ -24,8 +24,8 @@ const followers = (cluster: Cluster): ReadonlyArray<string> =>
 
 describe("the line of health of a running simulation", () => {
   it.each<[string, (cluster: Cluster) => void]>([
-    ["healthy", () => {}],
-    ["healthy", (cluster) => cluster.drain("worker1")],
+    ["all tasks run", () => {}],
+    ["all tasks run", (cluster) => cluster.drain("worker1")],
     ["1 service degraded, 1 node crashed", (cluster) => cluster.crash("worker1")],
     ["1 service degraded, 1 node cut off", (cluster) => cluster.isolate("worker1")],
     ["quorum lost: 1 of 3 managers reachable", (cluster) => followers(cluster).map((name) => cluster.crash(name))],

@@ -32,7 +32,7 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
   }
 
   it("shows the cluster, and a node that is drained once that is confirmed", async () => {
-    await shows("✓ healthy", "worker3", "6/6 tasks")
+    await shows("✓ all tasks run", "worker3", "6/6 tasks")
     await watch.keys("G", "D")
     await shows("Dry run", "stop   shop_db.1", "Drain worker3? y yes  n no")
     await watch.keys("n")

@@ -1,0 +1,119 @@
+// Turns the services with the label drydock.check into what the managers run as checks.
+
+import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
+import {
+  asksForCheck,
+  type CheckKind,
+  checkActionLabel,
+  checkKindLabel,
+  checkLabel,
+  checkTimeoutLabel,
+  dependsOnCheckError,
+  parseCheckTimeout,
+} from "../../core/model/check.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { RestartPolicy } from "../../core/model/task-spec.ts"
+import type { ServiceConfig } from "../config.ts"
+import { type ConvertContext, descope, refuse } from "./context.ts"
+import { jobMode } from "./project/dependencies.ts"
+import { type DroppedKey, managersLack, type StackTarget } from "./project/target.ts"
+
+export interface CheckedServices {
+  readonly services: ReadonlyArray<ServiceSpec>
+  /** Names of the checks that the cluster cannot judge. They are not among the services. */
+  readonly skipped: ReadonlyArray<string>
+  readonly dropped: ReadonlyArray<DroppedKey>
+}
+
+export function withChecks(
+  specs: ReadonlyArray<ServiceSpec>,
+  context: ConvertContext,
+  target: StackTarget | undefined,
+): CheckedServices {
+  const keyOf = (name: string): string => descope(context.namespace, name)
+  const checks = specs.filter(({ Labels }) => asksForCheck(Labels)).map(({ Name }) => Name)
+  for (const spec of specs) refuseMistakes(context, spec, checks)
+
+  const lack = checks.length > 0 ? managersLack(target, "checks") : undefined
+  if (lack !== undefined) {
+    // An older leader would start a check before the services that it tests, and take its failure for theirs.
+    const reason = `an older leader cannot judge checks, so the check is not deployed (${lack})`
+    return {
+      services: specs.filter(({ Name }) => !checks.includes(Name)),
+      skipped: checks,
+      dropped: checks.map((name) => ({ service: keyOf(name), key: checkLabel, reason })),
+    }
+  }
+
+  const services = specs.map((spec) => {
+    if (!checks.includes(spec.Name)) return spec
+    return isWatching(spec) ? ofKind(spec, "watching") : asScript(spec, context.config.services.get(keyOf(spec.Name)))
+  })
+  return { services, skipped: [], dropped: [] }
+}
+
+/** A check that is silently not one would let every release pass. */
+function refuseMistakes(context: ConvertContext, spec: ServiceSpec, checks: ReadonlyArray<string>): void {
+  const key = descope(context.namespace, spec.Name)
+  const refuseAt = (path: ReadonlyArray<string>, message: string): undefined =>
+    refuse(context, ["services", key, ...path], `service ${key}: ${message}`)
+  const { [checkLabel]: value = "false", [checkTimeoutLabel]: timeout } = spec.Labels ?? {}
+
+  if (value !== "true" && value !== "false")
+    refuseAt(["deploy", "labels"], `label ${checkLabel} must be "true" or "false", not ${JSON.stringify(value)}`)
+  if (timeout !== undefined && parseCheckTimeout(timeout) === undefined)
+    refuseAt(
+      ["deploy", "labels"],
+      `label ${checkTimeoutLabel} must be a duration such as 15m, not ${JSON.stringify(timeout)}`,
+    )
+  if (asksForCheck(spec.TaskTemplate.ContainerSpec?.Labels) && !asksForCheck(spec.Labels))
+    refuseAt(["labels"], `label ${checkLabel} belongs in deploy.labels`)
+  if (checks.includes(spec.Name) && isWatching(spec) && isJobMode(modeOf(spec)))
+    refuseAt(["deploy", "mode"], "a check with a healthcheck keeps watching, so it cannot be a job")
+
+  for (const { Service } of dependenciesOf(spec).filter(({ Service }) => checks.includes(Service)))
+    refuse(context, ["services", key, "depends_on"], dependsOnCheckError(key, descope(context.namespace, Service)))
+}
+
+/** A health check that only the image has is meant for the image's server. */
+function isWatching({ TaskTemplate }: ServiceSpec): boolean {
+  const health = TaskTemplate.ContainerSpec?.Healthcheck
+  return health !== undefined && health.Test?.[0] !== "NONE"
+}
+
+function ofKind(spec: ServiceSpec, kind: CheckKind): ServiceSpec {
+  const { ContainerSpec } = spec.TaskTemplate
+  const Labels = { ...ContainerSpec?.Labels, [checkKindLabel]: kind }
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Labels } } }
+}
+
+function asScript(spec: ServiceSpec, service: ServiceConfig | undefined): ServiceSpec {
+  const { UpdateConfig, RollbackConfig: _, TaskTemplate, ...rest } = ofKind(spec, "script")
+  const action = UpdateConfig?.FailureAction
+  return {
+    ...rest,
+    Labels: { ...spec.Labels, ...(action && { [checkActionLabel]: action }) },
+    Mode: jobMode(spec),
+    TaskTemplate: {
+      ...TaskTemplate,
+      ContainerSpec: { ...TaskTemplate.ContainerSpec, Healthcheck: { Test: ["NONE"] } },
+      RestartPolicy: retriesOf(TaskTemplate.RestartPolicy, service),
+    },
+  }
+}
+
+const defaultAttempts = 3
+
+/** A spec's `MaxAttempts` does not count the first attempt. With a window, a script could fail for ever. */
+function retriesOf(policy: RestartPolicy | undefined, service: ServiceConfig | undefined): RestartPolicy {
+  const { Condition, MaxAttempts, Delay } = policy ?? {}
+  const hasOwnPolicy = service?.deploy?.restart_policy !== undefined
+  if (Condition === "none" || (!hasOwnPolicy && service?.restart === "no")) return { Condition: "none" }
+
+  let retries = defaultAttempts - 1
+  // `restart: on-failure:N` names the retries.
+  if (MaxAttempts) retries = hasOwnPolicy ? MaxAttempts - 1 : MaxAttempts
+  if (retries === 0) return { Condition: "none" }
+  return { Condition: "on-failure", MaxAttempts: retries, ...(Delay !== undefined && { Delay }) }
+}

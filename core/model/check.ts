@@ -1,0 +1,64 @@
+// A check is a service by which the user says whether a stack works.
+
+import * as Result from "effect/Result"
+import { parseDuration } from "../go/duration.ts"
+import { type Millis, minutes, nanosToMillis } from "../instant.ts"
+import type { Labels } from "./common.ts"
+import type { ServiceSpec } from "./service.ts"
+import type { TaskSpec } from "./task-spec.ts"
+
+/** The user's label of the service: "true" or "false". */
+export const checkLabel = "drydock.check"
+
+/** The user's label for the time in which the check has to pass, such as "15m". */
+export const checkTimeoutLabel = "drydock.check.timeout"
+
+/** A deploy gives it to the check's containers, for their node. */
+export const checkKindLabel = "drydock.check.kind"
+
+/** Carries the `failure_action` of a script, since a job may have no update config. */
+export const checkActionLabel = "drydock.check.failure-action"
+
+/** A script is a job that passes with exit code 0. A watching check passes when it is healthy, and keeps running. */
+export type CheckKind = "script" | "watching"
+
+/** What the health check of a watching check has said. Its node reports only changes of `IsFailing`. */
+export interface CheckResult {
+  /** Counts the task's results from 1. Passing and failing alternate. */
+  readonly Number: number
+  readonly IsFailing: boolean
+  /** The last lines of the run that made it fail, without secrets. */
+  readonly Output?: ReadonlyArray<string>
+  /** What a simulated engine lacks to run it. Such a check does not fail. */
+  readonly Gap?: string
+}
+
+export const checkLines_max = 5
+
+export const asksForCheck = (labels: Labels | undefined): boolean => labels?.[checkLabel] === "true"
+
+export function checkKindOfTask(spec: TaskSpec | undefined): CheckKind | undefined {
+  const kind = spec?.ContainerSpec?.Labels?.[checkKindLabel]
+  return kind === "script" || kind === "watching" ? kind : undefined
+}
+
+/** The user's label alone does not count: Docker's client and Drydock 0.7.0 deploy such a service as an ordinary one. */
+export const checkKindOf = (spec: ServiceSpec): CheckKind | undefined =>
+  asksForCheck(spec.Labels) ? checkKindOfTask(spec.TaskTemplate) : undefined
+
+export const isCheck = (spec: ServiceSpec): boolean => checkKindOf(spec) !== undefined
+
+/** Undefined unless it is a positive duration. */
+export function parseCheckTimeout(text: string): Millis | undefined {
+  const nanos = Result.getOrElse(parseDuration(text), () => 0n)
+  return nanos > 0n ? nanosToMillis(Number(nanos)) : undefined
+}
+
+export const checkTimeoutOf = ({ Labels }: ServiceSpec): Millis =>
+  parseCheckTimeout(Labels?.[checkTimeoutLabel] ?? "") ?? minutes(5)
+
+/** The message of a script's task that was completed without a container. */
+export const notRunMessage = "not run"
+
+export const dependsOnCheckError = (service: string, check: string): string =>
+  `service ${service} cannot depend on ${check}, which is a check and starts after all other services`

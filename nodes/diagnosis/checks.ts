@@ -1,0 +1,60 @@
+import type { Work } from "../../core/files/work.ts"
+import { type CheckResult, checkKindOf } from "../../core/model/check.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
+import type { Service } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
+import { conditionIn } from "../../scheduler/condition/in-store.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import { releasesOf } from "../manager/stacks/records.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { about, type ClusterFacts, ofService } from "./facts.ts"
+import { describeEnd, incidentOf } from "./task-end.ts"
+
+/** The user's checks that fail. They show that something is wrong, but not what, so they come with no command. */
+export function* checkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
+  const { reader, now } = facts
+  const problems: Array<Problem> = []
+  for (const service of reader.all("services")) {
+    yield
+    const kind = checkKindOf(service.Spec)
+    if (kind === undefined || isStopped(service.Spec)) continue
+
+    const check = checkStateOf(service, yield* conditionIn(reader, service, now))
+    if (check.state === "failing") problems.push(failingCheck(facts, service, check.task, check.result))
+    // A watching check that crashes is a failing service like any other.
+    if (check.state === "failed" && kind === "script" && check.task)
+      problems.push(failedScript(facts, service, check.task))
+  }
+  return problems
+}
+
+function failingCheck(facts: ClusterFacts, service: Service, task: Task, { Output = [] }: CheckResult): Problem {
+  const output = Output.length > 0 ? Output.map((line) => `output: ${line}`) : ["it printed nothing"]
+  return {
+    ...about("check", ofService(service)),
+    Cause: `the check ${service.Spec.Name} fails${Output.length > 0 ? `: ${Output.at(-1)}` : ""}`,
+    Evidence: [...output, `it runs on ${hostOf(facts.reader, task.NodeID)}`],
+    Advice: adviceFor(facts, service),
+  }
+}
+
+function failedScript(facts: ClusterFacts, service: Service, task: Task): Problem {
+  const incident = incidentOf(facts.reader, task)
+  const end = describeEnd(facts.reader, service, incident, task)
+  return {
+    ...about("check", ofService(service)),
+    ...end,
+    Cause: `the check ${service.Spec.Name} has failed: ${end.Cause}`,
+    // Otherwise the script has not run to its end, and says nothing of the other services.
+    ...(incident.Type === "exit" && { Advice: adviceFor(facts, service) }),
+  }
+}
+
+function adviceFor({ reader }: ClusterFacts, { Spec }: Service): string {
+  const last = releasesOf(reader, stackNameOf(Spec) ?? "").at(-1)?.Release
+  const advice = "repair what it tests. If the check itself is wrong, correct it and deploy again"
+  const failsAfterRollback = last?.Restores && last.Outcome?.Failures?.some(({ Name }) => Name === Spec.Name)
+  return failsAfterRollback ? `it fails after a rollback too, so the release may not be the cause: ${advice}` : advice
+}

@@ -1,0 +1,224 @@
+/*
+ * Judges the checks of a release. It only reads: check-runs.ts does what follows.
+ *
+ * - A check starts when the release's other services have converged, and no service is missing for want of a node.
+ * - Only a run that began then counts.
+ * - A run that goes badly while a node fails or is drained counts for nothing, and is repeated.
+ * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have been heard from since.
+ */
+
+import type { Work } from "../../../core/files/work.ts"
+import { formatDuration } from "../../../core/go/duration.ts"
+import type { Instant } from "../../../core/instant.ts"
+import { checkTimeoutOf, isCheck, notRunMessage } from "../../../core/model/check.ts"
+import type { Cause } from "../../../core/model/history.ts"
+import { isStopped } from "../../../core/model/lifecycle.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { CheckRun, ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
+import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { createdAt, updatedAt } from "../../../core/store/steady-time.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { endOf } from "../../../scheduler/causes.ts"
+import { type CheckState, checkStateOf } from "../../../scheduler/condition/check.ts"
+import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import { conditionIn, isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { isDesiredRunning, isOwnFailure } from "../../../scheduler/tasks.ts"
+import type { ServiceVerdict } from "../../protocol/release.ts"
+import { describeReason } from "../history/condition-words.ts"
+import { describeIncident } from "../history/words.ts"
+import { type CheckStep, isRunnableCheck } from "./check-runs.ts"
+import { lacksNode } from "./lost-nodes.ts"
+import { trialOf } from "./records.ts"
+
+/** Whether a node has sent a heartbeat after a time of the leader's monotonic clock. */
+export type WasHeard = (nodeId: string, since: Instant) => boolean
+
+export type CheckFinding =
+  | { readonly type: "passed" }
+  | { readonly type: "failed"; readonly failure: ServiceFailure }
+  | {
+      readonly type: "undecided"
+      readonly Reason: string
+      readonly step?: CheckStep
+      /** When time alone may change that. */
+      readonly until?: Instant | undefined
+    }
+
+/** Heartbeats write nothing, so the leader has to look. */
+const heartbeatPoll_ms = 500
+
+const waiting = (Reason: string, step?: CheckStep): CheckFinding => ({
+  type: "undecided",
+  Reason,
+  ...(step && { step }),
+})
+
+export class CheckExaminer {
+  /** By name: when the failure of a check was first seen. */
+  readonly #failedAt = new Map<string, Instant>()
+  readonly #wasHeard: WasHeard
+
+  constructor(wasHeard: WasHeard = () => true) {
+    this.#wasHeard = wasHeard
+  }
+
+  copy(): CheckExaminer {
+    const copy = new CheckExaminer(this.#wasHeard)
+    for (const [name, at] of this.#failedAt) copy.#failedAt.set(name, at)
+    return copy
+  }
+
+  /** `haveConverged`: the release waits for no other service. `now`: by the leader's monotonic clock. */
+  *examine(
+    tx: Transaction,
+    record: ReleaseRecord,
+    run: CheckRun,
+    haveConverged: boolean,
+    now: Instant,
+  ): Work<CheckFinding> {
+    const { Name, StartedAt } = run
+    const [check] = tx.find("services", "name", Name)
+    if (check === undefined || !isRunnableCheck(check.Spec))
+      return { type: "failed", failure: { Name, Verdict: "superseded", Reason: "the check was removed or stopped" } }
+    if (StartedAt === undefined) {
+      this.#failedAt.delete(Name)
+      if (!haveConverged) return waiting("waiting for the other services")
+      const missing = yield* missingService(tx, record.Stack)
+      return missing ? waiting(`waiting for ${missing} to run again`) : waiting("the check starts", "start")
+    }
+
+    const condition = yield* conditionIn(tx, check, tx.wallTime)
+    const state = checkStateOf(check, condition)
+    if (hasPassed(state)) return { type: "passed" }
+
+    const isOpen = record.Release.Outcome?.State === "deploying"
+    const reason = failureOf(tx, record, run, check, condition)
+    const hasTrouble = reason !== undefined || condition.state === "degraded"
+    if (isOpen && hasTrouble && (yield* wasDisturbed(tx, record.Stack, StartedAt)))
+      return waiting("a node has failed or was drained, so the check starts again", "postpone")
+    if (reason === undefined) {
+      this.#failedAt.delete(Name)
+      return progressOf(tx, record, run, condition, now)
+    }
+
+    const failedAt = this.#failedAt.get(Name) ?? now
+    this.#failedAt.set(Name, failedAt)
+    if (isOpen && !nodesOf(tx, record.Stack).every((id) => this.#wasHeard(id, failedAt)))
+      return { type: "undecided", Reason: `${reason}. Making sure that no node is lost`, until: now + heartbeatPoll_ms }
+    return { type: "failed", failure: { Name, Verdict: "failed", Reason: reason, IsCheck: true } }
+  }
+}
+
+/** What a watching check says after it has passed is not about the release. */
+const hasPassed = (check: CheckState<Task>): boolean =>
+  check.state === "passed" || check.state === "not run" || (check.state === "failing" && check.result.Number > 1)
+
+function describeFailure(reader: Reader, check: CheckState<Task>): string | undefined {
+  if (check.state === "failing") return ["the check fails", ...(check.result.Output?.slice(-1) ?? [])].join(": ")
+  if (check.state !== "failed") return undefined
+  const incident = check.task && endOf(check.task, reader.get("nodes", check.task.NodeID ?? ""))
+  return `the check has failed${incident ? `: ${describeIncident(incident)}` : ""}`
+}
+
+function failureOf(
+  tx: Transaction,
+  record: ReleaseRecord,
+  { Deadline }: CheckRun,
+  check: Service,
+  condition: ServiceCondition<Task>,
+): string | undefined {
+  const failure = describeFailure(tx, checkStateOf(check, condition))
+  if (failure !== undefined) return failure
+  if (Deadline !== undefined) {
+    const limit = formatDuration(BigInt(Math.round(checkTimeoutOf(check.Spec) * 1e6)))
+    return tx.steadyTime >= Deadline ? `the check has not passed within ${limit}` : undefined
+  }
+
+  // One that cannot start has as long as any other service of the release.
+  const [reason] = condition.reasons
+  const isLate = tx.steadyTime >= (trialOf(record).Deadline ?? Number.POSITIVE_INFINITY)
+  const isStuck = condition.state === "paused" || (isLate && condition.state === "degraded")
+  if (reason === undefined || !isStuck || lacksNode(tx, check, condition)) return undefined
+  return `the check cannot start: ${describeReason(reason)}`
+}
+
+function progressOf(
+  tx: Transaction,
+  record: ReleaseRecord,
+  { Deadline }: CheckRun,
+  { reasons: [reason], slots }: ServiceCondition<Task>,
+  now: Instant,
+): CheckFinding {
+  const hasStarted = slots.some(({ task }) => stateRank(task.Status.State) >= stateRank("starting"))
+  const limit = Deadline ?? trialOf(record).Deadline
+  return {
+    type: "undecided",
+    Reason: reason ? `checking: ${describeReason(reason)}` : "checking",
+    ...(Deadline === undefined && hasStarted && { step: "time" }),
+    until: limit !== undefined && limit > tx.steadyTime ? now + limit - tx.steadyTime : undefined,
+  }
+}
+
+/** A service that is on its way back. One that is broken by itself may never return, and is for the check to judge. */
+function* missingService(tx: Transaction, stack: string): Work<string | undefined> {
+  for (const service of tx.find("services", "stack", stack)) {
+    if (service.JobStatus || isCheck(service.Spec) || isStopped(service.Spec)) continue
+    const condition = yield* conditionIn(tx, service, tx.wallTime)
+    if (condition.running + condition.completed > 0 || condition.desired === 0) continue
+
+    const isReturning = condition.slots.some(
+      ({ state, task, next }) =>
+        state === "starting" || next?.WaitsFor === "volume" || (state === "failing" && !isOwnFailure(task)),
+    )
+    if ((isReturning && !service.Hold) || lacksNode(tx, service, condition)) return service.Spec.Name
+  }
+  return undefined
+}
+
+/** The causes that the program or its spec are to blame for. All others come from a node or an operator. */
+const ownCauses: ReadonlyArray<string> = ["exit", "error", "out-of-memory", "unhealthy", "pull-failed"]
+
+const isFromOutside = (cause: Cause | undefined): boolean =>
+  typeof cause === "object" && !ownCauses.includes(cause.Type)
+
+/** Whether a task of the stack was lost or moved since a steady time. */
+function* wasDisturbed(reader: Reader, stack: string, since: number): Work<boolean> {
+  for (const task of tasksOf(reader, stack)) {
+    yield
+    const node = reader.get("nodes", task.NodeID ?? "")
+    const isCutOff = isLive(task) && node !== undefined && isNodeDown(node) && updatedAt(node) > since
+    const hasEnded = (isFromOutside(task.StopCause) || isFromOutside(task.Status.Failure)) && updatedAt(task) > since
+    if (isCutOff || hasEnded || (isFromOutside(task.Cause) && createdAt(task) > since)) return true
+  }
+  return false
+}
+
+const tasksOf = (reader: Reader, stack: string): ReadonlyArray<Task> =>
+  reader.find("services", "stack", stack).flatMap(({ ID }) => reader.find("tasks", "service", ID))
+
+const isLive = (task: Task): boolean => isDesiredRunning(task) && !isTerminal(task.Status.State)
+
+/** The nodes on which the leader believes the stack to run. */
+function nodesOf(reader: Reader, stack: string): ReadonlyArray<string> {
+  const ids = new Set(tasksOf(reader, stack).flatMap((task) => (isLive(task) ? (task.NodeID ?? []) : [])))
+  return [...ids].filter((id) => !isNodeDown(reader.get("nodes", id)))
+}
+
+/** For a waiting client, on a check that its release does not wait for. */
+export function* verdictOnCheck(tx: Transaction, record: ReleaseRecord, check: Service): Work<ServiceVerdict> {
+  const { ID, JobStatus, Spec } = check
+  const stored = record.Release.Outcome?.Failures?.find(({ Name }) => Name === Spec.Name)
+  if (stored) return { ID, Verdict: stored.Verdict, Reason: stored.Reason }
+
+  const Verdict = JobStatus ? "completed" : "converged"
+  const state = checkStateOf(check, yield* conditionIn(tx, check, tx.wallTime))
+  const hasRun = trialOf(record).Checks?.some(({ Name, StartedAt }) => Name === Spec.Name && StartedAt !== undefined)
+  if (!hasRun && state.state !== "failing") return { ID, Verdict, Reason: notRunMessage }
+  if (state.state === "passed") return { ID, Verdict, Reason: "passed" }
+  if (state.state === "not run")
+    return { ID, Verdict, Reason: [notRunMessage, ...(state.gap ? [state.gap] : [])].join(": ") }
+
+  const Reason = describeFailure(tx, state)
+  return Reason === undefined ? { ID, Reason: "checking" } : { ID, Verdict: "failed", Reason }
+}

@@ -1,0 +1,51 @@
+import { type CheckResult, checkKindOf, notRunMessage } from "../../core/model/check.ts"
+import { blamedTask, type SeenService, type ServiceCondition } from "./condition.ts"
+import type { SeenTask } from "./slot.ts"
+
+/** What a check says of its stack. */
+export type CheckState<Task> =
+  | { readonly state: "pending" | "passed" }
+  /** `gap`: what a simulated engine lacks to run it. Without one, it was skipped. */
+  | { readonly state: "not run"; readonly gap: string | undefined }
+  /** A watching check, which goes on. */
+  | { readonly state: "failing"; readonly task: Task; readonly result: CheckResult }
+  /** A script has used up its attempts, or the container of a watching check does not stay up. */
+  | { readonly state: "failed"; readonly task: Task | undefined }
+
+/** As many as a script's default attempts. */
+const crashes_max = 3
+
+/** Everything that asks for a check's result asks this. */
+export function checkStateOf<Task extends SeenTask>(
+  { Spec }: SeenService,
+  condition: ServiceCondition<Task>,
+): CheckState<Task> {
+  return checkKindOf(Spec) === "script" ? stateOfScript(condition) : stateOfWatching(condition)
+}
+
+function stateOfScript<Task extends SeenTask>(condition: ServiceCondition<Task>): CheckState<Task> {
+  const { state, slots, desired, completed } = condition
+  if (desired > 0 && completed >= desired) {
+    const unrun = slots.find(({ task }) => task.Status.Gap !== undefined || task.Status.Message === notRunMessage)
+    return unrun ? { state: "not run", gap: unrun.task.Status.Gap } : { state: "passed" }
+  }
+  return state === "down" ? { state: "failed", task: blamedTask(condition) } : { state: "pending" }
+}
+
+function stateOfWatching<Task extends SeenTask>(condition: ServiceCondition<Task>): CheckState<Task> {
+  const { state, slots, desired } = condition
+  const running = slots.filter((slot) => slot.state === "running").map(({ task }) => task)
+  for (const task of running) {
+    const result = task.Status.Check
+    if (result?.IsFailing) return { state: "failing", task, result }
+  }
+
+  const gap = slots.map(({ task: { Status } }) => Status.Check?.Gap ?? Status.Gap).find((text) => text !== undefined)
+  if (gap !== undefined) return { state: "not run", gap }
+  if (desired > 0 && running.filter(({ Status }) => Status.Check).length >= desired) return { state: "passed" }
+
+  const crashing = slots.find((slot) => slot.state === "failing" && slot.failures.length >= crashes_max)
+  if (crashing || state === "down" || state === "completed")
+    return { state: "failed", task: crashing?.task ?? blamedTask(condition) ?? slots[0]?.task }
+  return { state: "pending" }
+}
