@@ -9,6 +9,7 @@ import { Allocation } from "./allocator/allocation.ts"
 import { NodeAllocator } from "./allocator/nodes.ts"
 import { ServiceAllocator } from "./allocator/services.ts"
 import { TaskAllocator } from "./allocator/tasks.ts"
+import { RollbackCopyKeeper } from "./data/rollback-copies.ts"
 import { DependencyGate } from "./dependencies/gate.ts"
 import { FileTimer } from "./file-timer.ts"
 import { HostnameKeeper } from "./hostnames.ts"
@@ -155,6 +156,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new HomeGate(),
     new Scheduler(options.isOverdue),
     new FirstHomes(),
+    new RollbackCopyKeeper(),
     allocator.nodes,
     new ConstraintEnforcer(),
     new FileTimer(),
@@ -163,7 +165,15 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new ImageReaper(),
   ]
 
-  const guards = [DependencyGate, ServiceAllocator, VolumeKeeper, HomeRecorder, HomeGate, FirstHomes]
+  const guards = [
+    DependencyGate,
+    ServiceAllocator,
+    VolumeKeeper,
+    HomeRecorder,
+    HomeGate,
+    FirstHomes,
+    RollbackCopyKeeper,
+  ]
   return loops.map((loop) => ({
     loop,
     subject: { Kind: "cluster", Name: `the control loop "${loop.name}"` },

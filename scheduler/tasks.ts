@@ -70,8 +70,13 @@ export function newTask(
     ...(cause !== undefined && { Cause: cause }),
     ...logDriver(tx, service),
     ...(service.JobStatus && { JobIteration: service.JobStatus.JobIteration }),
+    ...(service.CopyFirst?.length && hasRollbackRun(service) && { CopyFirst: service.CopyFirst }),
   })
 }
+
+/** Whether a rollback has started the latest run of a job. */
+export const hasRollbackRun = ({ JobStatus, RollbackRun }: Service): boolean =>
+  RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
 
 /** A task whose spec names no log driver has the swarm's default of this moment (swarmkit orchestrator.NewTask). */
 function logDriver(reader: Reader, { Spec }: Service): Pick<Task, "LogDriver"> {

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import { displayName } from "../../core/image-name.ts"
+import { describeCopy } from "../../core/model/rollback-copy.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownRelease, StackHistory } from "../../nodes/protocol/release.ts"
 import { bool, format } from "../args/flag.ts"
@@ -80,6 +81,8 @@ export const command = define({
     const failed = Releases.slice(-2).findLast(({ Failed }) => Failed)
     if (failed?.Outcome?.Reason)
       cli.err(linesOf([withShortImagesIf(cli.isTerminal, `Release ${failed.Number}: ${failed.Outcome.Reason}`)]))
+    for (const { Number: release, Copies = [] } of Releases)
+      cli.err(linesOf(Copies.map((copy) => `Release ${release}: ${describeCopy(copy)}`)))
     if (Releases.length === 0) cli.err("This stack has no release yet. The next `drydock stack deploy` records one\n")
     else if (ChangedSince.length > 0) cli.err(`Changed since the last release: ${ChangedSince.join(", ")}\n`)
   },

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { describeCopy } from "../../core/model/rollback-copy.ts"
 import { kindOfWait, type StackHistory } from "../../nodes/protocol/release.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
 import type { Verdict } from "./exit-codes.ts"
@@ -47,10 +48,11 @@ function progressOf(
   { Releases, UndoneSteps = [] }: StackHistory,
   release: number,
 ): ReadonlyArray<string> {
-  const to = Releases.find(({ Undoes }) => Undoes === release)?.Restores
+  const { Restores: to, Copies = [] } = Releases.find(({ Undoes }) => Undoes === release) ?? {}
   const migration = Releases.at(-1)?.WaitsFor?.find((wait) => kindOfWait(wait) === "migration")
   return [
     ...(to ? [linesOf(rollbackLines(stack, { Steps: UndoneSteps, Restores: to }))] : []),
+    ...Copies.map((copy) => linesOf([describeCopy(copy)])),
     ...(migration ? [linesOf([`${migration.Name}: ${migration.Reason}`])] : []),
   ]
 }

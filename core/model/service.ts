@@ -20,6 +20,7 @@ import type { Hold } from "./carried/dependencies.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
 import type { Deploy } from "./history.ts"
+import type { RollbackCopy } from "./rollback-copy.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
 /** Exactly one of the four is present. */
@@ -119,6 +120,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly AwaitsRelease?: true
   /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
   readonly RollbackRun?: Version
+  /** For the tasks of that iteration (not shown by the Engine API). */
+  readonly CopyFirst?: ReadonlyArray<RollbackCopy>
   /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
   readonly Hostnames?: Readonly<Record<string, string>>
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */

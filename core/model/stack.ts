@@ -1,6 +1,7 @@
 import type { Labels, Meta } from "./common.ts"
 import type { Actor } from "./history.ts"
 import type { NetworkCreate } from "./network.ts"
+import type { RollbackCopy } from "./rollback-copy.ts"
 import type { ServiceSpec } from "./service.ts"
 
 /** Makes an object part of a stack. */
@@ -67,6 +68,8 @@ export interface Release {
   readonly Outcome?: ReleaseOutcome
   /** Its outcome is "failed" or "failed later". Drydock 0.5.0 reads and writes only this. */
   readonly Failed?: boolean
+  /** What a rollback has its nodes copy before it runs jobs again. */
+  readonly Copies?: ReadonlyArray<RollbackCopy>
   /** Names of the services that it changed. */
   readonly Created: ReadonlyArray<string>
   readonly Updated: ReadonlyArray<string>

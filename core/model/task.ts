@@ -6,6 +6,7 @@ import type { TaskVolume } from "./kept-volumes.ts"
 import type { NetworkAttachment } from "./network.ts"
 import type { UpcomingFiles } from "./project-files.ts"
 import type { GenericResource } from "./resources.ts"
+import type { RollbackCopy } from "./rollback-copy.ts"
 import type { TaskSpec } from "./task-spec.ts"
 import type { TaskState } from "./task-state.ts"
 
@@ -83,6 +84,8 @@ export interface Task extends Meta {
   readonly Retimed?: number
   /** The anonymous volumes of a predecessor that a recovery has stopped (not shown by the Engine API). */
   readonly Inherited?: { readonly NodeID: string; readonly Volumes: ReadonlyArray<TaskVolume> }
+  /** Its node makes these copies before it starts the container (not shown by the Engine API). */
+  readonly CopyFirst?: ReadonlyArray<RollbackCopy>
   /** Why it was created, and why it was told to stop (not shown by the Engine API). */
   readonly Cause?: Cause
   readonly StopCause?: Cause

@@ -80,6 +80,8 @@ export type VolumeOrder = {
       readonly labels: Readonly<Record<string, string>>
       readonly isEmpty: boolean
     }
+  /** Remove the volume, and report that as "watch" does. */
+  | { readonly type: "discard" }
   /** Keep the partial copy for the next attempt. */
   | { readonly type: "hold" }
   /** Give the complete copy the volume's name, and this mark. `aside`: see `VolumeMove.Aside`. */

@@ -1,6 +1,7 @@
 import type { Millis } from "../instant.ts"
 import type { Meta } from "./common.ts"
 import type { VolumeOrigin } from "./kept-volumes.ts"
+import type { CopyKeeper } from "./rollback-copy.ts"
 import type { ImportOutcome, VolumeImport } from "./volume-import.ts"
 import type { Adoption } from "./volume-mark.ts"
 
@@ -198,6 +199,12 @@ export interface VolumeRecord extends Meta {
   readonly Doubt?: Doubt | undefined
   /** The name that it had until a move set it aside. */
   readonly AsideOf?: string | undefined
+  /** It is a rollback's copy of this volume or folder. */
+  readonly CopyOf?: string | undefined
+  /** That copy goes with this release. */
+  readonly KeptWith?: CopyKeeper | undefined
+  /** That release is gone, so its nodes are to remove it. */
+  readonly IsDiscarded?: true | undefined
   /** It has a driver or options, which the specs of external volumes do not show. Tasks are not bound to it. */
   readonly NotLocal?: true | undefined
   /** Identifies the engine on which a task last used it without protection. Several nodes may share one. */

@@ -2,6 +2,7 @@ import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { keepFeature } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
+import { rollbackCopiesFeature } from "../../core/model/rollback-copy.ts"
 import { releasesFeature } from "../../core/model/stack.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { hostnamesFeature, prefetchFeature } from "../../core/model/task.ts"
@@ -265,6 +266,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
           keepFeature,
           archivesFeature,
           hostnamesFeature,
+          rollbackCopiesFeature,
         ],
       }),
     }

@@ -25,6 +25,7 @@ import type { Assignment } from "../protocol/dispatcher.ts"
 import { checkResultOf } from "./check-result.ts"
 import { type Container, containerFrom, exitError, ownerOf, replacementReason, stopCommand } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
+import { CopiesFirst } from "./copies-first.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
@@ -72,6 +73,7 @@ export class TaskController {
   readonly #stopDelay = new StopDelay()
   #retryAt: Instant | undefined
   readonly #mountCheck = new MountCheck()
+  readonly #copies = new CopiesFirst()
   /** The container and the task's `Retimed` for which the times of files were last set. */
   #retimed: string | undefined
   /** The health of a watching check when its output was last read. */
@@ -413,7 +415,7 @@ export class TaskController {
     return undefined
   }
 
-  /** Starts the container, once it may use its mounts and its `pre_start` steps have succeeded. */
+  /** Starts the container, once it may use its mounts, its copies are made and its `pre_start` steps have succeeded. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
     const { timing, node } = this.#options
     const retime = this.#retime(containerId)
@@ -426,6 +428,8 @@ export class TaskController {
       this.#retryAt = now + timing.engineRetry
       return undefined
     }
+    if (!this.#copies.areMade(this.#options.volumes, assignment.task, containerId))
+      return this.#copies.error === undefined ? undefined : this.#fail(now, this.#copies.error)
     if (this.#hooks === undefined || this.#hooks.steps.hasSucceeded) return { op: "start", containerId }
     const step = this.#hooks.beforeStart({ assignment, node, containerId })
     return this.#hooks.startFailure ? this.#fail(now, this.#hooks.startFailure) : step

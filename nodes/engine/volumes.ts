@@ -3,6 +3,7 @@ import type { MoveProgress } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
+import type { VolumeContent } from "../protocol/node-volumes.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
 export interface VolumeJob {
@@ -45,6 +46,18 @@ export type VolumeCommand =
       readonly labels: Readonly<Record<string, string>>
       readonly isEmpty: boolean
     } & VolumeJob)
+  /**
+   * Copies what a created container mounts at `target` into the new volume `name`, unless that has files already.
+   * `volume`: the mount's volume, if it has a name. It needs no order, and `copied` answers it.
+   */
+  | ({
+      readonly op: "copy-aside"
+      readonly containerId: string
+      readonly target: string
+      readonly volume?: string
+    } & VolumeJob)
+  /** Removes the volume, unless a container uses it. `removed` answers it. */
+  | ({ readonly op: "discard" } & VolumeJob)
   /** Gives the sealed copy the volume's name. It may be repeated. Only an unchanged ancestor is replaced. */
   | ({ readonly op: "install"; readonly aside: string; readonly mark?: CopyMark | undefined } & VolumeJob)
 
@@ -85,6 +98,7 @@ export type VolumeEvent =
             readonly containers: ReadonlyArray<MountingContainer>
           }
         | { readonly type: "merged"; readonly note: string | undefined }
+        | { readonly type: "copied" }
         | { readonly type: "receiving" }
         | { readonly type: "progress"; readonly progress: PassProgress }
         /** `digest`: after the last pass, of the source's listing. */
@@ -101,6 +115,11 @@ export interface MarksListed {
 }
 
 export type Inspected = Extract<VolumeEvent, { readonly type: "inspected" }>
+
+export const contentOf = ({ isEmpty = false, containers }: Inspected): VolumeContent => ({
+  IsEmpty: isEmpty,
+  HasWriter: containers.some(({ service, allowsWriters }) => service !== undefined || !allowsWriters),
+})
 
 /** Carries out a command. `emit` is never called before this has returned. */
 export type VolumeHost = (command: VolumeCommand, emit: (event: VolumeEvent | MarksListed) => void) => void

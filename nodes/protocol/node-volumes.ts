@@ -12,3 +12,11 @@ export function nodeVolume(volume: { readonly Name: string; readonly Labels?: La
   const Stack = stackNameOf(volume) ?? volume.Labels?.["com.docker.compose.project"]
   return { Name: volume.Name, ...(Stack && { Stack }) }
 }
+
+/** What a node has in a volume at this moment. */
+export interface VolumeContent {
+  /** False also if the node cannot see the files, or has no such volume. */
+  readonly IsEmpty: boolean
+  /** A running container can write to it. */
+  readonly HasWriter: boolean
+}

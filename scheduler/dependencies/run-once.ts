@@ -8,7 +8,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
 import { isSameTemplate } from "../orchestrator/update/dirty.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { isOfIteration, mayBeAlive } from "../tasks.ts"
+import { hasRollbackRun, isOfIteration, mayBeAlive } from "../tasks.ts"
 
 export const runsOnce = (reader: Reader, { Spec }: Service): boolean =>
   isRunOnce(Spec) && policyOf(reader).honoursComposeKeys
@@ -40,10 +40,8 @@ export const isRunSkipped = (reader: Reader, job: Service): boolean =>
   currentRun(reader, job).some(({ Status }) => Status.Message === skippedMessage)
 
 /** A rollback is the way out of a bad release, so a job that fails in it must not keep that release running. */
-export function isRunByRollback(reader: Reader, name: string): boolean {
-  const { JobStatus, RollbackRun } = reader.find("services", "name", name)[0] ?? {}
-  return RollbackRun !== undefined && RollbackRun.Index === JobStatus?.JobIteration.Index
-}
+export const isRunByRollback = (reader: Reader, name: string): boolean =>
+  reader.find("services", "name", name).some(hasRollbackRun)
 
 function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): boolean {
   const withoutLabel = (spec: ServiceSpec): ServiceSpec => ({

@@ -22,6 +22,9 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   const { ID: name, Home, Query, Move } = record
   const orders: Array<VolumeOrder> = []
   const since = heldSince(record, nodeId)
+  if (record.IsDiscarded && record.Users.length === 0 && since !== undefined)
+    return [{ type: "discard", name, id: since }]
+
   const isHome = Home === nodeId && record.Fixed
   const isUnused = isHome && liveUsers(reader, record).length === 0
   if (Home !== nodeId) orders.push(...copyOrders(reader, record, nodeId))

@@ -190,12 +190,20 @@ function describeRest(reader: Reader, record: VolumeRecord): string {
   const apart = Fixed ? bound.filter(({ service }) => !acceptsNode(service, reader.get("nodes", Home ?? ""))) : []
   if (apart.length > 0)
     return `out of reach for ${apart.map(({ user }) => user.Service).join(", ")}, whose constraints exclude the home`
+  if (record.CopyOf && record.Users.length === 0) return describeRollbackCopy(record)
   if (record.AsideOf && record.Users.length === 0)
     return `set aside by a move or import of ${record.AsideOf}; remove it there when you no longer need it`
   if (LastMove?.Result === "failed") return `the last move failed: ${LastMove.Error}`
   return LastMove?.SetAside
     ? `the volume that was on its home before is now ${LastMove.SetAside}`
     : originStatus(record.Origin)
+}
+
+function describeRollbackCopy({ CopyOf, KeptWith, IsDiscarded }: VolumeRecord): string {
+  const copy = `a rollback's copy of ${CopyOf}`
+  if (IsDiscarded) return `${copy}, which is being removed`
+  if (KeptWith) return `${copy}, kept as long as release ${KeptWith.Release} of ${KeptWith.Stack}`
+  return `${copy}; remove it there when you no longer need it`
 }
 
 export function unrecordedVolumes(reader: Reader, stack: string): NonNullable<ClusterVolumes["Unrecorded"]> {

@@ -1,5 +1,6 @@
 import { earliest, type Instant, minutes, seconds } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
+import type { RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import { type MarkedVolume, markedVolumes_max } from "../../../core/model/volume-mark.ts"
 import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/volume-orders.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
@@ -42,6 +43,8 @@ export class VolumeController {
   /** The jobs that have a timer or a result. A node may watch thousands of volumes, and seldom has any of these. */
   readonly #active = new Set<Job>()
   readonly #engineCommands = new Map<number, (error: string | undefined) => void>()
+  /** The copies under way, by their task. */
+  readonly #copies = new Map<string, (error: string | undefined) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The state that was last sent for each job, in this session. */
@@ -115,7 +118,20 @@ export class VolumeController {
     return open.length === 0
   }
 
+  /** Makes a rollback's copy for a task whose container is created, and then resumes that task. */
+  copyAside(id: string, containerId: string, copy: RollbackCopy, done: (error: string | undefined) => void): void {
+    const { Name: name, Target: target, Of, IsVolume } = copy
+    this.#copies.set(id, done)
+    this.#options.command({ op: "copy-aside", name, id, containerId, target, ...(IsVolume && { volume: Of }) })
+  }
+
   handle(now: Instant, event: VolumeEvent | MarksListed): void {
+    if ((event.type === "copied" || event.type === "failed") && this.#copies.has(event.id)) {
+      this.#copies.get(event.id)?.(event.type === "failed" ? reportable(event.error) : undefined)
+      this.#copies.delete(event.id)
+      this.#options.resume(event.id)
+      return
+    }
     if (event.type === "listed") {
       this.#listing = { marks: event.marks.slice(0, markedVolumes_max), isSent: false }
       return
@@ -209,7 +225,9 @@ const isNews = (job: Job, sent: Job["result"]): boolean =>
 
 function reportOf({ order: { name, id }, result }: Job): ReadonlyArray<VolumeReport> {
   if (result === undefined) return []
-  // Errors quote the names of files, which a container may choose.
-  const error = result.error && shortened(shownLine(result.error).replace(/\p{Cs}/gu, "?"), volumeError_max)
+  const error = result.error && reportable(result.error)
   return [{ name, id, ...result, ...(error && { error }) }]
 }
+
+/** Errors quote the names of files, which a container may choose. */
+const reportable = (error: string): string => shortened(shownLine(error).replace(/\p{Cs}/gu, "?"), volumeError_max)

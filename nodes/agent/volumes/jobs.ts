@@ -1,4 +1,4 @@
-import { type Instant, seconds } from "../../../core/instant.ts"
+import { type Instant, minutes, seconds } from "../../../core/instant.ts"
 import { asideName } from "../../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import { isNoSuchImage } from "../../engine/engine.ts"
@@ -29,6 +29,8 @@ export function startJob(order: VolumeOrder, context: JobContext, now: Instant):
       return new ImportJob(order, context, now)
     case "merge":
       return new MergeJob(order, context, now)
+    case "discard":
+      return new DiscardJob(order, context, now)
     case "install":
       return new InstallJob(order, context, now)
   }
@@ -96,6 +98,18 @@ class InstallJob extends Job<OrderOf<"install">> {
     if (event.type !== "failed") return
     this.setResult(failureResult(event.error, event.isPermanent))
     this.dueAt = now + retry_ms
+  }
+}
+
+/** It fails for as long as somebody's container uses the volume. */
+class DiscardJob extends Job<OrderOf<"discard">> {
+  run(): void {
+    this.context.command({ op: "discard", ...this.key })
+  }
+
+  handle(now: Instant, event: VolumeEvent): void {
+    if (event.type === "removed") this.result ??= { state: "removed", wasUnused: true }
+    else if (event.type === "failed") this.dueAt = now + minutes(1)
   }
 }
 

@@ -15,6 +15,7 @@ import {
   type VolumeJob,
 } from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
+import { copyAside } from "../archives/copy-aside.ts"
 import { DockerArchives } from "../archives/docker-archives.ts"
 import { installImport } from "../archives/install-import.ts"
 import { Pauses } from "../archives/pauses.ts"
@@ -71,6 +72,8 @@ export class DockerVolumes implements DaemonVolumes {
   readonly #installs = new Map<string, Promise<unknown>>()
   /** All that touches the incoming folders happens one after the other. */
   #queue: Promise<unknown> = Promise.resolve()
+  /** So do the copies for rollbacks: several tasks of a job ask for the same one. */
+  #copies: Promise<unknown> = Promise.resolve()
   #watch: AbortController | undefined
   #onRemoved: Emit | undefined
   #disk: HostDisk | undefined
@@ -146,8 +149,19 @@ export class DockerVolumes implements DaemonVolumes {
       return emit(found)
     }
 
+    if (command.op === "copy-aside") {
+      const copied = this.#copies.then(() => copyAside(this.#engine, this.archives, command))
+      this.#copies = Promise.allSettled([copied])
+      await copied
+      return emit({ type: "copied", name, id })
+    }
+
     const transfer = this.#transfers.get(name)
     if (transfer?.id !== id) return
+    if (command.op === "discard") {
+      await this.#engine.remove(name)
+      return emit({ type: "removed", name })
+    }
     if (command.op === "merge") return emit({ type: "merged", name, id, note: await this.#merge(command) })
     if (command.op === "import") {
       transfer.isImport = true

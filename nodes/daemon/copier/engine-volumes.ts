@@ -86,6 +86,16 @@ export class EngineVolumes {
     await this.#call({ method: "DELETE", path: `/volumes/${encodeURIComponent(name)}`, query: { force: 1 } })
   }
 
+  /** A tar archive of what a container has at a path. The container need not have started. */
+  async *readMount(containerId: string, target: string): AsyncGenerator<Uint8Array> {
+    const read = (path: string) => open(this.#address, { path: `/containers/${containerId}/archive`, query: { path } })
+    yield* await read(`${target}/.`).catch((error: unknown) => {
+      // A single file has no such path.
+      if (error instanceof StatusError) return read(target)
+      throw error
+    })
+  }
+
   async hasImage(image: string): Promise<boolean> {
     return (await this.#find(`/images/${encodeURIComponent(image)}/json`)) !== undefined
   }

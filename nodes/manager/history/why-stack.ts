@@ -1,6 +1,7 @@
 import type { Work } from "../../../core/files/work.ts"
 import { naturalCompare } from "../../../core/go/natural-order.ts"
 import type { Instant } from "../../../core/instant.ts"
+import { describeCopy } from "../../../core/model/rollback-copy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
@@ -44,8 +45,9 @@ function lastRelease(reader: Reader, stack: string): ReadonlyArray<Statement> {
   const { Restores, By, Outcome } = last.Release
   const What = `release ${last.Release.Number} ${Restores === undefined ? "was deployed" : `restored release ${Restores}`}`
   const deployed: Statement = { What, At: last.CreatedAt, ...(By && { By }), Level: "info" }
-  if (!last.Release.Failed || !Outcome) return [deployed]
+  const copies = (last.Release.Copies ?? []).map((copy): Statement => ({ What: describeCopy(copy), Level: "info" }))
+  if (!last.Release.Failed || !Outcome) return [deployed, ...copies]
 
   const undo = Outcome.Undo?.State === "refused" ? `. It was not undone: ${Outcome.Undo.Reason}` : ""
-  return [deployed, { What: `it has ${Outcome.State}: ${Outcome.Reason}${undo}`, Level: "warning" }]
+  return [deployed, ...copies, { What: `it has ${Outcome.State}: ${Outcome.Reason}${undo}`, Level: "warning" }]
 }

@@ -14,7 +14,7 @@ import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
 import { differingServices, forgetEmptyStack, hasWorked, recordRelease, releasesOf, specsOf } from "./records.ts"
-import { settleJobs } from "./settle-jobs.ts"
+import { copiesOfRollback, settleJobs } from "./settle-jobs.ts"
 import { refusalOf, type Step, servicesWith } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
 
@@ -65,12 +65,14 @@ export function* carryOut(
     ...(Checks.length > 0 && { Checks }),
     ...guardOf(context, request, [...changed, ...guarded, ...Checks.map(({ Name }) => Name)]),
   }
+  const Copies = copiesOfRollback(tx, stack)
   const release: Omit<Release, "Number"> = {
     Action: origin.Restores ? "rollback" : "deploy",
     ...origin,
     ...(by && { By: by }),
     ...(request.user && { User: request.user }),
     ...(skipsChecks && { SkippedChecks: true }),
+    ...(Copies.length > 0 && { Copies }),
     Created: servicesWith(steps, "create"),
     Updated: servicesWith(steps, "update", "replace"),
     Removed: servicesWith(steps, "remove"),

@@ -46,6 +46,9 @@ export function setOutcome(tx: Transaction, record: ReleaseRecord, Outcome: Rele
   return tx.update("releases", { ...record, Release: { ...release, Outcome, ...(Failed && { Failed }) } })
 }
 
+export const nextReleaseNumber = (reader: Reader, stack: string): number =>
+  (releasesOf(reader, stack).at(-1)?.Release.Number ?? 0) + 1
+
 /** Records the stack as it is now as its next release. */
 export function recordRelease(
   tx: Transaction,
@@ -54,7 +57,7 @@ export function recordRelease(
   more: Pick<ReleaseRecord, "Trial" | "Request">,
 ): ReleaseRecord {
   const earlier = releasesOf(tx, Stack)
-  const number = (earlier.at(-1)?.Release.Number ?? 0) + 1
+  const number = nextReleaseNumber(tx, Stack)
   const Services = inDependencyOrder(specsOf(tx, Stack))
   const targets = new Set(
     Services.flatMap(({ TaskTemplate }) => TaskTemplate.Networks ?? []).map((network) => network.Target),

@@ -1,5 +1,6 @@
 // Whether a rollback runs a job again. A job that copies a release's assets has to run, and one that dumps a database
-// must not. Both fill a volume for others, so only the label tells them apart for certain.
+// must not. Both fill a volume for others, so only the label tells them apart for certain. A job without
+// it runs only after its output was copied: see scheduler/data/rollback-copies.ts.
 
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
@@ -85,5 +86,5 @@ export function forecastFor(spec: ServiceSpec, { services, isWritten }: JobFacts
       : `once this job has written to ${names}, which other services only read, a rollback`
   if (mayCopyData(spec, outputs, isWritten))
     return `${start} runs it again, but only if its image or shipped files change. To decide yourself, add "${rollbackLabel}: skip" (for a dump) or "${rollbackLabel}: rerun" to its deploy.labels`
-  return `${start} that changes it runs it again. To keep what it wrote, add "${rollbackLabel}: skip" to its deploy.labels`
+  return `${start} that changes it runs it again, after making a copy. To keep what it wrote in place, add "${rollbackLabel}: skip" to its deploy.labels`
 }

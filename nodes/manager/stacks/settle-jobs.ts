@@ -2,13 +2,16 @@
 
 import { collect, type Work } from "../../../core/files/work.ts"
 import { isCheck } from "../../../core/model/check.ts"
+import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { outputsOf } from "../../../scheduler/data/job-outputs.ts"
+import { copiesBefore } from "../../../scheduler/data/rollback-copies.ts"
 import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
 import type { RollbackNote } from "../../protocol/release.ts"
 import { hasNewRun, skipRun } from "./migrations.ts"
 import { specWork } from "./plan-services.ts"
-import { releasesOf } from "./records.ts"
+import { nextReleaseNumber, releasesOf } from "./records.ts"
 import { describeRun, forecastFor, type JobFacts, runInRollback } from "./rollback-jobs.ts"
 import { type Step, servicesWith } from "./steps.ts"
 import type { ReleaseContext } from "./take-step.ts"
@@ -37,17 +40,30 @@ export function* settleJobs(
     .toReversed()
     .flatMap(({ Services }) => Services)
   const facts = { ...(yield* jobFacts(tx, jobs)), left, released }
+  const keeper = { Stack: stack, Release: nextReleaseNumber(tx, stack) }
 
   const sentences: Array<string> = []
   for (const job of jobs) {
     yield specWork + facts.services.length
     const { Spec, JobStatus } = job
     const run = changed.includes(Spec.Name) ? runInRollback(Spec, facts) : "skipped"
-    if (run !== "skipped" && JobStatus) tx.update("services", { ...job, RollbackRun: JobStatus.JobIteration })
-    else skipRun(context, job)
-    sentences.push(describeRun(Spec.Name, run))
+    const outputs = run === "runs for its output" ? outputsOf(Spec, facts.services, facts.isWritten) : []
+    const CopyFirst = copiesBefore(Spec, outputs, keeper, context.random)
+    if (run === "skipped" || !JobStatus) skipRun(context, job)
+    else tx.update("services", { ...job, RollbackRun: JobStatus.JobIteration, CopyFirst })
+
+    // A preview's copies would have other names.
+    const copies = CopyFirst.map(context.isPreview ? ({ Of }) => `${Of} is first copied to a new volume` : describeCopy)
+    sentences.push(describeRun(Spec.Name, run), ...copies)
   }
   return sentences
+}
+
+/** The copies that `settleJobs` has asked for, before their release is recorded. */
+export function copiesOfRollback(reader: Reader, stack: string): ReadonlyArray<RollbackCopy> {
+  const number = nextReleaseNumber(reader, stack)
+  const copies = reader.find("services", "stack", stack).flatMap(({ CopyFirst = [] }) => CopyFirst)
+  return copies.filter(({ KeptWith }) => KeptWith.Release === number)
 }
 
 /** What a rollback would do with the stack's jobs as they are now. `earlier`: the notes from before a deploy. */

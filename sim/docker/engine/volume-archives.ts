@@ -1,6 +1,9 @@
 // Exports and imports on a simulated engine. Its files are immutable trees, so an export needs no pause.
+
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
+import { bytesOf } from "../../../core/files/bytes.ts"
+import { type Entry, folder } from "../../../core/files/entry.ts"
 import { stagedName } from "../../../core/model/volume-import.ts"
 import { asideName } from "../../../core/model/volume-mark.ts"
 import { pack } from "../../../core/tar/tar.ts"
@@ -39,3 +42,29 @@ export function installImport(
   engine.removeVolume(staged)
   return undefined
 }
+
+/** Returns why it fails. */
+export function copyAside(
+  engine: SimulatedEngine,
+  { name, volume, containerId, target }: Extract<VolumeCommand, { readonly op: "copy-aside" }>,
+  now: number,
+): string | undefined {
+  if (engine.volumeFiles(name).entries.size > 0) return undefined
+  const container = engine.container(containerId)
+  if (container === undefined) return `No such container: ${containerId}`
+
+  const fileName = bytesOf(target.replace(/^.*\//, ""))
+  const isNamed = volume !== undefined && container.Volumes.includes(volume)
+  const found = isNamed
+    ? engine.volumeFiles(volume)
+    : detached(engine.files(container).find(bytesOf(target)) ?? folder())
+  const files = found.type === "folder" ? found : folder({}, new Map([[fileName, found]]))
+  engine.putVolume(plainVolume(name, now), files)
+  return undefined
+}
+
+/** The folders of a mounted tree change in place. */
+const detached = (entry: Entry): Entry =>
+  entry.type === "folder"
+    ? { ...entry, entries: new Map(Array.from(entry.entries, ([name, inner]) => [name, detached(inner)])) }
+    : entry

@@ -22,7 +22,7 @@ import { layerBetween } from "../files/layer.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
 import { type LocalVolume, plainVolume } from "./mounts.ts"
 import type { SimulatedEngine } from "./simulated-engine.ts"
-import { installImport } from "./volume-archives.ts"
+import { copyAside, installImport } from "./volume-archives.ts"
 
 /** What one pass gives the target: the files as they were when it began. */
 export interface Parcel extends VolumeJob {
@@ -93,7 +93,7 @@ export class SimulatedVolumes {
     }
     this.#options.after(command_ms, () => {
       const { name, id } = command
-      if (command.op !== "inspect" && !this.#isWanted(command)) return
+      if (command.op !== "inspect" && command.op !== "copy-aside" && !this.#isWanted(command)) return
       const engine = this.#options.engine()
       const error = engine ? this.#run(engine, command, emit) : engineDown
       if (error !== undefined) emit({ type: "failed", name, id, error })
@@ -172,6 +172,20 @@ export class SimulatedVolumes {
         })
         return undefined
       }
+      case "copy-aside": {
+        if (this.#options.isDiskFull?.()) return "no space left on its disk"
+        const error = copyAside(engine, command, this.#options.now())
+        if (error !== undefined) return error
+        this.#options.onWritten?.()
+        emit({ type: "copied", name: command.name, id: command.id })
+        return undefined
+      }
+      case "discard":
+        if (engine.containers().some(({ Volumes }) => Volumes.includes(command.name))) return "volume is in use"
+        engine.removeVolume(command.name)
+        this.#options.onWritten?.()
+        emit({ type: "removed", name: command.name })
+        return undefined
       case "receive":
         return this.#receive(engine, command, emit)
       case "pass":

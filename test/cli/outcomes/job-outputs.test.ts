@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { limits } from "../../../core/limits.ts"
 import { envOf } from "../../../sim/docker/engine/container.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
@@ -48,6 +49,16 @@ async function deployed(versions: ReadonlyArray<number>, variant?: Variant): Pro
 
 const served = (shop: Checkout): string => shop.shell("web", "echo app $V, assets $(cat /html/version)")
 
+const copyIn = (text: string): string => /is first copied to the volume (\S+)\. /.exec(text)?.[1] ?? "none"
+
+/** What the copy that a rollback names has in its file "version", on each host that has it. */
+function copiedVersions(shop: Checkout, text: string): ReadonlyArray<string> {
+  return shop.cluster.world.hosts.flatMap(({ engine }) => {
+    const file = engine.volumeFiles(copyIn(text)).entries.get("version")
+    return file?.type === "file" ? file.data.trim() : []
+  })
+}
+
 describe("a job that writes to a volume which the others only read", () => {
   it.each(["static", "./public", "./tracked", "/srv/static"])("runs in a rollback, with %s", async (source) => {
     const shop = await deployed([1, 2], { source })
@@ -55,20 +66,23 @@ describe("a job that writes to a volume which the others only read", () => {
     expect(code, text).toBe(0)
     expect(text).toContain("job shop_assets runs again")
     expect(served(shop)).toBe("app 1, assets 1")
+    expect(copiedVersions(shop, text)).toEqual(["2"])
     expect(startOf(shop.started("web").at(-1))).toBeGreaterThan(endOf(shop.started("assets").at(-1)))
   })
 
   it("runs in a rollback of services that are pinned to the node with a host folder", async () => {
     const deploy = { placement: { constraints: ["node.hostname==worker1"] } }
     const shop = await deployed([1, 2], { source: "/srv/static", deploy })
-    expect(await shop.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })
+    const { code, text } = await shop.run("stack", "rollback", "shop")
+    expect(code, text).toBe(0)
     expect(served(shop)).toBe("app 1, assets 1")
+    expect(copiedVersions(shop, text)).toEqual(["2"])
   })
 
   it("runs in an automatic rollback", async () => {
     const shop = await deployed([1])
     shop.save(...projectOf(2, { isBroken: true }))
-    await shop.deploys(4)
+    expect(copiedVersions(shop, await shop.deploys(4))).toEqual(["2"])
     expect(served(shop)).toBe("app 1, assets 1")
   })
 
@@ -96,6 +110,77 @@ describe("a job that writes to a volume which the others only read", () => {
     shop.save(...projectOf(3, { isBroken: true }))
     await shop.deploys(2)
     expect(served(shop)).toBe("app 1, assets 3")
+  })
+})
+
+describe("the copy that a rollback makes before it runs a job", () => {
+  const rollBack = async (shop: Checkout, code = 0): Promise<string> => {
+    const result = await shop.run("stack", "rollback", "shop")
+    expect(result.code, result.text).toBe(code)
+    return result.text
+  }
+
+  it("is made without a client and across an election, and the history names it", async () => {
+    const shop = new Checkout({ managers: 3, workers: 1 })
+    shop.save(...projectOf(1))
+    await shop.deploys()
+    shop.save(...projectOf(2, { isBroken: true }))
+    await shop.deploys(0, "--detach")
+    const { world } = shop.cluster
+    const isUndone = () => world.hosts.some(({ manager }) => manager?.store.get("releases", "shop.3"))
+    for (let steps = 0; steps < 6_000 && !isUndone(); steps++) shop.cluster.run("100ms")
+    shop.cluster.act({ do: "crash", host: shop.cluster.leader() ?? "" })
+    shop.cluster.run("10s")
+    for (const { name, running } of world.hosts) if (!running) shop.cluster.act({ do: "start", host: name })
+    shop.cluster.run("3m")
+
+    expect(served(shop)).toBe("app 1, assets 1")
+    expect(copiedVersions(shop, (await shop.run("stack", "history", "shop")).text)).toEqual(["2"])
+  })
+
+  it("can be exported, and is removed with its release", async () => {
+    const shop = await deployed([1, 2])
+    const text = await rollBack(shop)
+    expect(await shop.run("volume", "export", "-o", `${shop.folder}/copy.tar`, copyIn(text))).toMatchObject({ code: 0 })
+
+    for (let release = 4; release < 3 + limits.releases; release++) {
+      shop.save(...projectOf(10 + release))
+      await shop.deploys()
+    }
+    expect(copiedVersions(shop, text)).toEqual(["2"])
+    shop.save(...projectOf(99))
+    await shop.deploys()
+    expect(copiedVersions(shop, text)).toEqual([])
+    expect((await shop.run("volume", "ls", "--cluster")).text).not.toContain(copyIn(text))
+  })
+
+  it("outlasts its stack", async () => {
+    const shop = await deployed([1, 2])
+    const text = await rollBack(shop)
+    await shop.run("stack", "rm", "shop")
+    shop.cluster.run("1m")
+    expect(copiedVersions(shop, text)).toEqual(["2"])
+  })
+
+  it("is not made again for a retry of the job, which would copy the job's own output", async () => {
+    const shop = await deployed([])
+    for (const V of [1, 2]) {
+      const [services, more] = projectOf(V)
+      const command = ["sh", "-c", `old=$$(cat /out/version); echo ${V} >/out/version; [ "$$old" != 2 ]`]
+      shop.save({ ...services, assets: { ...sleeper, command, restart: "on-failure", volumes: ["static:/out"] } }, more)
+      await shop.deploys()
+    }
+    expect(copiedVersions(shop, await rollBack(shop))).toEqual(["2"])
+    expect(shop.started("assets")).toHaveLength(4)
+  })
+
+  it("keeps the job from running if the node has no room for it", async () => {
+    const deploy = { placement: { constraints: ["node.hostname==worker1"] } }
+    const shop = await deployed([1, 2], { deploy })
+    shop.cluster.act({ do: "disk", host: "worker1", fault: { full: true } })
+    expect(await rollBack(shop, 2)).toContain("the job did not run, because shop_static could not be copied first")
+    expect(shop.started("assets")).toHaveLength(2)
+    expect((await shop.run("volume", "ls", "--cluster")).text).not.toContain("rollback")
   })
 })
 

@@ -1,0 +1,47 @@
+import { once } from "node:events"
+import { PassThrough } from "node:stream"
+import type { VolumeArchives } from "../../engine/archives.ts"
+import type { VolumeCommand } from "../../engine/volumes.ts"
+import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
+import { copyError } from "../copier/programs.ts"
+
+type CopyAside = Extract<VolumeCommand, { readonly op: "copy-aside" }>
+
+/** As for `volume export`. As a rule nothing is paused, because the other services only read. */
+const pause_ms_max = 30_000
+
+/** An export that goes straight into a new volume, which has no files until it has all of them. */
+export async function copyAside(engine: EngineVolumes, archives: VolumeArchives, command: CopyAside): Promise<void> {
+  const { name, volume, containerId, target } = command
+  const error = copyError((await engine.identify()).dataRoot)
+  if (error !== undefined) throw new Error(error)
+
+  // An earlier attempt of the job may have overwritten the original by now.
+  const { found, isEmpty } = await engine.inspect(command)
+  if (found !== "absent" && !isEmpty) return
+
+  // Only the engine is sure to see a host folder or the volume of a driver.
+  const isPlain = volume !== undefined && plainFolder(await engine.find(volume)) !== undefined
+  await archives.stage(name, isPlain ? exported(archives, volume) : engine.readMount(containerId, target))
+}
+
+async function* exported(archives: VolumeArchives, name: string): AsyncGenerator<Uint8Array> {
+  const pipe = new PassThrough()
+  const gone = new AbortController()
+  const sink = {
+    begin: () => {},
+    async write(bytes: Uint8Array) {
+      gone.signal.throwIfAborted()
+      if (!pipe.write(bytes)) await once(pipe, "drain", { signal: gone.signal })
+    },
+  }
+  archives.export({ name, pause_ms_max }, sink, gone.signal).then(
+    () => pipe.end(),
+    (error: Error) => pipe.destroy(error),
+  )
+  try {
+    yield* pipe
+  } finally {
+    gone.abort()
+  }
+}
