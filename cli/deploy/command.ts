@@ -16,6 +16,7 @@ import { jobOptions, releaseFlags, timeoutOf } from "../stack/wait.ts"
 import { withParts } from "../written.ts"
 import { showAddresses } from "./addresses.ts"
 import { prepareDeployment, submitOptions } from "./deployment.ts"
+import { showLateData } from "./empty-volumes.ts"
 import { checkImageVolumes } from "./image-volumes.ts"
 import { importNewSeeds } from "./new-seeds.ts"
 import { waitForProject } from "./outcome.ts"
@@ -59,7 +60,7 @@ export const command = define({
     const deployment = await prepareDeployment(cli, { ...flags, services: args, timeout_ms })
     const origin = await originOf(cli.env, deployment.loaded.directory)
     const built = await buildAndShip(cli, deployment, { dryRun, lines, timeout_ms })
-    await checkImageVolumes(cli, built, lines)
+    const empty = [...deployment.empty, ...(await checkImageVolumes(cli, built, lines))]
     const { specs } = built
     cli.err(droppedText(specs.dropped?.filter(({ key }) => key === checkLabel) ?? []))
     const showPlan = (plan: Deployed): void => {
@@ -95,6 +96,7 @@ export const command = define({
       }
       await waitForProject(deadline, deployed, options)
       await showWaiting(cli, built, deployed)
+      await showLateData(cli, empty, flags.detach)
       await showSetAside(deadline.cli, specs.namespace, deployment.volumes)
       await showAddresses(deadline.cli, specs.namespace)
     })

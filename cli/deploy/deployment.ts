@@ -43,6 +43,7 @@ import { stackFilter } from "../stack/namespace.ts"
 import { type SubmitOptions, submitStack } from "../stack/submit.ts"
 import { volumesIfKnown } from "../volume/cluster.ts"
 import { dataQuestions } from "./data-questions.ts"
+import { sortOutEmptyVolumes } from "./empty-volumes.ts"
 import { type HeldTags, heldTags } from "./held-tags.ts"
 import { type ImageSources, planImages } from "./images.ts"
 import { withoutOwnImages } from "./moved-tags.ts"
@@ -62,6 +63,8 @@ export interface Request extends ChoiceFlags {
 
 export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPaths {
   readonly volumes: ReadonlyArray<ShownVolume>
+  /** The anonymous volumes that it drops without a question. */
+  readonly empty: ReadonlyArray<ShownVolume>
   /** The answers of --path, and those from the terminal. */
   readonly flagged: Answers
   readonly loaded: DeployableProject
@@ -168,8 +171,9 @@ async function prepare(
   const staying = deployed.filter(({ Name }) => !request.prune || specs?.services.some((spec) => spec.Name === Name))
   const neverRan = present.filter((service) => !mayHaveRun(service)).map(({ spec }) => spec.Name)
   const findings = specs ? dataFindings(specs.services, staying, { volumes, unrecorded, nodes, neverRan }) : []
+  const { atStake, empty } = await sortOutEmptyVolumes(cli, findings, volumes)
   // A path that is refused is missing from the specs.
-  if (refusals.length === 0) refusals.push(...dataQuestions(findings, { ...facts, volumes, unrecorded, flagged }))
+  if (refusals.length === 0) refusals.push(...dataQuestions(atStake, { ...facts, volumes, unrecorded, flagged }))
   const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
   if (specs)
     messages.push(
@@ -188,7 +192,7 @@ async function prepare(
   const leakedSecrets = await storedBuildSecrets(cli, loaded)
   deadline.checkInterrupt()
   const hasWorked = Releases.some(({ Outcome }) => [undefined, "good", "failed later"].includes(Outcome?.State))
-  return { ...options, after, hasWorked, volumes, flagged, images, held, leakedSecrets, draft: specs, ignored }
+  return { ...options, after, hasWorked, volumes, empty, flagged, images, held, leakedSecrets, draft: specs, ignored }
 }
 
 async function presentServices({ engine, now }: Cli, stack: string): Promise<ReadonlyArray<PresentService>> {

@@ -11,15 +11,21 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope } from "../../core/model/stack.ts"
 import { takenData } from "../../scheduler/data/taken-data.ts"
+import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
 import type { LiveLines } from "../stack/live-lines.ts"
 import { dataQuestions } from "./data-questions.ts"
+import { sortOutEmptyVolumes } from "./empty-volumes.ts"
 import { findOnNodes } from "./moved-tags.ts"
 import { Unanswered, withAnswers } from "./questions.ts"
 import type { BuiltDeployment } from "./shipments.ts"
 
-/** Asks before an image takes an anonymous volume from its service. */
-export async function checkImageVolumes(cli: Cli, built: BuiltDeployment, lines: LiveLines): Promise<void> {
+/** Asks before an image takes an anonymous volume from its service. Returns those that are empty, and need no question. */
+export async function checkImageVolumes(
+  cli: Cli,
+  built: BuiltDeployment,
+  lines: LiveLines,
+): Promise<ReadonlyArray<ShownVolume>> {
   const { specs, deployed, held, nodes, volumes } = built
   const reliesOnImage = (spec: ServiceSpec): boolean =>
     volumes.some(({ Origin }) => {
@@ -28,7 +34,7 @@ export async function checkImageVolumes(cli: Cli, built: BuiltDeployment, lines:
     })
   const wanted = specs.services.filter((spec) => !held.has(spec.Name) && reliesOnImage(spec))
   const present = deployed.filter(({ Name }) => wanted.some((spec) => spec.Name === Name))
-  if (present.length === 0) return
+  if (present.length === 0) return []
 
   const onNodes = await findOnNodes(cli, present.map(imageOf), nodes)
   const next = new Map<string, ReadonlyArray<string> | undefined>()
@@ -41,11 +47,13 @@ export async function checkImageVolumes(cli: Cli, built: BuiltDeployment, lines:
   const findings = takenData(present, wanted, { volumes, unrecorded: [], nodes, declares })
   // The others were asked about before the build.
   const dropped = findings.filter(({ Kind, Volume }) => Kind === "loses" && isAnonymous(built, Volume))
+  const { atStake, empty } = await sortOutEmptyVolumes(cli, dropped, volumes)
   await withAnswers(cli, built.flagged, async (flagged) => {
-    const questions = dataQuestions(dropped, { ...built, unrecorded: [], flagged })
+    const questions = dataQuestions(atStake, { ...built, unrecorded: [], flagged })
     const [first] = questions
     if (first) throw new Unanswered(`${renderErrors(questions, "deploy")}\n\nNo service was changed.`, first)
   })
+  return empty
 }
 
 const isAnonymous = ({ volumes }: BuiltDeployment, name: string | undefined): boolean =>

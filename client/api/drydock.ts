@@ -4,7 +4,7 @@ import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Restored } from "../../nodes/node/backup/restore.ts"
 import type { History, Why } from "../../nodes/protocol/history.ts"
 import type { NodeImage } from "../../nodes/protocol/node-image.ts"
-import type { NodeVolume } from "../../nodes/protocol/node-volumes.ts"
+import type { NodeVolume, VolumeContent } from "../../nodes/protocol/node-volumes.ts"
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
 import type { ClusterUsage, ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
@@ -110,6 +110,10 @@ export const createMachine = (engine: Engine, options?: RequestOptions): Promise
 
 export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<NodeVolume>> =>
   getList(engine, at("drydock/nodes", nodeId, "/volumes"))
+
+/** Fails if the node or the manager runs a release before 0.8.0. */
+export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string): Promise<VolumeContent> =>
+  getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 
 /** Fails if the node's engine does not have the image. */
 export const inspectNodeImage = (engine: Engine, nodeId: string, name: string): Promise<NodeImage> =>

@@ -17,7 +17,7 @@ import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { NodeImage } from "../protocol/node-image.ts"
-import type { NodeVolume } from "../protocol/node-volumes.ts"
+import type { NodeVolume, VolumeContent } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
 import type { ClusterUsage, ContainerUsage } from "../protocol/usage.ts"
@@ -131,6 +131,8 @@ export interface NodeAccess {
   /** Fails if the node does not have the image. */
   readonly image: (nodeId: string, name: string) => Effect.Effect<NodeImage, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
+  /** Fails if the node runs a release before 0.8.0. */
+  readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
   /** Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>

@@ -36,6 +36,9 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
       }),
     ),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
+    route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
+      onManager(() => nodes.volume(call.param("id"), call.param("name"))),
+    ),
     route("DELETE", "/drydock/nodes/:id/volumes/:name", (call) =>
       Effect.gen(function* () {
         const name = call.param("name")

@@ -4,6 +4,7 @@ import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
 import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
+import { contentOf } from "../../nodes/engine/volumes.ts"
 import { nodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
 import type { Host } from "../cluster/host.ts"
@@ -52,6 +53,10 @@ export class SimulatedNodes {
             : Effect.fail(apiError(404, `No such image: ${name}`))
         }),
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
+      volume: (nodeId, name) =>
+        Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
+          Effect.map(({ host }) => contentOf(inspect(host.engine, { name, id: "" }))),
+        ),
       removeVolume: (nodeId, name) => Effect.flatMap(linkTo(nodeId), ({ engine }) => removeVolume(engine, name, true)),
       exportVolume: (nodeId, request) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(

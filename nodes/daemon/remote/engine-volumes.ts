@@ -1,8 +1,9 @@
 import * as Effect from "effect/Effect"
-import type { ApiError } from "../../../core/errors.ts"
+import { type ApiError, apiError } from "../../../core/errors.ts"
 import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
-import { type NodeVolume, nodeVolume } from "../../protocol/node-volumes.ts"
+import { contentOf, type VolumeHost } from "../../engine/volumes.ts"
+import { type NodeVolume, nodeVolume, type VolumeContent } from "../../protocol/node-volumes.ts"
 import { callEngine } from "../engine-client.ts"
 
 export const listVolumes = (engine: UnixAddress): Effect.Effect<ReadonlyArray<NodeVolume>, ApiError> =>
@@ -10,6 +11,14 @@ export const listVolumes = (engine: UnixAddress): Effect.Effect<ReadonlyArray<No
     const { Volumes } = objectAt(body)
     return Array.isArray(Volumes) ? Volumes.map(nodeVolume) : []
   })
+
+export const describeVolume = (host: VolumeHost, name: string): Effect.Effect<VolumeContent, ApiError> =>
+  Effect.callback((resume) =>
+    host({ op: "inspect", name, id: "" }, (event) => {
+      if (event.type === "inspected") resume(Effect.succeed(contentOf(event)))
+      else if (event.type === "failed") resume(Effect.fail(apiError(502, event.error)))
+    }),
+  )
 
 /** With `force`, a missing volume is no error. One that a container uses is still refused. */
 export const removeVolume = (engine: UnixAddress, name: string): Effect.Effect<null, ApiError> =>

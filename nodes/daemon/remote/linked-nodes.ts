@@ -11,7 +11,7 @@ import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
 import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
-import { listVolumes } from "./engine-volumes.ts"
+import { describeVolume, listVolumes } from "./engine-volumes.ts"
 import { NodeServer, type NodeServerOptions } from "./node-server.ts"
 import {
   type AnswerFormat,
@@ -25,6 +25,7 @@ import {
   requestType,
   taskStatsAnswer,
   usageAnswer,
+  volumeAnswer,
   volumesAnswer,
 } from "./requests.ts"
 import { UsageCollector } from "./usage-collector.ts"
@@ -70,6 +71,11 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? listVolumes(this.#options.runner.address)
       : this.#ask(nodeId, { op: "volumes" }, volumesAnswer)
+
+  readonly volume: NodeAccess["volume"] = (nodeId, name) =>
+    this.#isSelf(nodeId)
+      ? describeVolume(this.#options.runner.volumes.execute, name)
+      : this.#ask(nodeId, { op: "volume", name }, volumeAnswer)
 
   readonly removeVolume: NodeAccess["removeVolume"] = (nodeId, name) =>
     this.#isSelf(nodeId)

@@ -14,7 +14,7 @@ import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
 import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
-import { listVolumes, removeVolume } from "./engine-volumes.ts"
+import { describeVolume, listVolumes, removeVolume } from "./engine-volumes.ts"
 import { HostUsage } from "./host-usage.ts"
 import { awaitLink, decodeRequest, type NodeRequest, notAnswering, requestType, sendAnswer } from "./requests.ts"
 
@@ -89,6 +89,8 @@ export class NodeServer {
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
     else if (request.op === "image") sendAnswer(stream, describeImage(this.#options.runner.address, request.name))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))
+    else if (request.op === "volume")
+      sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))
     else if (request.op === "remove-volume") sendAnswer(stream, this.removeVolume(request.name))
     else sendAnswer(stream, measureTasks(this.#options.runner.address, request.serviceIds))
   }

@@ -25,6 +25,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("image"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
+  Schema.Struct({ op: Schema.Literal("volume"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
   /** The stream then carries an archive: see archive-streams.ts. */
   Schema.Struct({
@@ -109,6 +110,12 @@ export const volumesAnswer = {
     Schema.Array(Schema.Struct({ Name: Schema.String, Stack: Schema.optionalKey(Schema.String) })),
   ),
   bytes_max: 16 * 2 ** 20,
+  timeout_ms: 30_000,
+}
+
+export const volumeAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.Struct({ IsEmpty: Schema.Boolean, HasWriter: Schema.Boolean })),
+  bytes_max: 2 ** 16,
   timeout_ms: 30_000,
 }
 

@@ -105,7 +105,7 @@ describe("a rollback", () => {
     const redis = { web: { ...server, image: "redis:alpine" } }
     const shop = await deployed(redis)
     shop.save({ web: server })
-    await shop.deploys(0, "--path", /--path (\S+=detach)/.exec(await shop.deploys(1))?.[1] ?? "")
+    await shop.deploys()
     shop.save({ web: { ...server, image: "busybox" } })
     await shop.deploys()
     expect((await shop.run("stack", "rollback", "shop")).code).toBe(0)
@@ -169,6 +169,36 @@ describe("a deploy", () => {
     await shop.deploys(0, "--path", answer)
     shop.write("Dockerfile", "FROM alpine\nENV A=2\n")
     await shop.deploys()
+  })
+
+  it.each(withUploads.filter(([kind]) => /anonymous|image/.test(kind)))(
+    "drops %s without a question if it is empty, and keeps the volume",
+    async (_, web) => {
+      const shop = await deployed({ web })
+      const before = (await shop.run("volume", "ls", "-q")).text
+      shop.save({ web: server }, { volumes })
+      expect(await shop.deploys()).not.toContain("stay")
+      shop.cluster.run("10m")
+      expect(before).toContain("shop_web")
+      expect((await shop.run("volume", "ls", "-q")).text).toBe(before)
+    },
+  )
+
+  it("names the volume that was empty if its task writes there before it stops", async () => {
+    const command = ["sh", "-c", "trap 'echo saved >/data/state; exit' TERM; while sleep 1; do :; done"]
+    const shop = await deployed({ web: { ...writing("/data"), command, stop_signal: "SIGTERM" } })
+    shop.save({ web: server })
+    expect((await shop.deploys()).match(/.*before it stop.*/g)?.join("\n")).toMatch(
+      /^Warning: web wrote to \/data before it stopped. Those files stay in the volume \S+ on \w+$/,
+    )
+  })
+
+  it("asks about an empty volume if its node cannot answer", async () => {
+    const shop = await deployed({ web: writing("/data") })
+    shop.intercept = async ({ url }, send) =>
+      /\/nodes\/\w+\/volumes\//.test(url) ? Response.json({ message: "page not found" }, { status: 404 }) : send()
+    shop.save({ web: server })
+    expect(await shop.deploys(1)).toContain("web would lose its data in /data")
   })
 
   it("asks when the other writer of a volume is pruned", async () => {
