@@ -13,12 +13,13 @@ import { stopFirst } from "./updates.ts"
 export function stayWithData({ stack, runsOn, as }: Subject, service: ServiceProfile): Draft | undefined {
   if (service.replicas !== 1 || service.mode !== "replicated") return undefined
   const together = sharingVolumes(service, stack)
-  if (
-    as === "drydock" &&
-    together.every(({ spec, data }) => claimsOfSpec(spec).length > 0 && data.every(({ kind }) => kind === "local"))
+  const canFollow = together.every(
+    ({ spec, data }) => claimsOfSpec(spec).length > 0 && data.every(({ kind }) => kind === "local"),
   )
+  const labels = together.map((one) => edit(one, "deploy.labels", [`${volumeLabel}=follow`]))
+  if (as === "drydock" && canFollow)
     return {
-      edits: together.map((one) => edit(one, "deploy.labels", [`${volumeLabel}=follow`])),
+      edits: labels,
       onlyIf: ["it may be down whenever its node is (a drain then moves its data, and needs rsync on the nodes)"],
     }
   // A label cannot bring together what other constraints may keep apart.
@@ -58,6 +59,7 @@ export function stayWithData({ stack, runsOn, as }: Subject, service: ServicePro
         : []),
     ],
     caveat: caveats.join("; "),
+    ...(canFollow && { onDrydock: labels }),
     nodeLabel: { label, service: owner, ...(node !== undefined && { node }) },
   }
 }

@@ -104,6 +104,8 @@ export interface Proposal {
   readonly caveat?: string | undefined
   /** The findings of its service that have to be fixed first. */
   readonly after?: ReadonlyArray<string>
+  /** What is enough on Drydock, in place of the edits and the label of a node. Docker Swarm ignores it. */
+  readonly onDrydock?: ReadonlyArray<StackEdit>
   /** A label that the node of a service needs first. `node`: in the user's swarm, if that is known. */
   readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }
 }

@@ -3,6 +3,7 @@ import { shellWord } from "../../core/shell-word.ts"
 import { type Finding, grouped, isAdvice, type Statement, statementsOf } from "../finding.ts"
 import { ruleOf } from "../findings/all.ts"
 import { replacesTasks } from "../findings/conditions.ts"
+import type { Proposal } from "../findings/rule.ts"
 import { noticed, wholeStack } from "../findings/rule.ts"
 import type { OpenedRehearsal } from "../open.ts"
 import { outcomeOf, type ServiceOutcome } from "../outcome.ts"
@@ -195,7 +196,7 @@ function remedies(
 function decisionOf(group: readonly [Finding, ...Array<Finding>], written: ReadonlySet<string>): ReadonlyArray<string> {
   const [{ service, proposal }] = group
   if (proposal?.caveat === undefined) return []
-  const { caveat, nodeLabel, edits } = proposal
+  const { caveat, nodeLabel, edits, onDrydock } = proposal
   const commands = nodeLabel && [
     ...(nodeLabel.node
       ? []
@@ -204,7 +205,21 @@ function decisionOf(group: readonly [Finding, ...Array<Finding>], written: Reado
         ]),
     labelCommand({ node: "NODE", ...nodeLabel }),
   ]
-  const changes = edits
+  const heading = group.map((one) => `${one.service} [${one.id}]`).join(", ")
+  const steps = [...(commands ?? []).map((line) => `$ ${line}`), ...changesOf(edits, service, written)]
+  const indented = (line: string): string => `    ${line}`
+  if (onDrydock === undefined) return [`${heading}: ${caveat}`, ...steps.map(indented)]
+
+  return [
+    `${heading}: a label keeps the task with its data, and moves both in a drain. It needs Drydock`,
+    ...changesOf(onDrydock, service, written).map(indented),
+    `  or, also on Docker Swarm: ${caveat}`,
+    ...steps.map(indented),
+  ]
+}
+
+const changesOf = (edits: Proposal["edits"], service: string, written: ReadonlySet<string>): ReadonlyArray<string> =>
+  edits
     .filter((edit) => !written.has(JSON.stringify(edit)))
     .map(({ path, value, replaces }) => {
       const [key, text] = [
@@ -214,12 +229,6 @@ function decisionOf(group: readonly [Finding, ...Array<Finding>], written: Reado
       if (replaces !== undefined) return `in ${key}, replace ${replaces} with ${value}`
       return Array.isArray(value) ? `add to ${key}: ${value.join(", ")}` : `${key}: ${text}`
     })
-  return [
-    `${group.map((one) => `${one.service} [${one.id}]`).join(", ")}: ${caveat}`,
-    ...(commands ?? []).map((line) => `    $ ${line}`),
-    ...changes.map((line) => `    ${line}`),
-  ]
-}
 
 /** A scenario fails when it shows a problem. What the file alone shows is a case of its own. */
 function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): ReadonlyArray<Case> {

@@ -48,7 +48,7 @@ import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
 import { removeStack, type StackFile } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
-import { warnOfGuesses } from "./warnings.ts"
+import { warnOfGuesses, warnOfLeftData } from "./warnings.ts"
 
 /** An API level that has every field of the model. */
 const everyField = "99"
@@ -70,10 +70,12 @@ export class Cluster extends Simulation {
     checkSwitches(own)
     this.#strict = own.strict
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
-    this.world.observe((_, output) => {
+    this.world.observe(({ manager }, output) => {
       if (output.type !== "applied") return
-      for (const change of output.changes)
-        if (change.table === "services" && change.after) this.#serviceNames.add(change.after.Spec.Name)
+      for (const { table, after } of output.changes) {
+        if (table === "services" && after) this.#serviceNames.add(after.Spec.Name)
+        if (table === "volumes" && after && manager) warnOfLeftData(manager.store, after)
+      }
     })
     if (!own.cold && own.managers !== 0) this.form()
   }

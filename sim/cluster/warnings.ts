@@ -1,17 +1,38 @@
 import { familiarName } from "../../core/image-name.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { liveUsers } from "../../scheduler/volumes/binding.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import { followsOthers } from "../../scheduler/volumes/starts.ts"
 import { baseOf, type SimulatedContainer } from "../docker/engine/container.ts"
 import { hasKnownPorts, policyOf } from "../docker/engine/policy.ts"
 import { misconfiguration } from "../docker/engine/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
+import { factsOf } from "../docker/images/look-up.ts"
 import { describePlaceholder, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
 
 /** A chaos test builds hundreds of clusters with the same stack. */
 const printed = new Set<string>()
 
-function warnOnce(text: string): void {
-  if (!printed.has(text)) console.warn(`drydock: ${text}`)
-  printed.add(text)
+function warnOnce(text: string, key = text): void {
+  if (!printed.has(key)) console.warn(`drydock: ${text}`)
+  printed.add(key)
+}
+
+/** A stack file's task leaves its volume behind, as in Docker, and a test that only waits for it would not notice. */
+export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
+  // The node may yet answer that the volume is on a file server.
+  if (record.Query !== undefined || record.Users.every(({ DataOn }) => DataOn === undefined)) return
+
+  for (const { user, service, claim } of liveUsers(reader, record)) {
+    if (user.DataOn === undefined || followsOthers(record, { service, claim })) continue
+    if (factsOf(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "").state === "none") continue
+    const moved = `${user.Service} has moved to ${hostOf(reader, user.Node)} and started on an empty volume, as in Docker's swarm`
+    const advice = `To keep it with its data, add ${volumeLabel}=follow to its deploy.labels`
+    warnOnce(`${moved}: ${record.ID} stays on ${hostOf(reader, user.DataOn)}. ${advice}`, `left data ${user.Service}`)
+  }
 }
 
 /** Names the placeholders of strict tasks. If the test has not chosen, it also says what `strict` would make fail. */
