@@ -93,8 +93,8 @@ export class StoredManagers {
   }
 
   /** Lets a few heartbeats pass, so that all have what is committed. */
-  settle(): void {
-    const end = this.#now + 2_000
+  settle(span_ms = 2_000): void {
+    const end = this.#now + span_ms
     this.#runUntil(() => this.#now >= end)
   }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
+import type { ReleaseRecord } from "../../core/model/stack.ts"
 import { Random } from "../../core/random.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import { EngineFile } from "../../sim/docker/daemon/engine-file.ts"
@@ -76,6 +77,25 @@ describe.each(releases)("what a cluster of $release has stored", ({ release, day
     const [first, second] = again.managers.map(({ store }) => [...store.all("services")].length)
     expect(first).toBe(second)
     again.close()
+  })
+
+  it("fails no assertion when its nodes are lost, and its stacks are rolled back to each kept release", async () => {
+    await unpack(release, folder)
+    const folders = ["manager1", "manager2"].map((name) => join(folder, name))
+    // These managers throw at a failed assertion, as simulated ones do.
+    const managers = new StoredManagers(folders, now)
+    managers.ask({ op: "swarm.inspect" })
+    const all = (): ReadonlyArray<ReleaseRecord> => [...(managers.managers[0]?.store.all("releases") ?? [])]
+    managers.settle(60_000)
+
+    const stored = all()
+    expect(stored.length > 0).toBe(release >= "0.5.0")
+    for (const { Stack: name, Release } of stored) {
+      managers.ask({ op: "stack.rollback", name, to: Release.Number, stopMigrations: true, timeout: 5_000 })
+      managers.settle(10_000)
+    }
+    expect(all().some(({ ID }) => !stored.some((record) => record.ID === ID))).toBe(stored.length > 0)
+    managers.close()
   })
 
   it("has each node's identity, and its simulated engine with the containers that ran", async () => {

@@ -1,10 +1,4 @@
-/*
- * The states of a stack's last release. Earlier ones keep theirs, except for a late failure.
- *
- *   deploying ──> good <──> failed later
- *       │          ^
- *       └──> failed, superseded
- */
+// Decides the state of a stack's last release. README.md has the states.
 
 import type { Work } from "../../../core/files/work.ts"
 import { minutes } from "../../../core/instant.ts"

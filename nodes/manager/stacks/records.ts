@@ -3,10 +3,12 @@ import { limits } from "../../../core/limits.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
+import { checkInvariant } from "../../../core/store/assertions.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { outcomeError, successorError } from "./invariants.ts"
 import { specWork } from "./plan-services.ts"
 
 /** The kept releases of a stack, the oldest first. */
@@ -40,7 +42,16 @@ export function outcomeWith(State: ReleaseOutcome["State"], Failures: ReadonlyAr
   return { State, ...(first && { Reason: `${first.Name}: ${first.Reason}` }), Failures }
 }
 
+function checkRelease(tx: Transaction, stack: string, number: number, error: string | undefined): void {
+  checkInvariant(tx, error === undefined, `release ${number} of ${stack} ${error}`)
+}
+
 export function setOutcome(tx: Transaction, record: ReleaseRecord, Outcome: ReleaseOutcome): ReleaseRecord {
+  const isLast = tx
+    .find("releases", "stack", record.Stack)
+    .every(({ Release }) => Release.Number <= record.Release.Number)
+  checkRelease(tx, record.Stack, record.Release.Number, outcomeError(record.Release.Outcome, Outcome, isLast))
+
   const { Failed: _, ...release } = record.Release
   const Failed = Outcome.State === "failed" || Outcome.State === "failed later"
   return tx.update("releases", { ...record, Release: { ...release, Outcome, ...(Failed && { Failed }) } })
@@ -64,9 +75,13 @@ export function recordRelease(
   )
   const networks = [...targets].flatMap((id) => tx.get("networks", id ?? "") ?? [])
 
+  checkRelease(tx, Stack, number, successorError(earlier.at(-1), { Number: number, ...release }))
+
   const needed = neededReleases(earlier)
   const excess = Math.max(0, earlier.length + 1 - limits.releases)
   for (const { ID } of earlier.filter((record) => !needed.includes(record)).slice(0, excess)) tx.delete("releases", ID)
+  const dropsLastGood = earlier.some(isGood) && !releasesOf(tx, Stack).some(isGood)
+  checkRelease(tx, Stack, number, dropsLastGood ? "pushes the last good one out of the history" : undefined)
 
   return tx.create("releases", {
     ID: `${Stack}.${number}`,
