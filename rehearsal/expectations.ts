@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../core/instant.ts"
 import { isToRun } from "../core/model/index.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { specRecordOf } from "../core/store/reader.ts"
+import { hasLatestVersion } from "../scheduler/current-task.ts"
 import type { Expectation, Position, TestStep } from "./file/settings.ts"
 import type { Rehearsal } from "./rehearsal.ts"
 import { calledBy, figuresOf, spansOf, type Traffic } from "./requests.ts"
@@ -161,7 +162,7 @@ export class Expectations {
     const tasks = store.find("tasks", "service", service.ID)
     if (figure === "completed")
       return tasks.filter(
-        ({ Status, SpecVersion }) => Status.State === "complete" && SpecVersion.Index === service.SpecVersion.Index,
+        ({ Status, SpecVersion }) => Status.State === "complete" && hasLatestVersion(service, { SpecVersion }),
       ).length
     const deployed = releaseOf(rehearsal.specs.get(service.Spec.Name)?.TaskTemplate)
     return tasks.filter(

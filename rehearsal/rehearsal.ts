@@ -8,6 +8,7 @@ import type { Release } from "../core/model/stack.ts"
 import { releasesOf } from "../nodes/manager/stacks/records.ts"
 import type { Refusal } from "../nodes/protocol/release.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
+import { hasLatestVersion } from "../scheduler/current-task.ts"
 import { RequestError } from "../sim/cluster/errors.ts"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import { Simulation } from "../sim/cluster/simulation.ts"
@@ -323,7 +324,7 @@ export class Rehearsal implements Stage {
       const running = Math.max(best.get(ID) ?? 0, this.monitor.present(Spec.Name)?.running ?? 0)
       best.set(ID, running)
       const tasks = store?.find("tasks", "service", ID).filter(({ DesiredState }) => isToRun(DesiredState)) ?? []
-      const current = tasks.filter((task) => task.SpecVersion.Index === SpecVersion.Index).length
+      const current = tasks.filter((task) => hasLatestVersion({ SpecVersion }, task)).length
       return `${ID} ${UpdateStatus?.State} ${running} ${current} ${tasks.length}`
     })
     const nodes = [...(store?.all("nodes") ?? [])].map(({ Status }) => Status.State)

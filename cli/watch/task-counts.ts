@@ -4,7 +4,8 @@ import type { Task } from "../../core/model/task.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
-import { hasPresentSpec, isNodeDown } from "../../scheduler/condition/in-store.ts"
+import { isNodeDown } from "../../scheduler/condition/in-store.ts"
+import { hasServingVersion } from "../../scheduler/current-task.ts"
 import { type Outage, outagesOf } from "./outages.ts"
 
 /** A cluster's tasks, counted in one pass, since there can be a hundred thousand. */
@@ -82,7 +83,7 @@ function conditionsOf(
         now,
         isDown: (id) => down.has(id),
         nodeOf: (id) => nodes.find(({ ID }) => ID === id),
-        isCurrent: (task) => hasPresentSpec(service, task),
+        isCurrent: (task) => hasServingVersion(service, task),
         withoutData: left.find(({ Service }) => Service === service.Spec.Name)?.Message,
       })
       return [service, complete(condition)]

@@ -6,7 +6,7 @@ import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
-import { hasPresentSpec } from "../../scheduler/condition/in-store.ts"
+import { hasServingVersion } from "../../scheduler/current-task.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
@@ -33,7 +33,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
     now,
     nodeOf: (id) => reader.get("nodes", id),
     isDown: (id) => isLost(facts, id),
-    isCurrent: (task) => hasPresentSpec(service, task),
+    isCurrent: (task) => hasServingVersion(service, task),
   })
   const next = condition.slots.flatMap((slot) => slot.next ?? [])
   const hasNoNode = condition.reasons.some(({ type }) => type === "no-eligible-node")

@@ -4,15 +4,12 @@ import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { hasServingVersion } from "../current-task.ts"
 import { conditionOf, type ServiceCondition } from "./condition.ts"
 
 /** Whether a node's tasks are not known to run: it was removed, is down, or has lost its engine. */
 export const isNodeDown = (node: Pick<Node, "Status"> | undefined): boolean =>
   node === undefined || node.Status.State === "down" || node.Status.State === "disconnected"
-
-/** Whether the task has the spec that new tasks of its service get. */
-export const hasPresentSpec = ({ Hold, SpecVersion }: Service, task: Task): boolean =>
-  task.SpecVersion.Index === (Hold?.Serving ?? SpecVersion).Index
 
 export const conditionIn = (
   reader: Reader,
@@ -25,5 +22,5 @@ export const conditionIn = (
     withoutData,
     nodeOf: (id) => reader.get("nodes", id),
     isDown: (id) => isNodeDown(reader.get("nodes", id)),
-    isCurrent: (task) => hasPresentSpec(service, task),
+    isCurrent: (task) => hasServingVersion(service, task),
   })

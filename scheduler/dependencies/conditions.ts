@@ -6,8 +6,8 @@ import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import { isCurrentTask } from "../current-task.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
-import { isTaskDirty } from "../orchestrator/update/dirty.ts"
 import { isPaused, isUnderWay } from "../orchestrator/update/status.ts"
 import { isDesiredRunning, isOfIteration } from "../tasks.ts"
 import { earlierRunner, hasJobFailed, isRunByRollback } from "./run-once.ts"
@@ -85,7 +85,7 @@ function* surveySlots(reader: Reader, service: Service, { Condition }: Dependenc
     const slot = slotKey(task)
     if (isDesiredRunning(task)) wanted.add(slot)
     if (isDesiredRunning(task) && !isTerminal(State)) alive.add(slot)
-    if (service.JobStatus === undefined && isTaskDirty(reader, service, task)) return
+    if (!isCurrentTask(reader, service, task)) return
     if (meets(task, Condition)) ready.add(slot)
     else if (State === "failed" || State === "rejected" || State === "complete") ended.push(task)
     isInTrouble ||= State === "failed" || State === "rejected" || (State === "pending" && Err !== undefined)

@@ -1,3 +1,4 @@
+import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import { serviceColumns } from "../sections.ts"
 import type { ServiceRow } from "../services.ts"
 import { groupedListing } from "../table.ts"
@@ -84,7 +85,7 @@ function updateCell(row: ServiceRow, cell: Line, model: Model): Line {
   const service = model.services.get(row.id)
   if (row.update === "" || service === undefined) return cell
   const fresh = (model.tasksOfService.get(row.id) ?? []).filter(
-    ({ Status, SpecVersion }) => Status.State === "running" && SpecVersion.Index === service.SpecVersion.Index,
+    ({ Status, SpecVersion }) => Status.State === "running" && hasLatestVersion(service, { SpecVersion }),
   )
   return [...cell, span(` ${fresh.length}/${row.desired}`, faint)]
 }

@@ -1,5 +1,6 @@
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { descope } from "../../../core/model/stack.ts"
+import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { actionOf, changesOf, outcomeOf, shortCommit, userOf } from "../../stack/release-words.ts"
 import type { ReleaseRow } from "../releases.ts"
@@ -104,7 +105,7 @@ function readyTasks({ id, done, update }: ServiceRow, { services, tasksOfService
   if (service === undefined || isJobMode(modeOf(service.Spec)) || (update === "" && !service.Hold)) return done
   return (tasksOfService.get(id) ?? []).filter(
     ({ Status, SpecVersion, NodeID = "" }) =>
-      Status.State === "running" && SpecVersion.Index === service.SpecVersion.Index && !down.has(NodeID),
+      Status.State === "running" && hasLatestVersion(service, { SpecVersion }) && !down.has(NodeID),
   ).length
 }
 

@@ -5,6 +5,7 @@ import type { ApiService } from "../../../core/model/responses.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { isOfIteration } from "../../../scheduler/tasks.ts"
 import { withShownVersion } from "./context.ts"
 
 /** A service in the form of the Engine API, without internal version numbers. */
@@ -78,7 +79,7 @@ export function serviceStatus(reader: Reader, service: Service): ServiceStatus {
   let CompletedTasks = 0
   let made = 0
   for (const task of reader.find("tasks", "service", service.ID)) {
-    if (iteration !== undefined && task.JobIteration?.Index !== iteration) continue
+    if (!isOfIteration(task, service)) continue
     const state = task.Status.State
     if (state === "running") RunningTasks += 1
     if (iteration !== undefined && state === "complete") CompletedTasks += 1

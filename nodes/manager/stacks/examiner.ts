@@ -10,9 +10,9 @@ import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
-import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
-import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
+import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import type { ReleaseWait, ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
 import type { CheckStep } from "./check-runs.ts"
@@ -203,7 +203,7 @@ function* presentTasks(tx: Transaction, service: Service): Work<ReadonlyArray<Ta
   const tasks: Array<Task> = []
   for (const task of tx.find("tasks", "service", service.ID)) {
     yield
-    if (service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(tx, service, task)) tasks.push(task)
+    if (isCurrentTask(tx, service, task)) tasks.push(task)
   }
   return tasks
 }

@@ -56,7 +56,7 @@ export function withoutEarlierRollback<Service extends SeenService>(
   return UpdateStatus?.State === "rollback_completed" ? settled : service
 }
 
-/** `tasks`: those that have the service's present spec. */
+/** `tasks`: the current ones. */
 export function conditionInDeploy<Task extends SeenTask>(
   service: SeenService,
   tasks: ReadonlyArray<Task>,
@@ -64,10 +64,15 @@ export function conditionInDeploy<Task extends SeenTask>(
 ): Work<ServiceCondition<Task>> {
   const { State, StartedAt = "" } = service.UpdateStatus ?? {}
   // An older release may have had the same spec.
-  const isCurrent = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
+  const isOfThisUpdate = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
   // Its stopped tasks would pass for replicas that were given up, until the update reaches their slots.
-  const counted = State === "updating" ? tasks.filter((task) => isCurrent(task) || isToRun(task.DesiredState)) : tasks
-  return conditionOf(service, counted, { ...look, now: Math.max(look.clusterNow, look.managerNow), isCurrent })
+  const counted =
+    State === "updating" ? tasks.filter((task) => isOfThisUpdate(task) || isToRun(task.DesiredState)) : tasks
+  return conditionOf(service, counted, {
+    ...look,
+    now: Math.max(look.clusterNow, look.managerNow),
+    isCurrent: isOfThisUpdate,
+  })
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { lifeOf, probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
-import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
+import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
@@ -40,13 +40,13 @@ export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instan
   return until
 }
 
-/** A rollback gives an unchanged spec a new version, and its earlier crashes still count. */
+/** The earlier crashes of a spec still count after a rollback to it. */
 const conditionOfSpec = (tx: Transaction, service: Service): Work<ServiceCondition<Task>> =>
   conditionOf(service, tx.find("tasks", "service", service.ID), {
     now: tx.wallTime,
     nodeOf: (id) => tx.get("nodes", id),
     isDown: (id) => isNodeDown(tx.get("nodes", id)),
-    isCurrent: (task) => !isTaskDirty(tx, service, task),
+    isCurrent: (task) => isCurrentTask(tx, service, task),
   })
 
 /** The tasks of a crash loop, or of a replica that has ended for good; the latest first. */

@@ -1,6 +1,7 @@
 import { specId } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { specOf } from "../../../core/store/reader.ts"
+import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import type { ClusterStatus } from "../../protocol/status.ts"
 
 /** What the screen needs to show releases and rollouts. */
@@ -15,7 +16,7 @@ export function releasesForStatus(reader: Reader): Pick<ClusterStatus, "releases
   for (const { ID, SpecVersion, PreviousSpec, UpdateStatus } of reader.all("services")) {
     if (!PreviousSpec && !UpdateStatus) continue
     for (const task of reader.find("tasks", "service", ID))
-      if (task.Status.State === "running" && task.SpecVersion.Index !== SpecVersion.Index)
+      if (task.Status.State === "running" && !hasLatestVersion({ SpecVersion }, task))
         images.set(specId(ID, task.SpecVersion), specOf(reader, task)?.ContainerSpec?.Image ?? "")
   }
   return {

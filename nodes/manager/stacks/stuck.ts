@@ -4,6 +4,7 @@ import type { Task } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { hasLatestVersion } from "../../../scheduler/current-task.ts"
 import { hasJobFailed } from "../../../scheduler/dependencies/run-once.ts"
 import { updateSettingsOf } from "../../../scheduler/orchestrator/update/config.ts"
 import { isPaused } from "../../../scheduler/orchestrator/update/status.ts"
@@ -27,7 +28,7 @@ export function isStuck(tx: Transaction, service: Service): boolean {
 function hasRecovered(tx: Transaction, service: Service): boolean {
   const { monitor } = updateSettingsOf(service)
   const tasks = tx.find("tasks", "service", service.ID).filter(({ DesiredState }) => DesiredState !== "remove")
-  const isNew = ({ SpecVersion }: Task): boolean => SpecVersion.Index === service.SpecVersion.Index
+  const isNew = (task: Task): boolean => hasLatestVersion(service, task)
   const runs = (task: Task): boolean => isDesiredRunning(task) && task.Status.State === "running"
   const isWell = (task: Task): boolean => runs(task) && (!isNew(task) || tx.steadyTime - updatedAt(task) > monitor)
   const well = new Set(tasks.filter(isWell).map(slotKey))

@@ -1,0 +1,22 @@
+// Whether a task is current. Whatever judges a release, a service or a dependency asks here.
+
+import type { Service } from "../core/model/service.ts"
+import type { Task } from "../core/model/task.ts"
+import type { Reader } from "../core/store/reader.ts"
+import { isTaskDirty } from "./orchestrator/update/dirty.ts"
+import { isOfIteration } from "./tasks.ts"
+
+/**
+ * Whether a task is one that its service wants: of a job's latest run, or one that no update has to replace. Specs are
+ * compared by content, because a rollback gives an unchanged spec a new version.
+ */
+export const isCurrentTask = (reader: Reader, service: Service, task: Task): boolean =>
+  service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(reader, service, task)
+
+/** For the screen, which has the versions of specs and not their content. */
+export const hasLatestVersion = (service: Pick<Service, "SpecVersion">, task: Pick<Task, "SpecVersion">): boolean =>
+  task.SpecVersion.Index === service.SpecVersion.Index
+
+/** The same for the version that new tasks get: while a new spec is held back, that is the one before it. */
+export const hasServingVersion = ({ Hold, SpecVersion }: Service, task: Task): boolean =>
+  hasLatestVersion({ SpecVersion: Hold?.Serving ?? SpecVersion }, task)
