@@ -225,7 +225,7 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "a failed release is never undone",
     file: "nodes/manager/stacks/supervisor.ts",
-    right: "yield* undoRelease(context, record)",
+    right: "yield* unstoppable(tx, subject, undoRelease(context, record))",
     wrong: "",
   },
   {
