@@ -1,4 +1,5 @@
-import type { VolumeRecord } from "./volume.ts"
+import { originKey } from "./kept-volumes.ts"
+import type { MoveState, VolumeRecord } from "./volume.ts"
 
 /** Where a volume stands. Every record is in exactly one of these states. */
 export type VolumeState =
@@ -47,4 +48,31 @@ export function contradictionIn(record: VolumeRecord): string | undefined {
   const { Move, Copies } = record
   if (Move && Move.State !== "waiting" && Move.To === undefined) return `is ${Move.State} without a target`
   return new Set(Copies.map(({ Node }) => Node)).size < Copies.length ? "has two copies on one node" : undefined
+}
+
+const stateAfter: Readonly<Record<MoveState, MoveState | undefined>> = {
+  // Copying begins a new attempt.
+  waiting: undefined,
+  copying: "stopping",
+  stopping: "finishing",
+  finishing: "installing",
+  installing: undefined,
+}
+
+/** Why a record must not be changed like this. */
+export function wrongChange(before: VolumeRecord, after: VolumeRecord): string | undefined {
+  // Nodes tell the orders for the present home from late ones by the epoch.
+  if (after.Epoch < before.Epoch) return "has an earlier epoch than before"
+  const hasNewHome = after.Home !== undefined && after.Home !== before.Home
+  if (hasNewHome && after.Epoch === before.Epoch) return "has a new home in the same epoch"
+
+  if (before.Origin && after.Origin && originKey(before.Origin) !== originKey(after.Origin))
+    return "stands for the data of another service or path than before"
+
+  const [was, is] = [before.Move, after.Move]
+  if (was && was.ID === is?.ID && is.State !== was.State && is.State !== stateAfter[was.State])
+    return `is ${is.State} after ${was.State}`
+
+  // A record that an earlier release has stored in a wrong state must not stop every leader.
+  return contradictionIn(before) === undefined ? contradictionIn(after) : undefined
 }

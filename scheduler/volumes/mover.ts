@@ -1,12 +1,15 @@
 import * as Result from "effect/Result"
+import { assert } from "../../core/assert.ts"
 import type { Work } from "../../core/files/work.ts"
 import { type Instant, type Millis, seconds } from "../../core/instant.ts"
 import { isTerminal } from "../../core/model/task.ts"
-import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
+import type { MoveOutcome, VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import { volumeState } from "../../core/model/volume-state.ts"
 import { isolated } from "../../core/store/assertions.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
 import { Timers } from "../../core/timers.ts"
 import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -124,33 +127,30 @@ export class VolumeMover implements ControlLoop {
     beginAttempt(turn, group.volumes, intent, { State: "waiting" })
   }
 
+  /** One step for each state. Until the home has changed, the move may also be called off. */
   *#step(turn: Turn, record: VolumeRecord, move: VolumeMove): Work<void> {
-    const { tx } = turn
     if (move.State === "installing") return finishInstall(turn, record, move)
-    const group = volumeGroupOf(tx, record)
-    const isWanted = move.Reason === "request" || !isBeforeStop(move) || reasonToLeave(tx, group) !== undefined
-    if (!isWanted || !record.Fixed || bindingOf(tx, record).policy === "per-node") {
-      endMove(tx, record, { Result: "cancelled" })
-      return
-    }
-    const missing = group.volumes.find(({ Missing }) => Missing)
-    if (missing) return endMove(tx, record, { Result: "failed", Error: `${missing.ID} is missing at its home` })
+
+    const group = volumeGroupOf(turn.tx, record)
+    const outcome = earlyEnd(turn.tx, record, move, group)
+    if (outcome) return endMove(turn.tx, record, outcome)
     if (move.IsHalted) return
-    if (move.State === "waiting") return yield* this.#retry(turn, record, move, group)
-    const error = attemptError(tx, record, move, group) ?? this.#overdue(turn, move, group)
+    if (move.State === "waiting") return yield* this.#copyOnceTargetIsFound(turn, record, move, group)
+
+    const error = attemptError(turn.tx, record, move, group) ?? this.#overdue(turn, move, group)
     if (error !== undefined) return failAttempt(turn, record, move, error)
-    const moves = group.volumes.map(({ Move }) => Move)
-    if (move.State === "copying") {
-      if (moves.every((one) => one?.HasConverged)) yield* this.#stop(turn, record, move, group)
-    } else if (hasTasksOn(group, move.From)) return
-    else if (move.State === "stopping") setMoveState(tx, group, "finishing")
-    else if (moves.some((one) => one?.SourceDigest === undefined || one.TargetDigest === undefined)) return
-    else if (moves.every((one) => one?.SourceDigest === one?.TargetDigest)) commitMove(tx, group, move.To ?? "")
-    else failAttempt(turn, record, move, "the copy differs from the source")
+    switch (move.State) {
+      case "copying":
+        return yield* this.#stopOnceCaughtUp(turn, record, move, group)
+      case "stopping":
+        return finishOnceStopped(turn.tx, move, group)
+      case "finishing":
+        return commitIfCopiesMatch(turn, record, move, group)
+    }
   }
 
   /** Chooses a target, once the delay after a failed attempt has passed. */
-  *#retry(turn: Turn, record: VolumeRecord, move: VolumeMove, group: VolumeGroup): Work<void> {
+  *#copyOnceTargetIsFound(turn: Turn, record: VolumeRecord, move: VolumeMove, group: VolumeGroup): Work<void> {
     const { tx } = turn
     const [first = record.ID] = move.Volumes
     const state = tx.get("nodes", move.From)?.Status.State ?? "down"
@@ -177,10 +177,12 @@ export class VolumeMover implements ControlLoop {
     for (const { ID, Move } of members) changeVolume(tx, ID, { Move: waits ? Move : undefined, Stuck: target.failure })
   }
 
-  /** The target may have filled up with other tasks during a long copy. */
-  *#stop(turn: Turn, record: VolumeRecord, move: VolumeMove, group: VolumeGroup): Work<void> {
+  *#stopOnceCaughtUp(turn: Turn, record: VolumeRecord, move: VolumeMove, group: VolumeGroup): Work<void> {
     const { tx, targets } = turn
+    if (!group.volumes.every(({ Move }) => Move?.HasConverged)) return
     if ([move.From, move.To].some((id) => tx.get("nodes", id ?? "")?.Status.State !== "ready")) return
+
+    // The target may have filled up with other tasks during a long copy.
     const target = yield* targets.choose(group, { From: move.From, Chosen: move.To })
     if (Result.isSuccess(target)) setMoveState(tx, group, "stopping")
     else failAttempt(turn, record, move, target.failure)
@@ -202,12 +204,46 @@ export class VolumeMover implements ControlLoop {
   }
 }
 
+/** How the move ends, if it is no longer wanted or there is nothing to copy. */
+function earlyEnd(
+  reader: Reader,
+  record: VolumeRecord,
+  move: VolumeMove,
+  group: VolumeGroup,
+): Pick<MoveOutcome, "Result" | "Error"> | undefined {
+  const isWanted = move.Reason === "request" || !isBeforeStop(move) || reasonToLeave(reader, group) !== undefined
+  if (!isWanted || !record.Fixed || bindingOf(reader, record).policy === "per-node") return { Result: "cancelled" }
+  const missing = group.volumes.find(({ Missing }) => Missing)
+  return missing && { Result: "failed", Error: `${missing.ID} is missing at its home` }
+}
+
+function finishOnceStopped(tx: Transaction, move: VolumeMove, group: VolumeGroup): void {
+  if (!hasTasksOn(group, move.From)) setMoveState(tx, group, "finishing")
+}
+
+function commitIfCopiesMatch(turn: Turn, record: VolumeRecord, move: VolumeMove, group: VolumeGroup): void {
+  const moves = group.volumes.map(({ Move }) => Move)
+  const areReported = moves.every((one) => one?.SourceDigest !== undefined && one.TargetDigest !== undefined)
+  if (!areReported || hasTasksOn(group, move.From)) return
+  if (moves.some((one) => one?.SourceDigest !== one?.TargetDigest)) {
+    failAttempt(turn, record, move, "the copy differs from the source")
+    return
+  }
+
+  assert(move.To !== undefined, `volume ${record.ID} would get no home from its move`, record)
+  for (const { ID, Home, Move } of group.volumes) {
+    assert(Home === move.From, `volume ${ID} would be replaced by a copy that is not from its home`, record)
+    assert(Move?.ID === move.ID, `volume ${ID} would be replaced by the copy of another attempt`, record)
+  }
+  commitMove(turn.tx, group, move.To)
+}
+
+/** A pending task of a global service has its node, and is not in the way. */
+const hasTasksOn = ({ users, guests }: VolumeGroup, nodeId: string): boolean =>
+  [...users, ...guests].some(({ tasks }) => tasks.some((task) => task.NodeID === nodeId && mayBeAlive(task)))
+
 const mayMakeRoom = (change: Applied): boolean =>
   change.table === "nodes" ||
   change.table === "services" ||
   (change.table === "volumes" && change.before?.Users.some(({ DataOn }) => DataOn !== undefined)) ||
   (change.table === "tasks" && (change.after === undefined || isTerminal(change.after.Status.State)))
-
-/** A pending task of a global service has its node, and is not in the way. */
-const hasTasksOn = ({ users, guests }: VolumeGroup, nodeId: string): boolean =>
-  [...users, ...guests].some(({ tasks }) => tasks.some((task) => task.NodeID === nodeId && mayBeAlive(task)))

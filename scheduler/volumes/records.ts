@@ -9,7 +9,7 @@ import type {
   VolumeUser,
 } from "../../core/model/volume.ts"
 import type { ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
-import { contradictionIn } from "../../core/model/volume-state.ts"
+import { wrongChange } from "../../core/model/volume-state.ts"
 import { checkInvariant } from "../../core/store/assertions.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -24,10 +24,8 @@ export function changeVolume(tx: Transaction, name: string, fields: Partial<Volu
   if (isSame) return record
 
   const changed = { ...record, ...fields }
-  const contradiction = contradictionIn(changed)
-  // A record that an earlier release has stored in such a state must not stop every leader.
-  if (contradiction !== undefined)
-    checkInvariant(tx, contradictionIn(record) !== undefined, `volume ${name} ${contradiction}`, changed)
+  const wrong = wrongChange(record, changed)
+  checkInvariant(tx, wrong === undefined, `volume ${name} ${wrong}`, changed)
   return tx.update("volumes", changed)
 }
 
