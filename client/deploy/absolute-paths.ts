@@ -2,9 +2,11 @@
 
 import { useOf, usesOf } from "../../core/model/mounts.ts"
 import { detailsLabel } from "../../core/model/path-details.ts"
+import { pathKey } from "../../core/model/project-files.ts"
+import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, relative, resolve } from "../../core/platform/path.ts"
-import { hasOnlyTrackedFiles, kindOf, repositoryOf } from "./checkout.ts"
+import { hasOnlyTrackedFiles, kindOf, repositoryOf, trackedIn } from "./checkout.ts"
 import { anchorOf } from "./host-folders.ts"
 import type { DeployableProject } from "./load.ts"
 import { PathError } from "./path-error.ts"
@@ -20,17 +22,49 @@ export interface ClusterFacts {
 /** The path of the project that an absolute path stands for. Undefined if it means the node's. */
 export type OwnPathFinder = (path: ClientPath) => ClientPath | undefined
 
-/** A path stays what it is deployed as. A new one is the project's if it has nothing but the repository's files. */
-export function ownPathFinder({ directory, project }: DeployableProject, facts: ClusterFacts): OwnPathFinder {
+/**
+ * A path stays what it is deployed as. A new one is the project's if it has nothing but the repository's files, unless
+ * these only keep a folder for the containers to write to.
+ */
+export function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathFinder {
+  const { directory, project } = loaded
   const onNodes = facts.present.filter(mayHaveRun).flatMap(({ spec }) => usesOf(spec).map(({ volume }) => volume))
   const ofProject = facts.present.flatMap(({ spec }) => detailsLabel.value(spec.Labels).map(({ Name }) => Name))
 
   return (path) => {
     if (onNodes.includes(path) || useOf({ Type: "bind", Source: path }).kind === "system") return undefined
     const own = fromProject(directory, path)
-    if (ofProject.includes(pathName(directory, own))) return own
-    return facts.volumes.includes(anchorOf(project.name, path)) || !isTracked(directory, path) ? undefined : own
+    const name = pathName(directory, own)
+    if (ofProject.includes(name)) return own
+    if (facts.volumes.includes(anchorOf(project.name, path)) || !isTracked(directory, path)) return undefined
+
+    // A removed stack finds its data again, and services that name the folder relatively have to see the same files.
+    const hasVolume = facts.volumes.some((volume) => volume.startsWith(scope(project.name, pathKey(name))))
+    const isAlsoRelative = loaded.binds.some(({ source, isOfProject }) => isOfProject && source === own)
+    return !hasVolume && !isAlsoRelative && isKeptForWriting(loaded, path) ? undefined : own
   }
+}
+
+/** Whether a tracked path has only placeholders, and is written through a mount of it, of a part of it, or of such a folder around it. */
+function isKeptForWriting(loaded: DeployableProject, path: ClientPath): boolean {
+  const isBlank = (folder: ClientPath): boolean => kindOf(folder) !== "file" && trackedIn(folder).length === 0
+  const writesThere = (source: ClientPath): boolean =>
+    below(path, source) !== undefined ||
+    (below(source, path) !== undefined && isTracked(loaded.directory, source) && isBlank(source))
+  return isBlank(path) && writtenPaths(loaded).some(writesThere)
+}
+
+/** The absolute paths that services write to, also those behind a volume's `device`. */
+function writtenPaths({ directory, project, binds }: DeployableProject): ReadonlyArray<ClientPath> {
+  const mounts = [...project.services.values()].flatMap(({ volumes = [] }) => volumes)
+  const devices = mounts.flatMap(({ type, source = "", read_only }) => {
+    const device = type === "volume" && !read_only && project.volumes.get(source)?.driver_opts?.get("device")
+    return device ? resolve(directory, device) : []
+  })
+  return [
+    ...devices,
+    ...binds.flatMap(({ source, mount, isOfProject }) => (isOfProject || mount.read_only ? [] : source)),
+  ]
 }
 
 /** The variable and the shell may reach the checkout through different links. */
