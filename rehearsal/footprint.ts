@@ -1,4 +1,4 @@
-import { localVolumes } from "../scheduler/explain/volumes.ts"
+import { localVolumes } from "../scheduler/data/holdings.ts"
 import { selectorOf, targetOf } from "./action.ts"
 import type { Rehearsal } from "./rehearsal.ts"
 import { isBadRelease, type Scenario } from "./scenario.ts"

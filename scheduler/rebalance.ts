@@ -1,15 +1,14 @@
 import type { Work } from "../core/files/work.ts"
 import { Heap } from "../core/heap.ts"
 import type { Instant } from "../core/instant.ts"
-import { modeOf, replicasOf } from "../core/model/defaults.ts"
+import { modeOf } from "../core/model/defaults.ts"
 import type { Service } from "../core/model/service.ts"
 import { isLeaving, type Task } from "../core/model/task.ts"
 import type { Reader } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
-import { localVolumes } from "./explain/volumes.ts"
+import { hasDataOnNodes } from "./data/moves.ts"
 import { companionsOf } from "./groups/graph.ts"
 import { isPaused, isUnderWay } from "./orchestrator/update/status.ts"
-import { writesToHost } from "./placement/host-folders.ts"
 import type { NodeInfo } from "./placement/node-info.ts"
 import { Placer } from "./placement/placer.ts"
 import type { Ranking } from "./placement/ranking.ts"
@@ -35,9 +34,7 @@ export function* rebalancing(reader: Reader, now: Instant, most: number): Work<R
   for (const service of reader.all("services")) {
     if (moves.length >= most) break
     if (modeOf(service.Spec) !== "replicated" || isUnderWay(service) || isPaused(service)) continue
-    // Its data would stay behind.
-    if (localVolumes(service.Spec.TaskTemplate).length > 0) continue
-    if (replicasOf(service.Spec) === 1 && writesToHost(service.Spec.TaskTemplate)) continue
+    if (hasDataOnNodes(reader, service)) continue
     if (reader.find("tasks", "service", service.ID).some((task) => placer.pins.pinOf(reader, task))) continue
     if (companionsOf(reader, service).length > 0) continue
     yield* movesOf(reader, now, placer, service, most, moves)

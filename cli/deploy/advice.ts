@@ -136,11 +136,11 @@ function settingRows({ draft, namespace, leakedSecrets }: BuiltDeployment, news:
 }
 
 function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray<string> {
-  return mountsOf(spec).flatMap(({ Type, Source = "", Target, VolumeOptions }) => {
+  return usesOf(spec).flatMap(({ mount: { Target, VolumeOptions }, hostPath }) => {
     const { o = "", device } = VolumeOptions?.DriverConfig?.Options ?? {}
     if (kind !== (spec.Labels?.[createPathLabel + Target] ? "created" : "needed")) return []
     if (device && o.split(",").includes("bind")) return device
-    return Type === "bind" ? Source : []
+    return hostPath ?? []
   })
 }
 

@@ -5,12 +5,11 @@ import { imageOf } from "../../client/deploy/convert.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { taggedImage } from "../../core/image-name.ts"
 import { modeOf } from "../../core/model/defaults.ts"
-import { anchorTarget, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { descope, stackNameOf } from "../../core/model/stack.ts"
-import { connectedTo, tiesBetween } from "../../core/model/together.ts"
+import { descope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
+import { awaitedData, neededBy } from "../../scheduler/data/awaited.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import type { Cli } from "../cli.ts"
 import { stackFilter } from "../stack/namespace.ts"
@@ -43,8 +42,8 @@ export async function showWaiting(
 
   const declaredBy = await declaredVolumes(cli, built, candidates)
   const dataNow = (spec: ServiceSpec) =>
-    awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built)
-  const dataBefore = (spec: ServiceSpec) => awaitedData(spec, recordedTargets(built, spec), deployed, built)
+    awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built.volumes)
+  const dataBefore = (spec: ServiceSpec) => awaitedData(spec, recordedTargets(built, spec), deployed, built.volumes)
 
   const phrases = specs.services.filter(mayFailOver).flatMap((spec) => {
     const before = deployed.find(({ Name }) => Name === spec.Name)
@@ -59,22 +58,6 @@ export async function showWaiting(
   if (phrases.length === 0) return
   const advice = `To let a service fail over without its data, add "${volumeLabel}: per-node" to its deploy.labels`
   cli.err(linesOf([`If its node is lost, ${phrases.join("; ")}. ${advice}`]))
-}
-
-/** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */
-function neededBy(
-  spec: ServiceSpec,
-  stack: ReadonlyArray<ServiceSpec>,
-  dataOf: (spec: ServiceSpec) => ReadonlyArray<string>,
-): ReadonlyArray<string> {
-  const own = dataOf(spec)
-  if (own.length > 0) return own
-  const group = connectedTo(spec, (member) =>
-    stack.filter((other) => tiesBetween(member, other).some(({ isFirm }) => isFirm)),
-  )
-  return group
-    .filter((member) => dataOf(member).length > 0)
-    .map((member) => descope(stackNameOf(member) ?? "", member.Name))
 }
 
 /** Looks up the images of these services. A service's volumes are undefined if neither the builder nor a node has its image. */
@@ -105,40 +88,4 @@ function recordedTargets({ volumes, deployed }: BuiltDeployment, { Name }: Servi
     if (Origin?.Kind !== "anonymous" || Origin.Service !== Name) return []
     return (Origin.Images?.includes(image) ?? true) ? Origin.Target : []
   })
-}
-
-/** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
-function awaitedData(
-  spec: ServiceSpec,
-  declared: ReadonlyArray<string>,
-  stack: ReadonlyArray<ServiceSpec>,
-  { volumes }: BuiltDeployment,
-): ReadonlyArray<string> {
-  const own = usesOf(spec)
-  const ofImage = declared.map((path) => useOf(imageVolume(`/${path}`), spec))
-  const unmounted = ofImage.filter(({ target }) => !own.some((use) => use.target === target))
-
-  const nameIfAwaited = ({ kind, volume = "", target, isDisposable, isWritable }: MountUse): string | false => {
-    switch (kind) {
-      case "anonymous":
-        return !isDisposable && target
-      case "path": {
-        // At a volume of the image, it counts as written from the start.
-        const isWritten = volumes.some(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
-        return (isWritten || (isWritable && ofImage.some((use) => use.target === target))) && target
-      }
-      case "named": {
-        // One service's label counts for all that share the volume.
-        const policies = stack.flatMap(usesOf).flatMap((use) => (use.volume === volume && use.policy) || [])
-        const recorded = volumes.flatMap(({ Name, Policy }) => (Name === volume ? Policy : []))
-        return [...policies, ...recorded].some((policy) => policy !== "per-node") && volume
-      }
-      case "host":
-        return own.some((use) => use.target === anchorTarget(volume)) && volume
-      default:
-        return false
-    }
-  }
-  const bound = [...own, ...unmounted].filter(({ policy }) => policy !== "per-node")
-  return [...new Set(bound.flatMap((use) => nameIfAwaited(use) || []))]
 }

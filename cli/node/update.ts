@@ -10,7 +10,7 @@ import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { toMap } from "../service/options/key-value.ts"
 import { inSequence } from "./in-sequence.ts"
-import { volumesLeftOn } from "./volumes-left.ts"
+import { dataLeftOn } from "./volumes-left.ts"
 
 /**
  * Updates the specs of several nodes in turn, stopping at the first error. Skips nodes for which `edit` returns no
@@ -68,9 +68,9 @@ export const update = define({
       }
     }
     if (!flags["dry-run"]) {
-      const leftVolumes = flags.availability === "drain" ? await volumesLeftOn(cli, args[0] ?? "") : []
+      const left = flags.availability === "drain" ? await dataLeftOn(cli, args[0] ?? "") : undefined
       await changeNodes(cli, args, edit, (name) => name)
-      for (const line of leftVolumes) cli.err(`${line}\n`)
+      for (const line of left ? [...left.volumes, ...left.folders] : []) cli.err(`${line}\n`)
       return
     }
     const plan = recording(cli)

@@ -17,6 +17,11 @@ export const leftBehindLines = ({ LeftBehind = [] }: Plan): ReadonlyArray<string
     (one) => `missing data: ${taskName(one)} on ${one.Node}: volume ${one.Volume} is on ${one.Nodes.join(", ")}`,
   )
 
+export const leftFolderLines = ({ LeftFolders = [] }: Plan): ReadonlyArray<string> =>
+  LeftFolders.map(
+    (one) => `not copied: ${taskName(one)} on ${one.Node}: folder ${one.Folder} stays on ${one.Nodes.join(", ")}`,
+  )
+
 export function planLines(plan: Plan): ReadonlyArray<string> {
   const { Steps, Unplaced, Services, Moves = [], Duration_ms } = plan
   const lines = Services.map(({ Name, Change }) => `service ${Name}: ${Change}`)
@@ -31,7 +36,7 @@ export function planLines(plan: Plan): ReadonlyArray<string> {
     )
   }
   for (const one of Unplaced) lines.push(`does not fit: ${taskName(one)}: ${one.Reason}`)
-  lines.push(...leftBehindLines(plan))
+  lines.push(...leftBehindLines(plan), ...leftFolderLines(plan))
   const starts = Steps.filter(({ Action }) => Action === "start").length
   lines.push(
     Steps.length === 0 && Unplaced.length === 0

@@ -1,11 +1,10 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { modeOf } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { shownLine } from "../../core/shown-text.ts"
+import { unlabelledClaims } from "../../scheduler/data/moves.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
-import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { Cli } from "../cli.ts"
 import { volumesIfKnown } from "../volume/cluster.ts"
 import { listed } from "../watch/words.ts"
@@ -19,14 +18,8 @@ export async function volumesAtRisk(
   created: ReadonlyArray<ServiceSpec>,
   all: ReadonlyArray<ServiceSpec>,
 ): Promise<string> {
-  // One service's label counts for all that share the volume.
-  const labelled = new Set(
-    all.flatMap((spec) => claimsOfSpec(spec)).flatMap(({ name, label }) => (label ? [name] : [])),
-  )
-  const candidates = created.filter((spec) => modeOf(spec) === "replicated")
-  const written = (spec: ServiceSpec) =>
-    claimsOfSpec(spec).filter(({ name, mount }) => !labelled.has(name) && !mount.ReadOnly)
-  if (candidates.every((spec) => written(spec).length === 0)) return ""
+  const candidates = created.filter((spec) => unlabelledClaims(spec, all).length > 0)
+  if (candidates.length === 0) return ""
   try {
     const known = await volumesIfKnown(cli)
     if (known?.Default !== "per-node") return ""
@@ -34,7 +27,8 @@ export async function volumesAtRisk(
     const isSafe = (name: string) => known.Volumes.some(({ Name, Policy }) => Name === name && Policy !== "per-node")
     const names = candidates
       .filter(({ TaskTemplate }) => nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), node)).length > 1)
-      .flatMap((spec) => written(spec).flatMap(({ name, mount }) => (isSafe(name) ? [] : [mount.Source ?? name])))
+      .flatMap((spec) => unlabelledClaims(spec, all))
+      .flatMap(({ name, mount }) => (isSafe(name) ? [] : [mount.Source ?? name]))
     if (names.length === 0) return ""
     const unique = [...new Set(names)]
     const risk = `A task that moves to another node starts with ${unique.length === 1 ? "an empty volume" : "empty volumes"} ${listed(unique)}`

@@ -12,7 +12,8 @@ export const textOfLine = (line: DryRunLine): string => (isWarning(line) ? `Warn
 const listed_max = 200
 
 /** What a change would do, for a confirmation: first the totals and the warnings, then each step. */
-export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Plan): ReadonlyArray<DryRunLine> {
+export function planLines(plan: Plan): ReadonlyArray<DryRunLine> {
+  const { Steps, Unplaced, LeftBehind = [], LeftFolders = [], Duration_ms } = plan
   const starts = Steps.filter(({ Action }) => Action === "start").length
   const totals =
     Steps.length === 0
@@ -25,6 +26,9 @@ export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Pla
     ...limited(Unplaced, (task) => ({ warning: `${taskName(task)} would not run: ${task.Reason}` })),
     ...limited(LeftBehind, (task) => ({
       warning: `${taskName(task)} would start on ${task.Node} without its data: volume ${task.Volume} is on ${task.Nodes.join(", ")}`,
+    })),
+    ...limited(LeftFolders, (task) => ({
+      warning: `${taskName(task)} would start on ${task.Node}, and its folder ${task.Folder} stays on ${task.Nodes.join(", ")}`,
     })),
     ...limited(Steps, (step) => {
       const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)

@@ -9,6 +9,7 @@ import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { usesHostNetwork } from "../../core/model/together.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { needsOneWriter } from "../../scheduler/data/holdings.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { PresentService } from "./present.ts"
@@ -16,8 +17,8 @@ import type { PresentService } from "./present.ts"
 /** Labels each named volume `follow`, in the services that write to it. */
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
   const claims = specs.flatMap((spec) => claimsOfSpec(spec).map((claim) => ({ ...claim, spec })))
-  const isOwner = ({ spec, mount }: (typeof claims)[number]): boolean =>
-    modeOf(spec) === "replicated" && !mount.ReadOnly && !isCheck(spec)
+  const isOwner = ({ spec, isWritable }: (typeof claims)[number]): boolean =>
+    modeOf(spec) === "replicated" && isWritable && !isCheck(spec)
   const following = claims.filter((claim) => {
     const users = claims.filter(({ name }) => name === claim.name)
     const isDecided = claim.label !== undefined || users.some(({ label }) => label === "stay" || label === "follow")
@@ -45,7 +46,7 @@ export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>)
 /** Why two tasks of one slot should not run at once; undefined if they can. */
 export function whyStopFirst(spec: ServiceSpec, imageHasCheck = false): string | undefined {
   const { TaskTemplate, EndpointSpec } = spec
-  if (mountsOf(spec).some(({ Source, ReadOnly }) => Source && !ReadOnly)) return "writable volume"
+  if (mountsOf(spec).some(needsOneWriter)) return "writable volume"
   if (usesHostNetwork(spec) || EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"))
     return "host port"
   // The replacement might find no node.

@@ -30,9 +30,9 @@ export function withHostFolders(
   const isPlaced =
     modeOf(spec).startsWith("global") || constraints.some((text) => /^\s*node\.(hostname|id)\s*==/.test(text))
 
-  for (const { mount, kind, policy } of usesOf(spec)) {
-    const { Type, Source = "", Target = "", ReadOnly } = mount
-    const users = binds.filter(({ source, isOfProject }) => Type === "bind" && source === Source && !isOfProject)
+  for (const { mount, kind, hostPath, isWritable, policy } of usesOf(spec)) {
+    const { Source = "", Target = "" } = mount
+    const users = binds.filter(({ source, isOfProject }) => source === hostPath && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
     // A folder in the place of a missing system path would break the host.
     if (!mayCreate || kind === "system" || present.some((service) => needsExisting(service, Source))) continue
@@ -44,7 +44,7 @@ export function withHostFolders(
       Type: "volume",
       Source: anchorOf(namespace, Source),
       Target: target,
-      ...(ReadOnly && { ReadOnly }),
+      ...(!isWritable && { ReadOnly: true }),
     })
     labels[`${volumeLabel}.${target}`] = "stay"
   }

@@ -3,18 +3,19 @@ import * as Result from "effect/Result"
 import { readAs } from "../../core/go/json/types.ts"
 import { contains, parseCidr } from "../../core/ip.ts"
 import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
-import { mountsOf } from "../../core/model/mounts.ts"
+import { isClusterVolume, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
+import { isNamedData } from "../../scheduler/data/holdings.ts"
 import type { ContainerSummary, Service } from "../types.ts"
 import { hostnameOf, type Inventory, isRunning, type ListedNetwork } from "./inventory.ts"
 import { noReaderHost, readerHost } from "./objects.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
 import { describePlugin, missingPlugins } from "./plugins.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
-import { eligibleNodes, helperPrefix, isData, isEngineSocket, isHostPort, isStopped, portsOf } from "./specs.ts"
+import { eligibleNodes, helperPrefix, isEngineSocket, isHostPort, isStopped, portsOf } from "./specs.ts"
 import { type HostSurvey, serviceIdLabel } from "./survey.ts"
 
 export interface CheckInput {
@@ -146,8 +147,9 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     (task) => task.ServiceID === ID && isOnNode(task.Status.State) && !isToRun(task.DesiredState),
   )
   if (ending) yield `its former task ${ending.ID} has not ended`
-  for (const { Type, Source = "" } of mountsOf(Spec)) {
-    if (Type === "cluster") yield `Drydock has no cluster volumes (${Source})`
+  for (const mount of mountsOf(Spec)) {
+    const { Source = "" } = mount
+    if (isClusterVolume(mount)) yield `Drydock has no cluster volumes (${Source})`
     if (/\.(Node|Service|Task)\.ID|\.Task\.Name/.test(Source))
       yield `${Source} would be a different volume, because IDs change`
   }
@@ -156,7 +158,7 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
   const [data] = [
     ...localSources(service),
     ...mountsOf(Spec)
-      .filter(isData)
+      .filter(isNamedData)
       .map(({ Source }) => Source),
   ]
   if (data !== undefined && highest > slots.length && usesSlot(service, input.inventory))
@@ -166,8 +168,8 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
   const paths = new Set(mounts.filter(({ Name = "" }) => isAnonymous(Name)).map(({ Destination }) => Destination))
   // The spec tells of some also where the host is not reached.
-  for (const { Type, Source, Target = "" } of move.hosts.length > 0 ? mountsOf(Spec) : [])
-    if (Type === "volume" && !Source) paths.add(Target)
+  for (const { isVolume, mount } of move.hosts.length > 0 ? usesOf(Spec) : [])
+    if (isVolume && !mount.Source) paths.add(mount.Target ?? "")
   if (paths.size > 0 && !input.discardAnonymousVolumes)
     yield `Swarm deletes the anonymous volume at ${[...paths].join(", ")} with the task, even if you go back. If nothing there matters: --discard-anonymous-volumes`
 }

@@ -7,6 +7,7 @@ import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-config
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shippedImagesOf } from "../../core/model/shipped-image.ts"
 import { reporting } from "../../core/unexpected.ts"
+import { isNamedData, isRemote, needsOneWriter } from "../../scheduler/data/holdings.ts"
 import * as api from "../api/index.ts"
 import type { MigrationContext } from "./context.ts"
 import { readInventory, readObjects } from "./inventory.ts"
@@ -15,7 +16,7 @@ import { checkRunning } from "./outcome.ts"
 import { mayBePeriodic } from "./periodic.ts"
 import type { Proposal, SwarmMigration } from "./plan.ts"
 import { describePlugin, missingPlugins, requiredPlugins } from "./plugins.ts"
-import { eligibleNodes, isData, isOnFileServer, nodeIdInConstraint, parked, parking, translate } from "./specs.ts"
+import { eligibleNodes, nodeIdInConstraint, parked, parking, translate } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
 /** What `drydock snapshot` has written of a swarm's objects. Networks are named, not identified. */
@@ -71,7 +72,7 @@ export async function planSnapshot(
   // Only a daemon knows this route.
   const report = await api.inspectHost(target).catch(reporting("cannot inspect the host", 404, 501))
   const shared = (spec: ServiceSpec): Mount | undefined =>
-    mountsOf(spec).find((mount) => isData(mount) && !mount.ReadOnly && (report?.swarmNodeId || mayBeRemote(mount)))
+    mountsOf(spec).find((mount) => needsOneWriter(mount) && (report?.swarmNodeId || isRemote(mount)))
   const isHeld = (spec: ServiceSpec): boolean => isJobMode(modeOf(spec)) || shared(spec) !== undefined
   const warnings = snapshot.services.flatMap((spec) => {
     if (!missing.services.includes(spec)) return [`${spec.Name} already exists, and is not changed`]
@@ -82,7 +83,7 @@ export async function planSnapshot(
         `${spec.Name} is kept from running, since the old swarm may write to the same ${mount.Source}. Stop it there, then: docker service update --constraint-rm ${parking} ${spec.Name}`,
       ]
     return mountsOf(spec)
-      .filter(isData)
+      .filter(isNamedData)
       .map(
         ({ Source }) =>
           `${spec.Name}: the data in ${Source} is not copied. If both swarms see the same files, stop it in the old one first`,
@@ -131,9 +132,6 @@ function findBlocked(
   }
   return blocked
 }
-
-const mayBeRemote = (mount: Mount): boolean =>
-  isOnFileServer(mount) || (mount.VolumeOptions?.DriverConfig?.Name || "local") !== "local"
 
 async function deploy(
   context: MigrationContext,

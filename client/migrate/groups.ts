@@ -1,13 +1,14 @@
 import { namespaceLabel } from "../../compose/index.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
+import { isNamedData, needsOneWriter } from "../../scheduler/data/holdings.ts"
 import type { Service } from "../types.ts"
 import { canGetHomes } from "./homes.ts"
 import { hostnameOf, type Inventory, isRunning, networksOf } from "./inventory.ts"
 import { isPeriodic } from "./periodic.ts"
 import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
-import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, portsOf, writesData } from "./specs.ts"
+import { digestOf, eligibleNodes, isEngineSocket, isHostPort, portsOf, writesData } from "./specs.ts"
 
 /** What the user knows of services, and their specs do not tell. */
 export interface ServiceChoices {
@@ -45,7 +46,7 @@ const tiesOf = (service: Service, { networks }: Inventory): ReadonlyArray<string
   `stack ${stackOf(service)}`,
   ...networksOf(service).filter((id) => networks.some(({ Id }) => Id === id)),
   ...mountsOf(service.Spec)
-    .filter(isData)
+    .filter(isNamedData)
     .map(({ Source }) => `mount ${Source}`),
 ]
 
@@ -144,6 +145,6 @@ function whyStopFirst(
     return "each slot must keep its host port"
   if (startFirst.includes(Spec.Name)) return ""
   if (Spec.TaskTemplate.Resources?.Reservations?.GenericResources?.length) return "it reserves devices"
-  const written = mountsOf(Spec).find((mount) => isData(mount) && !mount.ReadOnly)
+  const written = mountsOf(Spec).find(needsOneWriter)
   return written ? `it writes to ${written.Source}` : ""
 }

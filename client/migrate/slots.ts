@@ -1,8 +1,9 @@
 import { mountsOf } from "../../core/model/mounts.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
+import { isNamedData } from "../../scheduler/data/holdings.ts"
 import type { Service, Task } from "../types.ts"
 import { hostnameOf, type Inventory } from "./inventory.ts"
-import { eligibleNodes, isData, isOnFileServer } from "./specs.ts"
+import { eligibleNodes, isOnFileServer } from "./specs.ts"
 
 /** A task's name contains its slot. */
 const slotTemplate = /\.Task\.(Slot|Name)/
@@ -24,7 +25,7 @@ export function usesSlot({ Spec }: Service, { configs, secrets }: Inventory): bo
 /** The volumes and paths whose contents differ from host to host. A read-only path counts if its name depends on the slot. */
 export const localSources = ({ Spec }: Service): ReadonlyArray<string> =>
   mountsOf(Spec)
-    .filter((mount) => (isData(mount) || slotTemplate.test(mount.Source ?? "")) && !isOnFileServer(mount))
+    .filter((mount) => (isNamedData(mount) || slotTemplate.test(mount.Source ?? "")) && !isOnFileServer(mount))
     .map(({ Source = "" }) => Source)
 
 /** The tasks that hold the slots of a service, in the order of the slots: they run, start, or wait for a restart. */

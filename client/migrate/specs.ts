@@ -3,11 +3,12 @@ import { namespaceLabel } from "../../compose/index.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import { movedLabel, slotLabelPrefix } from "../../core/model/migration-labels.ts"
-import { mountsOf } from "../../core/model/mounts.ts"
+import { mountsOf, outlineOf } from "../../core/model/mounts.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { vxlanIds } from "../../scheduler/allocator/networks.ts"
+import { needsOneWriter } from "../../scheduler/data/holdings.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import { CliError } from "../errors.ts"
 import type { Node, Service } from "../types.ts"
@@ -109,15 +110,7 @@ export function unpaused(spec: NodeSpec): NodeSpec {
 
 export const isEngineSocket = ({ Source = "" }: Pick<Mount, "Source">): boolean => Source.endsWith("/docker.sock")
 
-/** A named volume, or a path of the host that the container may write to. */
-export function isData(mount: Mount): boolean {
-  const { Type = "bind", Source, ReadOnly } = mount
-  if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
-  return Type === "volume" || (Type === "bind" && !ReadOnly)
-}
-
-export const writesData = (spec: ServiceSpec): boolean =>
-  mountsOf(spec).some((mount) => isData(mount) && !mount.ReadOnly)
+export const writesData = (spec: ServiceSpec): boolean => mountsOf(spec).some(needsOneWriter)
 
 export const markedAsMoved = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
@@ -144,7 +137,7 @@ export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyAr
 export function digestOf(given: ServiceSpec): string {
   const Spec = resumed(given)
   const parts = [
-    mountsOf(Spec).map(({ Type, Source, ReadOnly }) => `${Type} ${Source} ${ReadOnly === true}`),
+    mountsOf(Spec).map(outlineOf),
     (Spec.EndpointSpec?.Ports ?? []).map(
       (port) => `${port.PublishedPort} ${port.TargetPort} ${port.Protocol} ${port.PublishMode}`,
     ),

@@ -1,4 +1,4 @@
-// What a mount is. Every rule about a service's data starts here.
+// What a mount is. The rules in scheduler/data start here.
 
 import { cleanPath } from "../go/path.ts"
 import type { Mount } from "./container-spec.ts"
@@ -35,6 +35,10 @@ export interface MountUse {
   readonly target: string
   /** The name by which services share it: that of a volume, a shared path or a host's path. Templates are not expanded. */
   readonly volume: string | undefined
+  /** An engine lists it among its volumes. */
+  readonly isVolume: boolean
+  /** The node's path that it shows, if it names one itself. */
+  readonly hostPath: string | undefined
   readonly isWritable: boolean
   /** Its target is for dependencies, which must come from each new image, or for temporary files. */
   readonly isDisposable: boolean
@@ -47,21 +51,25 @@ export interface MountUse {
 export const anchorFolder = "/.drydock-host"
 
 const disposableTarget = /\/(node_modules|vendor|\.?venv)$|^(\/var)?\/(tmp|run)$/
-const pathWithoutData = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/
+const pathWithoutData =
+  /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone|machine-id)|usr\/share\/zoneinfo)(\/|$)|\.sock$/
 const systemFolder = /^\/$|^\/(lib\/modules|var\/lib\/docker(?!\/volumes\/.))(\/|$)/
 
 /** Classifies a mount. Without the spec of its service, it has no policy. */
 export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
   const target = cleanPath(mount.Target ?? "")
   const kind = kindOf(mount, target)
+  const hostPath = (mount.Type ?? "bind") === "bind" ? (mount.Source ?? "") : undefined
   return {
     mount,
     kind,
     target,
     volume: mount.Source || sharedPathOf(mount),
+    isVolume: mount.Type === "volume",
+    hostPath,
     isWritable: !mount.ReadOnly,
     isDisposable: disposableTarget.test(target),
-    isOnHostDisk: (mount.Type ?? "bind") === "bind" && !pathWithoutData.test(mount.Source ?? ""),
+    isOnHostDisk: hostPath !== undefined && !pathWithoutData.test(hostPath),
     policy: spec && policyOf(spec, kind, target),
   }
 }
@@ -70,6 +78,15 @@ export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
   TaskTemplate.ContainerSpec?.Mounts ?? []
 
 export const usesOf = (spec: ServiceSpec): ReadonlyArray<MountUse> => mountsOf(spec).map((mount) => useOf(mount, spec))
+
+/** The mounts of volumes that the spec names, whatever their driver. */
+export const namedVolumesOf = (spec: ServiceSpec): ReadonlyArray<Mount> =>
+  mountsOf(spec).filter(({ Type, Source }) => Type === "volume" && Source)
+
+export const isClusterVolume = ({ Type }: Mount): boolean => Type === "cluster"
+
+/** Changes with what is mounted and how, but not with the target. Migrations store it. */
+export const outlineOf = ({ Type, Source, ReadOnly }: Mount): string => `${Type} ${Source} ${ReadOnly === true}`
 
 /** Where the users of a host folder mount its anchor. */
 export const anchorTarget = (folder: string): string => `${anchorFolder}/${pathKey(folder)}`

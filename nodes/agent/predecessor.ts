@@ -1,4 +1,5 @@
 import type { Mount } from "../../core/model/container-spec.ts"
+import { writtenSources } from "../../scheduler/data/sharing.ts"
 
 /** A task's container, with its mounts. Those are unknown for one that was found after its task was removed. */
 export interface MountingTask {
@@ -9,9 +10,6 @@ export interface MountingTask {
 
 const slotName = ({ name }: MountingTask): string => name.slice(0, name.lastIndexOf("."))
 
-export const writtenSources = ({ mounts = [] }: MountingTask): ReadonlyArray<string> =>
-  mounts.flatMap(({ Source, ReadOnly }) => (Source && !ReadOnly ? [Source] : []))
-
 /**
  * Whether a task must wait for one that is being stopped, because it may replace that one as the writer of a volume.
  * Managers wait neither for a removed service, which may live on under another name, nor for a node that is down.
@@ -21,8 +19,10 @@ export function waitsForPredecessor(
   ending: MountingTask,
   isTracked: (volume: string) => boolean,
 ): boolean {
-  const written = writtenSources(task)
+  const written = writtenSources(task.mounts)
   if (written.length === 0) return false
   if (slotName(ending) === slotName(task)) return true
-  return written.filter(isTracked).some((name) => ending.mounts === undefined || writtenSources(ending).includes(name))
+  return written
+    .filter(isTracked)
+    .some((name) => ending.mounts === undefined || writtenSources(ending.mounts).includes(name))
 }

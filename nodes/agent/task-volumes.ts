@@ -1,10 +1,12 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { checkoutOwnerLabel, dataFolderLabel, sharedPathOf, type TaskVolume } from "../../core/model/kept-volumes.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { namespaceLabel } from "../../core/model/stack.ts"
+import { writtenSources } from "../../scheduler/data/sharing.ts"
 import type { KeptVolumes } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
-import { type MountingTask, waitsForPredecessor, writtenSources } from "./predecessor.ts"
+import { type MountingTask, waitsForPredecessor } from "./predecessor.ts"
 import type { VolumeController } from "./volumes/controller.ts"
 import type { PendingStart } from "./volumes/guard-job.ts"
 
@@ -25,7 +27,8 @@ export function keptVolumes({ task, volumes, serviceName, serviceLabels = {} }: 
 /** A spec's mounts, and those of the data that it does not name. */
 export function withUnnamed(mounts: ReadonlyArray<Mount>, volumes: ReadonlyArray<TaskVolume>): ReadonlyArray<Mount> {
   const data = volumes.filter(({ Path, Written }) => Path === undefined || Written !== undefined)
-  const isReader = (path: string): boolean => mounts.every((mount) => sharedPathOf(mount) !== path || mount.ReadOnly)
+  const isReader = (path: string): boolean =>
+    mounts.every((mount) => sharedPathOf(mount) !== path || !useOf(mount).isWritable)
   return [
     ...mounts,
     ...data.map(({ Name, Path }) => ({ Source: Name, ReadOnly: Path !== undefined && isReader(Path) })),
@@ -58,7 +61,7 @@ export class MountCheck {
     const isRetry = this.#start?.obstacle !== undefined
     if (isRetry) this.obstacle = this.#start?.obstacle
     if (isRetry || this.#start?.containerId !== containerId) {
-      const written = writtenSources(own)
+      const written = writtenSources(mounts)
       this.#start = { taskId: task.ID, containerId, name: own.name, service: serviceName, written, isRetry }
     }
 

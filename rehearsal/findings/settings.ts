@@ -2,6 +2,7 @@
 
 import { variablesOf } from "../../compose/index.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { missingClients, tagOf } from "../../sim/docker/images/look-up.ts"
 import { checkOf, commandOf, programsIn, settingsOf, variableOf } from "../stack/known-images.ts"
 import { nginxErrors } from "../stack/nginx.ts"
@@ -277,9 +278,7 @@ export const staleFiles = faultRule(
   function* ({ service: { known, container } }) {
     const code =
       /^\/(app|code|(usr\/)?src(\/app)?|var\/www(\/html)?|usr\/share\/nginx\/html|.*\/(dist|build|node_modules|vendor))\/?$/
-    const mount = container.Mounts?.find(
-      ({ Type, Source, Target = "" }) => Type === "volume" && Source && code.test(Target),
-    )
+    const mount = container.Mounts?.find((one) => useOf(one).isVolume && one.Source && code.test(one.Target ?? ""))
     if (mount && known.hasCheck === undefined)
       yield fault(
         "volumes",

@@ -3,6 +3,7 @@ import { containerBody } from "../../compose/engine/container-body.ts"
 import { replicasOf } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { objectAt } from "../../nodes/api/json.ts"
 import { readCreateBody } from "../../sim/docker/api/create-body.ts"
 import { hostConfigError } from "../../sim/docker/api/host-config-error.ts"
@@ -41,7 +42,10 @@ function engineErrors(project: Project, name: string, service: Service): Readonl
   const HostConfig = Object.fromEntries(Object.entries(body.HostConfig).filter(([key]) => !hostKeys.test(key)))
   const { ContainerSpec = {}, LogDriver } = readCreateBody(name, { ...body, HostConfig }, []).container.spec
   const Sysctls = Object.fromEntries(Object.keys(objectAt(HostConfig, "Sysctls")).map((key) => [key, ""]))
-  const mounts = ContainerSpec.Mounts?.filter(({ Type = "" }) => /^(bind|volume|tmpfs)$/.test(Type)) ?? []
+  const mounts = (ContainerSpec.Mounts ?? []).filter((mount) => {
+    const { kind, isVolume, hostPath } = useOf(mount)
+    return isVolume || kind === "tmpfs" || hostPath !== undefined
+  })
   return [
     hostConfigError(HostConfig, { cpus: 1, find: () => undefined }, body),
     // The host may have a plugin for another log driver, or another default.

@@ -1,5 +1,7 @@
 // The stack as it runs on a swarm now: the starting point of a rehearsed deployment.
+
 import { descope, imageLabel, namespaceLabel, type StackSpecs, scope } from "../../compose/index.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { hostsIn, ownServices, type Snapshot, type SwarmLists } from "./snapshot.ts"
 import { withoutSecrets } from "./without-secrets.ts"
@@ -58,7 +60,7 @@ function outline({ TaskTemplate, EndpointSpec }: ServiceSpec, renamed = (name = 
     [...Command, ...Args, container.User || "", container.Hostname || "", container.Dir || ""],
     Env.toSorted(),
     Object.keys(Labels ?? {}).sort(),
-    Mounts.map(({ Source, Target, ReadOnly }) => `${renamed(Source)} ${Target} ${ReadOnly === true}`).sort(),
+    Mounts.map((mount) => `${renamed(mount.Source)} ${mount.Target} ${useOf(mount).isWritable}`).sort(),
     [
       ...Secrets.map(({ SecretName }) => renamed(SecretName)),
       ...Configs.map(({ ConfigName }) => renamed(ConfigName)),

@@ -1,5 +1,6 @@
 import { hooksLabel, hooksOf } from "../../core/model/carried/hooks.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { filesImageOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
@@ -33,5 +34,7 @@ export function withoutShipments(spec: ServiceSpec): ServiceSpec {
 
 function withoutFiles(mount: Mount): Mount {
   const { VolumeOptions: _, ...plain } = mount
-  return filesImageOf(mount) === undefined ? mount : { ...plain, ReadOnly: Boolean(mount.Source && mount.ReadOnly) }
+  return filesImageOf(mount) === undefined
+    ? mount
+    : { ...plain, ReadOnly: Boolean(mount.Source) && !useOf(mount).isWritable }
 }

@@ -12,6 +12,7 @@ import { addressOfPort } from "../../compose/stack/ports.ts"
 import { withSlashes } from "../../core/client-path.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { useOf } from "../../core/model/mounts.ts"
 import { readdirSync } from "../../core/platform/files.ts"
 import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
@@ -189,7 +190,7 @@ function filesOf(
     return File ? [{ path: File.Name, key: "configs", text: Buffer.from(Data, "base64").toString() }] : []
   })
   const mounted = (container.Mounts ?? [])
-    .filter(({ Type, Source = "" }) => Type === "bind" && withSlashes(Source).startsWith(`${withSlashes(workingDir)}/`))
+    .filter((mount) => withSlashes(useOf(mount).hostPath ?? "").startsWith(`${withSlashes(workingDir)}/`))
     .flatMap(({ Source = "", Target = "" }) =>
       configPaths(Source, Target).flatMap((below): ReadonlyArray<ContainerFile> => {
         const bytes = Result.getOrUndefined(read(Source + below))

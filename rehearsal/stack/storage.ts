@@ -1,7 +1,8 @@
 import { descope, namespaceLabel } from "../../compose/index.ts"
 import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
-import { localVolumes } from "../../scheduler/explain/volumes.ts"
+import { useOf } from "../../core/model/mounts.ts"
+import { storeOf } from "../../scheduler/data/holdings.ts"
 import { knownOf, savesNothing, settingsOf } from "./known-images.ts"
 import { unsetFolder } from "./variables.ts"
 
@@ -38,18 +39,21 @@ const supplied = /\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb|\/(staticfil
 
 export const writableMounts = (spec: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
   (spec.Mounts ?? []).flatMap((mount) => {
-    const { Type, Source = "", Target = "", ReadOnly } = mount
-    if (ReadOnly || Type === "tmpfs" || Type === "npipe" || system.test(Source)) return []
+    const { Source = "", Target = "" } = mount
+    const use = useOf(mount)
+    const isBind = use.hostPath !== undefined
+    const isPipe = use.kind === "system" && !isBind
+    if (!use.isWritable || use.kind === "tmpfs" || isPipe || system.test(Source)) return []
     const kind = kindOf(mount)
     const isCache =
-      Type !== "bind" && /(^|[_-])cache([_-]|$)/.test(descope(namespace, Source)) && knownOf(spec).data === undefined
+      !isBind && /(^|[_-])cache([_-]|$)/.test(descope(namespace, Source)) && knownOf(spec).data === undefined
     const isData =
       kind !== "anonymous" &&
       !isCache &&
       !savesNothing(spec) &&
       !scratch.test(Target) &&
       !supplied.test(Target) &&
-      !(Type === "bind" && settings.test(Target))
+      !(isBind && settings.test(Target))
     return [
       {
         source: descope(namespace, Source),
@@ -69,7 +73,7 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
 /** The paths that it mounts and that not every host has by itself, also those behind a volume's name. */
 export const hostPathsOf = ({ Mounts = [] }: ContainerSpec): ReadonlyArray<string> => [
   ...new Set(
-    Mounts.filter((mount) => mount.Type !== "tmpfs" && kindOf(mount) === "folder")
+    Mounts.filter((mount) => useOf(mount).kind !== "tmpfs" && kindOf(mount) === "folder")
       .map(pathOf)
       .filter((path) => !system.test(path) && !isOnNetwork(path) && !ofEveryHost.test(path)),
   ),
@@ -87,17 +91,15 @@ export const isExpendable = ({ Mounts = [] }: ContainerSpec, volume: string): bo
 
 /** Read-only ones too. */
 export const localVolumesOf = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<string> =>
-  Mounts.flatMap((mount) =>
-    mount.Type === "volume" && kindOf(mount) === "local" ? descope(namespace, mount.Source ?? "") : [],
-  )
+  Mounts.flatMap((mount) => (kindOf(mount) === "local" ? descope(namespace, mount.Source ?? "") : []))
 
 function kindOf(mount: Mount): WritableMount["kind"] {
   const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
   if (!mount.Source || type === "tmpfs") return "anonymous"
-  if (mount.Type === "bind" || /\br?bind\b/.test(o)) return "folder"
+  if (useOf(mount).hostPath !== undefined || /\br?bind\b/.test(o)) return "folder"
   // What an external volume is, only its name tells.
   if (mount.VolumeOptions?.Labels?.[namespaceLabel] === undefined && network.test(mount.Source)) return "shared"
-  return localVolumes({ ContainerSpec: { Mounts: [mount] } }).length > 0 && !o.includes("addr=") ? "local" : "shared"
+  return storeOf(useOf(mount)) === "volume" && !o.includes("addr=") ? "local" : "shared"
 }
 
 const uploads =
@@ -174,7 +176,10 @@ const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`$
 export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
   const { needsExactMount, hasFixedData } = knownOf(spec)
   const [first] = folders
-  if (first === undefined || spec.Mounts?.some(({ Type, Target = "" }) => Type === "tmpfs" && folders.includes(Target)))
+  if (
+    first === undefined ||
+    spec.Mounts?.some((mount) => useOf(mount).kind === "tmpfs" && folders.includes(mount.Target ?? ""))
+  )
     return undefined
   const mounts = writableMounts(spec, "").map((mount) => ({ ...mount, target: mount.target.replace(/\/$/, "") }))
   // The image's own volume hides a mount above it.

@@ -25,11 +25,15 @@ export interface DataFacts {
 }
 
 export function* dataFactsOf(reader: Reader, stack: string): Work<DataFacts> {
-  const records = new Set<VolumeRecord | undefined>()
   // An automatic rollback compares its target with the release before the failed one.
   const releases = reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
   const released = releases.at(-2)?.Services ?? []
   const specs = [...reader.find("services", "stack", stack).map(({ Spec }) => Spec), ...released]
+  return yield* factsAbout(reader, specs, stack)
+}
+
+export function* factsAbout(reader: Reader, specs: ReadonlyArray<ServiceSpec>, stack?: string): Work<DataFacts> {
+  const records = new Set<VolumeRecord | undefined>()
   yield* each(specs, (spec) => {
     for (const record of reader.find("volumes", "service", spec.Name)) records.add(record)
     for (const record of reader.find("volumes", "origin", spec.Name)) records.add(record)
@@ -40,7 +44,7 @@ export function* dataFactsOf(reader: Reader, stack: string): Work<DataFacts> {
   yield* each([...records], (record) => record && volumes.push(showVolume(reader, record)))
   return {
     volumes,
-    unrecorded: unrecordedVolumes(reader, stack),
+    unrecorded: stack === undefined ? [] : unrecordedVolumes(reader, stack),
     nodes: volumes.length > 0 ? yield* collect(reader.all("nodes")) : [],
   }
 }

@@ -1,22 +1,30 @@
+// Who may share a volume. The planner knows what a deploy's file has, and so can refuse more than a home, which has
+// only the services. The label drydock.share satisfies both.
+
 import { fromRfc3339, seconds } from "../../core/instant.ts"
-import { modeOf } from "../../core/model/defaults.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Mount } from "../../core/model/container-spec.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
+import { hasThirdFormat } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { isSpread, type LiveUser, liveUsers } from "../volumes/binding.ts"
-import { repository } from "./second-writers.ts"
+import { acceptsNode, isBoundTask, isSpread, type LiveUser, liveUsers } from "../volumes/binding.ts"
+import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
+import { hasAnonymousData, keepsVolumes } from "../volumes/kept/mounts.ts"
+import { isOwnData } from "./holdings.ts"
 
 /** `docker stack deploy` does not say what its file has, but creates its services within this time. */
 const oneDeploy_ms = seconds(30)
 
 /** Who may write to a protected volume together. Its home enforces this before each start. */
 export function sharingOf(reader: Reader, record: VolumeRecord): Sharing {
-  const writers = liveUsers(reader, record).filter(({ claim }) => !claim.mount.ReadOnly)
+  const writers = liveUsers(reader, record).filter(({ claim }) => claim.isWritable)
   const open = writers.filter(({ service }) => sharesOnPurpose(service.Spec))
   const others = writers.filter((writer) => !open.includes(writer))
 
@@ -74,3 +82,66 @@ const areReleasedTogether = (reader: Reader, stack: string, names: ReadonlyArray
   reader
     .find("releases", "stack", stack)
     .some(({ Services }) => names.every((name) => Services.some(({ Name }) => Name === name)))
+
+/** A new service would write to a volume beside one that is not part of the same deploy. */
+export interface SecondWriter {
+  readonly services: readonly [added: string, earlier: string]
+  readonly volume: string
+  /** Both have the same image or mount point, so the new one is probably the old one under another name. */
+  readonly isRenamed: boolean
+  readonly message: string
+}
+
+const writtenClaims = (spec: ServiceSpec): ReadonlyArray<Claim> =>
+  modeOf(spec) === "replicated" && replicasOf(spec) > 0 ? claimsOfSpec(spec).filter(({ isWritable }) => isWritable) : []
+
+const repository = ({ TaskTemplate }: ServiceSpec): string | undefined =>
+  TaskTemplate.ContainerSpec?.Image?.replace(/(:[^/@]+)?(@.*)?$/, "")
+
+/** `wanted`: the services of a deploy. `present`: those that exist, and that it does not remove. */
+export function secondWriters(
+  wanted: ReadonlyArray<ServiceSpec>,
+  present: ReadonlyArray<ServiceSpec>,
+): ReadonlyArray<SecondWriter> {
+  const leftOver = present.filter((spec) => !sharesOnPurpose(spec) && !wanted.some(({ Name }) => Name === spec.Name))
+  const earlier = leftOver.flatMap((spec) => writtenClaims(spec).map((claim) => ({ spec, claim })))
+  return wanted.flatMap((spec) => {
+    if (sharesOnPurpose(spec)) return []
+    const before = present.filter(({ Name }) => Name === spec.Name).flatMap(writtenClaims)
+    const added = writtenClaims(spec).filter(({ name }) => !before.some((claim) => claim.name === name))
+    return added.flatMap(({ name, mount }) =>
+      earlier
+        .filter(({ claim }) => claim.name === name)
+        .map((other) => ({
+          services: [spec.Name, other.spec.Name] as const,
+          volume: name,
+          isRenamed: other.claim.mount.Target === mount.Target || repository(other.spec) === repository(spec),
+          message: `${spec.Name} and ${other.spec.Name} would both write to volume ${name}`,
+        })),
+    )
+  })
+}
+
+/** Whether the task's replacement must not start before it has stopped, because both would write to one folder. */
+export const mustStopFirst = (reader: Reader, service: Service, task: Task): boolean =>
+  isBoundTask(reader, task) ||
+  (hasAnonymousData(task) && keepsVolumes(reader, service)) ||
+  returningWriter(reader, service) !== undefined
+
+/**
+ * The volume to which the service's next task returns as its only writer. With a single eligible node, Swarm too starts
+ * the replacement on that folder, so `start-first` is taken at its word.
+ */
+export function returningWriter(reader: Reader, service: Service): Claim | undefined {
+  const claim = claimsOfService(reader, service, 1).find(
+    (own) => isOwnData(own) && !own.isShared && !reader.get("volumes", own.name)?.NotLocal,
+  )
+  if (claim === undefined || !hasThirdFormat(reader)) return undefined
+  let eligible = 0
+  for (const node of reader.all("nodes")) if (acceptsNode(service, node) && ++eligible > 1) return claim
+  return undefined
+}
+
+/** The volumes and paths of the node that these mounts can change, by their names. */
+export const writtenSources = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<string> =>
+  mounts.flatMap(({ Source, ReadOnly }) => (Source && !ReadOnly ? Source : []))

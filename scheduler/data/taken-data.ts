@@ -7,6 +7,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { claimsOfSpec } from "../volumes/claims.ts"
 import { type DataFinding, type Stake, type TakenData, takesData } from "./finding.ts"
+import { isOpenToAll } from "./holdings.ts"
 import type { DataFacts } from "./known-data.ts"
 
 type Specs = ReadonlyArray<ServiceSpec>
@@ -113,7 +114,8 @@ function placesOf(
   declared: ReadonlyArray<{ readonly Target: string }>,
   facts: DataFacts,
 ): ReadonlyMap<string, Place> {
-  const uses = [...declared.map(({ Target }) => useOf(imageVolume(Target), spec)), ...usesOf(spec)]
+  const own = usesOf(spec).filter((use) => !isOpenToAll(use))
+  const uses = [...declared.map(({ Target }) => useOf(imageVolume(Target), spec)), ...own]
   return new Map(uses.map((use) => [use.target, { ...use, ...dataAt(use, spec, facts) }]))
 }
 

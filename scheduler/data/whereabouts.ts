@@ -1,15 +1,16 @@
-import { usesOf } from "../../core/model/mounts.ts"
-import type { Service, ServiceSpec } from "../../core/model/service.ts"
+// On which nodes data is.
+
+import type { Work } from "../../core/files/work.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
-
-/* What a command must know so that it takes no data from a service. */
-
-export const writesData = (spec: ServiceSpec): boolean =>
-  usesOf(spec).some(
-    ({ mount, isWritable, isDisposable, isOnHostDisk }) =>
-      isWritable && !isDisposable && (mount.Type === "volume" || isOnHostDisk),
-  )
+import { specOf } from "../../core/store/reader.ts"
+import { newestOf } from "../tasks.ts"
+import { bindingOf } from "../volumes/binding.ts"
+import { hasStarted } from "../volumes/starts.ts"
+import { volumesOfTask, writesData, writesToHost } from "./holdings.ts"
 
 export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
 
@@ -30,3 +31,45 @@ export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: numb
     .filter((task) => hadContainer(task) && task.Slot === (slot ?? task.Slot))
   return new Set(tasks.flatMap(({ NodeID }) => NodeID ?? []))
 }
+
+/** The node on which the only replica of a service last ran, if it can write to a folder of its host. */
+export function nodeWithFolder(reader: Reader, task: Task): string | undefined {
+  if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
+  const spec = reader.get("services", task.ServiceID)?.Spec
+  if (spec === undefined || modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return undefined
+
+  // A node that has rejected the last task may lack the folder.
+  const earlier = reader.find("tasks", "service", task.ServiceID)
+  const last = newestOf(earlier.filter(({ Status }) => Status.ContainerStatus?.ContainerID || lacksPath(Status.Err)))
+  return last && !lacksPath(last.Status.Err) ? last.NodeID : undefined
+}
+
+const lacksPath = (error = ""): boolean => error.includes("invalid mount config")
+
+/** Nodes that have a volume, by volume name. */
+export type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
+
+/** Volumes that several replicas mount have no record, so the tasks that the cluster remembers count too. */
+export function* volumeNodes(reader: Reader): Work<VolumeNodes> {
+  const nodes = new Map<string, Set<string>>()
+  for (const task of reader.all("tasks")) {
+    yield
+    const { NodeID } = task
+    if (NodeID === undefined || !hasStarted(task) || !reader.get("nodes", NodeID)) continue
+    for (const volume of volumesOfTask(reader, task)) {
+      const known = nodes.get(volume) ?? new Set()
+      nodes.set(volume, known.add(NodeID))
+    }
+  }
+  for (const record of reader.all("volumes")) {
+    yield
+    const { ID, Home, Fixed } = record
+    if (Home === undefined || !reader.get("nodes", Home)) continue
+    const isBound = Fixed && bindingOf(reader, record).policy !== "per-node"
+    nodes.set(ID, new Set([Home, ...(isBound ? [] : (nodes.get(ID) ?? []))]))
+  }
+  return nodes
+}
+
+export const namesOf = (reader: Reader, nodes: Iterable<string>): ReadonlyArray<string> =>
+  [...nodes].map((id) => reader.get("nodes", id)?.Description.Hostname ?? id).sort()

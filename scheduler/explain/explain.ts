@@ -2,13 +2,14 @@ import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import { volumesOfTask } from "../data/holdings.ts"
+import { namesOf, volumeNodes } from "../data/whereabouts.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
 import { isBoundTask } from "../volumes/binding.ts"
 import { detailOf } from "./details.ts"
 import { nearestChange } from "./remedy.ts"
-import { namesOf, volumeNodes, volumesOfTask } from "./volumes.ts"
 
 /** Results of all filters for one node. */
 export interface NodeExplanation {

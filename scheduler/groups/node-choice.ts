@@ -4,8 +4,9 @@ import type { Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { isOwnData, writesToHost } from "../data/holdings.ts"
+import { nodeWithFolder } from "../data/whereabouts.ts"
 import { isLost } from "../orchestrator/nodes.ts"
-import { nodeWithFolder, writesToHost } from "../placement/host-folders.ts"
 import { penaltyOf } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
@@ -64,7 +65,7 @@ function homeOf(reader: Reader, task: Task): string | undefined {
 }
 
 function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> {
-  const writesToVolume = claimsOfTask(reader, task).some(({ mount, label }) => !mount.ReadOnly && label !== "per-node")
+  const writesToVolume = claimsOfTask(reader, task).some(isOwnData)
   if (mayBeAlive(task))
     return {
       data: writesToVolume || writesToHost(specOf(reader, task)) ? task.NodeID : undefined,

@@ -8,9 +8,9 @@ import { hasThirdFormat } from "../../core/store/cluster-format.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { isOwnData, writesToHost } from "../data/holdings.ts"
 import { isLost } from "../orchestrator/nodes.ts"
 import { isTaskDirty } from "../orchestrator/update/dirty.ts"
-import { writesToHost } from "../placement/host-folders.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { bindingOf, canRunOn } from "../volumes/binding.ts"
@@ -179,9 +179,7 @@ function placesOf(reader: Reader, service: Service, parts: ReadonlyArray<VolumeG
   if (own.length > 0)
     return own.map((part) => ({ service, nodeId: homeOfPart(part), isBound: true, isRooted: isHostWriter }))
 
-  const isRooted =
-    isHostWriter ||
-    claimsOfService(reader, service, 1).some(({ mount, label }) => !mount.ReadOnly && label !== "per-node")
+  const isRooted = isHostWriter || claimsOfService(reader, service, 1).some(isOwnData)
   // A task that is about to be replaced, or that is a job, finds its group when it next starts.
   return tasksOf(reader, { service })
     .filter((task) => isDesiredRunning(task) && mayBeAlive(task) && task.JobIteration === undefined)

@@ -1,4 +1,5 @@
 import { type Need, needsOf } from "../../core/model/carried/needs.ts"
+import { isClusterVolume, useOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -6,9 +7,9 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { hostPortsOf } from "../allocator/ports.ts"
+import { writesToHost } from "../data/holdings.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
 import { type Constraint, constraintsOf } from "./constraint.ts"
-import { writesToHost } from "./host-folders.ts"
 
 /** A required plugin. Type is Volume, Network or Log. */
 export interface Plugin {
@@ -77,7 +78,7 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     needs: needsOf(spec),
     hostPorts: hostPortsOf(endpoint),
     maxReplicas: placement?.MaxReplicas ?? 0,
-    volumes: mounts?.flatMap((mount) => (mount.Type === "cluster" ? (mount.Source ?? "") : [])) ?? none,
+    volumes: mounts?.flatMap((mount) => (isClusterVolume(mount) ? (mount.Source ?? "") : [])) ?? none,
     hasLocalVolumes: hasPlainVolume(spec) && policyOf(reader).knowsVolumes,
     writesToHost: writesToHost(spec),
     needsOverlay: (NetworksAttachments ?? none).some(({ NetworkID }) => {
@@ -95,9 +96,9 @@ function pluginsOf(
   attachments: Task["NetworksAttachments"],
 ): ReadonlyArray<Plugin> {
   const plugins: Array<Plugin> = []
-  for (const { Type, VolumeOptions } of spec?.ContainerSpec?.Mounts ?? []) {
-    const Name = VolumeOptions?.DriverConfig?.Name
-    if (Type === "volume" && Name && Name !== "local") plugins.push({ Type: "Volume", Name })
+  for (const mount of spec?.ContainerSpec?.Mounts ?? []) {
+    const Name = mount.VolumeOptions?.DriverConfig?.Name
+    if (Name && Name !== "local" && useOf(mount).isVolume) plugins.push({ Type: "Volume", Name })
   }
   for (const { NetworkID } of attachments ?? []) {
     const Name = reader.get("networks", NetworkID)?.DriverState?.Name

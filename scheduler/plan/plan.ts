@@ -1,4 +1,4 @@
-import { collect, each, scan, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { describeHold } from "../../core/model/carried/dependencies.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
@@ -12,10 +12,10 @@ import { ClusterStore } from "../../core/store/store.ts"
 import { type TableName, tableNames } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../control-plane.ts"
+import { type DataBefore, dataBefore, leftBy } from "../data/moves.ts"
+import { namesOf } from "../data/whereabouts.ts"
 import { isRunSkipped } from "../dependencies/run-once.ts"
-import { namesOf, type VolumeNodes, volumeNodes, volumesOfTask } from "../explain/volumes.ts"
 import { mayBeAlive } from "../tasks.ts"
-import { boundVolumes } from "../volumes/binding.ts"
 import { answerOrders, committedMove, type PlannedMove } from "../volumes/planned.ts"
 import { Progress } from "./progress.ts"
 
@@ -40,6 +40,11 @@ export interface LeftBehind {
   readonly Nodes: ReadonlyArray<string>
 }
 
+/** The same for a folder of the node that it has written to. */
+export interface LeftFolder extends Omit<LeftBehind, "Volume"> {
+  readonly Folder: string
+}
+
 export interface Plan {
   /** In their order. */
   readonly Steps: ReadonlyArray<PlanStep>
@@ -47,6 +52,8 @@ export interface Plan {
   readonly Unplaced: ReadonlyArray<{ readonly Service: string; readonly Slot?: number; readonly Reason: string }>
   /** Tasks that would start with an empty volume, since what it holds is on other nodes. */
   readonly LeftBehind?: ReadonlyArray<LeftBehind>
+  /** Apart from `LeftBehind`, for which a script's drain is refused. Leaders before 0.8.0 do not say. */
+  readonly LeftFolders?: ReadonlyArray<LeftFolder>
   /** Volumes that would be copied to another node. That takes time which the plan does not count. */
   readonly Moves?: ReadonlyArray<PlannedMove>
   /** Services that the change makes or removes, or whose replicas or spec it changes. */
@@ -101,8 +108,6 @@ class Rehearsal {
   /** Volumes whose nodes may have something to report. */
   #dueVolumes = new Set<string>()
   #moves: Array<PlannedMove> = []
-  /** Which nodes had which volumes before the change. */
-  #volumes: VolumeNodes = new Map()
 
   constructor(store: ClusterStore, now: Instant, random: Random) {
     this.#store = store
@@ -143,7 +148,7 @@ class Rehearsal {
   *execute(change: Change): Work<Plan> {
     const before = new Map([...this.#store.all("services")].map((service) => [service.ID, service]))
     const waiting = new Set((yield* this.#tasksWhere(waits)).map(({ ID }) => ID))
-    this.#volumes = yield* volumeNodes(this.#store)
+    const data = yield* dataBefore(this.#store)
     this.#progress = new Progress()
     this.#steps = []
     this.#moves = []
@@ -151,13 +156,13 @@ class Rehearsal {
     this.#since = this.#now
     yield* this.#cycle(change)
     const settled = yield* this.#settle()
-    const leftBehind = yield* collect(this.#leftBehind(yield* this.#startedTasks()))
+    const left = yield* this.#leftBehind(data)
     // Tasks that waited before the change are not its doing.
     const unplaced = yield* this.#tasksWhere((task) => waits(task) && !waiting.has(task.ID))
     return {
       Steps: this.#steps,
       Unplaced: [...this.#unplaced(unplaced)],
-      ...(leftBehind.length > 0 && { LeftBehind: leftBehind }),
+      ...left,
       ...(this.#moves.length > 0 && { Moves: this.#moves }),
       Services: [...this.#changed(before)],
       ...(this.#waits.size > 0 && { Waits: [...this.#waits].map(([Service, For]) => ({ Service, For })) }),
@@ -252,19 +257,20 @@ class Rehearsal {
   }
 
   /** The tasks that end up running on another node than their data. */
-  *#leftBehind(started: ReadonlyArray<Task>): Iterable<LeftBehind> {
-    if (this.#volumes.size === 0) return
-    for (const task of started) {
+  *#leftBehind(before: DataBefore): Work<Pick<Plan, "LeftBehind" | "LeftFolders">> {
+    const LeftBehind: Array<LeftBehind> = []
+    const LeftFolders: Array<LeftFolder> = []
+    yield* each(yield* this.#startedTasks(), (task) => {
       const { NodeID = "", Slot } = task
-      const bound = boundVolumes(this.#store, task).map(({ ID }) => ID)
-      for (const Volume of volumesOfTask(this.#store, task)) {
-        const nodes = this.#volumes.get(Volume)
-        if (!nodes || nodes.has(NodeID) || bound.includes(Volume)) continue
-        const [Node = NodeID] = namesOf(this.#store, [NodeID])
-        const place = { Service: this.#nameOf(task), ...(Slot === undefined ? {} : { Slot }) }
-        yield { ...place, Node, Volume, Nodes: namesOf(this.#store, nodes) }
+      const [Node = NodeID] = namesOf(this.#store, [NodeID])
+      const place = { Service: this.#nameOf(task), ...(Slot === undefined ? {} : { Slot }), Node }
+      for (const { store, name, nodes } of leftBy(this.#store, task, before)) {
+        const Nodes = namesOf(this.#store, nodes)
+        if (store === "volume") LeftBehind.push({ ...place, Volume: name, Nodes })
+        else LeftFolders.push({ ...place, Folder: name, Nodes })
       }
-    }
+    })
+    return { ...(LeftBehind.length > 0 && { LeftBehind }), ...(LeftFolders.length > 0 && { LeftFolders }) }
   }
 
   *#changed(before: ReadonlyMap<string, Service>): Iterable<Plan["Services"][number]> {

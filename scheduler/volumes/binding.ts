@@ -70,11 +70,11 @@ export function liveUsers(reader: Reader, { ID, Users }: VolumeRecord): Readonly
 
 /** A volume may be mounted twice. The mount that writes counts. */
 const claimOn = (volume: string, claims: ReadonlyArray<Claim>): Claim | undefined =>
-  claims.find(({ name, mount }) => name === volume && !mount.ReadOnly) ?? claims.find(({ name }) => name === volume)
+  claims.find(({ name, isWritable }) => name === volume && isWritable) ?? claims.find(({ name }) => name === volume)
 
 /** A database that is scaled up must not get two writers on one folder, so only one of its slots runs. */
 function keepingSlot(reader: Reader, { OwnSlot }: VolumeUser, { ID, Spec }: Service, claim: Claim): number | undefined {
-  if (!claim.isShared || claim.mount.ReadOnly || modeOf(Spec) !== "replicated") return undefined
+  if (!claim.isShared || !claim.isWritable || modeOf(Spec) !== "replicated") return undefined
   if (OwnSlot === undefined) return protects(claim.label) ? 1 : undefined
   // A service that was created again may not have that slot.
   return reader.find("tasks", "slot", slotKey({ ServiceID: ID, Slot: OwnSlot })).length > 0 ? OwnSlot : 1
@@ -140,7 +140,7 @@ const strongest = (labels: ReadonlyArray<VolumePolicy | undefined>): VolumePolic
 const isJobOrReader = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
   Users.length > 1 &&
   !protects(user.Label) &&
-  (claim.mount.ReadOnly || modeOf(service.Spec) !== "replicated" || isCheck(service.Spec))
+  (!claim.isWritable || modeOf(service.Spec) !== "replicated" || isCheck(service.Spec))
 
 function isGuest(reader: Reader, record: VolumeRecord, candidate: LiveUser, bound: ReadonlyArray<LiveUser>): boolean {
   if (isSpread(candidate)) return true

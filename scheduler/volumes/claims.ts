@@ -17,6 +17,7 @@ export interface Claim {
   /** With templates expanded. */
   readonly name: string
   readonly mount: Mount
+  readonly isWritable: boolean
   /** Only if the name depends on the slot. */
   readonly slot: number | undefined
   /** The policy in the service's labels. */
@@ -85,8 +86,9 @@ export function mayHaveClaims(reader: Reader, task: Task): boolean {
 function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: number): ReadonlyArray<Claim> {
   if (!keepsVolumes(reader, service)) return none
   return keptMounts(reader, service, spec, slot).map(({ record, mount }) => {
-    const { kind, policy } = useOf(mount, service.Spec)
-    return { name: record.ID, mount, slot: kind === "path" ? undefined : slot, label: policy, isShared: false }
+    const { kind, isWritable, policy } = useOf(mount, service.Spec)
+    const ownSlot = kind === "path" ? undefined : slot
+    return { name: record.ID, mount, isWritable, slot: ownSlot, label: policy, isShared: false }
   })
 }
 
@@ -123,8 +125,8 @@ function claimsOf(owner: Owner, version: Version, slot: number): ReadonlyArray<C
     const isShared = mode === "replicated" ? kind === "fixed" && replicasOf(owner.Spec) > 1 : mode !== "replicated-job"
     // The engine refuses any other name, and says why.
     if (name === undefined || !/^[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}$/.test(name)) return none
-    const label = useOf(mount, owner.Spec).policy
-    return [{ name, mount, slot: kind === "per slot" ? slot : undefined, label, isShared }]
+    const { isWritable, policy: label } = useOf(mount, owner.Spec)
+    return [{ name, mount, isWritable, slot: kind === "per slot" ? slot : undefined, label, isShared }]
   })
 }
 

@@ -66,7 +66,7 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
 /** A label restarts no writer that has data of its own: it goes to the home when it is next replaced. */
 function mayStayAway(record: VolumeRecord, user: LiveUser, task: Task): boolean {
   const isOnOwnCopy = (copyOn(record, task.NodeID)?.Kind ?? "foreign") === "foreign" && record.Move?.To !== task.NodeID
-  const isWriter = !user.claim.mount.ReadOnly && modeOf(user.service.Spec) === "replicated"
+  const isWriter = user.claim.isWritable && modeOf(user.service.Spec) === "replicated"
   return isWriter && (isSpread(user) ? isOnOwnCopy : !user.user.AtHome && copyOn(record, task.NodeID)?.Kind !== "kept")
 }
 

@@ -98,7 +98,7 @@ function moveOrder(reader: Reader, record: VolumeRecord, move: VolumeMove, nodeI
   if (State !== "finishing") return order
   const tasks = reader
     .find("tasks", "node", From)
-    .filter((task) => claimsOfTask(reader, task).some((claim) => claim.name === name && !claim.mount.ReadOnly))
+    .filter((task) => claimsOfTask(reader, task).some((claim) => claim.name === name && claim.isWritable))
   return { ...order, last: { tasks: tasks.map(({ ID }) => ID), verify: move.Verify === true } }
 }
 

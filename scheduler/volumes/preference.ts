@@ -1,12 +1,10 @@
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { hasThirdFormat } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { acceptsNode, isBoundTask, liveUsers, recordsOf } from "./binding.ts"
-import { type Claim, claimsOfService, claimsOfTask } from "./claims.ts"
-import { hasAnonymousData, keepsVolumes } from "./kept/mounts.ts"
+import { liveUsers, recordsOf } from "./binding.ts"
+import { type Claim, claimsOfTask } from "./claims.ts"
 import { copyOn } from "./records.ts"
 import { followsOthers, lastNode, userOf } from "./starts.ts"
 
@@ -29,7 +27,7 @@ export function preferredNodes(
   const own: Array<PreferredNode> = []
   const ofOthers: Array<PreferredNode> = []
   const earlier: Array<PreferredNode> = []
-  const weight = ({ isShared, mount }: Claim): number => 2 * Number(isShared) + Number(mount.ReadOnly === true)
+  const weight = ({ isShared, isWritable }: Claim): number => 2 * Number(isShared) + Number(!isWritable)
   for (const claim of claimsOfTask(reader, task).toSorted((a, b) => weight(a) - weight(b))) {
     const { name, isShared } = claim
     const record = reader.get("volumes", name)
@@ -70,25 +68,4 @@ export function holdsData(reader: Reader, task: Task): boolean {
       ? OwnSlot === task.Slot
       : task.NodeID !== undefined && record.Home === task.NodeID
   })
-}
-
-/** Whether the task's replacement must not start before it has stopped, because both would write to one folder. */
-export const mustStopFirst = (reader: Reader, service: Service, task: Task): boolean =>
-  isBoundTask(reader, task) ||
-  (hasAnonymousData(task) && keepsVolumes(reader, service)) ||
-  returningWriter(reader, service) !== undefined
-
-/**
- * The volume to which the service's next task returns as its only writer. With a single eligible node, Swarm too starts
- * the replacement on that folder, so `start-first` is taken at its word.
- */
-export function returningWriter(reader: Reader, service: Service): Claim | undefined {
-  const claim = claimsOfService(reader, service, 1).find(
-    ({ name, isShared, mount, label }) =>
-      !isShared && !mount.ReadOnly && label !== "per-node" && !reader.get("volumes", name)?.NotLocal,
-  )
-  if (claim === undefined || !hasThirdFormat(reader)) return undefined
-  let eligible = 0
-  for (const node of reader.all("nodes")) if (acceptsNode(service, node) && ++eligible > 1) return claim
-  return undefined
 }

@@ -73,7 +73,7 @@ export const isSingle = ({ claim, service }: Pick<LiveUser, "claim" | "service">
 
 /** Whether it is a job or a reader, which needs the data of another service and has none of its own. */
 export const followsOthers = ({ Users }: VolumeRecord, one: Pick<LiveUser, "claim" | "service">): boolean =>
-  Users.length > 1 && !one.claim.isShared && (!isSingle(one) || one.claim.mount.ReadOnly === true)
+  Users.length > 1 && !one.claim.isShared && (!isSingle(one) || !one.claim.isWritable)
 
 /** The start of a task on an unprotected volume. `others`: the other single-replica services that mount it. */
 interface Start {
@@ -88,7 +88,7 @@ const runsOn = ({ tasks }: LiveUser, nodeId: string | undefined): boolean =>
 function takesHome({ record, others }: Start, own: LiveUser | undefined): boolean {
   if (record.Home === undefined) return true
   if (own && followsOthers(record, own)) return false
-  return !others.some((one) => !one.claim.mount.ReadOnly && runsOn(one, record.Home))
+  return !others.some((one) => one.claim.isWritable && runsOn(one, record.Home))
 }
 
 /** Whether the user is a reader that the writer leaves on an old copy. */
@@ -111,7 +111,7 @@ function nodeWithOtherData(reader: Reader, { record, nodeId, others }: Start, ow
   // A renamed service inherits the warning.
   if (Home === nodeId) return Users.find((user) => user.Node === nodeId && user.DataOn !== undefined)?.DataOn
   const earlier = Users.filter((user) => user.Node === Home)
-  const isReader = (user: VolumeUser) => others.some((one) => one.user === user && one.claim.mount.ReadOnly)
+  const isReader = (user: VolumeUser) => others.some((one) => one.user === user && !one.claim.isWritable)
   return isPinnedApart || (earlier.length > 0 && earlier.every(isReader)) ? undefined : Home
 }
 

@@ -99,6 +99,18 @@ describe("drydock node drain", () => {
     expect((await drain("worker1")).code).toBe(0)
   })
 
+  it("names a folder of the node that it leaves, and needs no force for it", async () => {
+    const Mounts = [
+      { Type: "bind", Source: "/srv/pg", Target: "/data", BindOptions: { CreateMountpoint: true } },
+    ] as const
+    const { drain } = await started({ db: { TaskTemplate: { ContainerSpec: { Image: "nginx", Mounts } } } })
+    const { code, text } = await drain("worker1")
+    expect([code, text.split("\n").at(-2)]).toEqual([
+      0,
+      "Warning: not copied: db.1 on manager1: folder /srv/pg stays on worker1",
+    ])
+  })
+
   it("fails when a task finds no node, also when it is run again", async () => {
     const { drain } = await started({ web: pinned, api: {} })
     for (const { code, text } of [await drain("worker1"), await drain("worker1")]) {

@@ -1,5 +1,6 @@
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { Incident } from "../../core/model/history.ts"
+import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import { isTerminal, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -13,6 +14,8 @@ export interface Behaviour {
   readonly reject?: string
   /** What the agent knows about that end or refusal. */
   readonly failure?: Incident
+  /** The unnamed volumes that the agent reports once the task has a container. */
+  readonly volumes?: (task: Task) => ReadonlyArray<TaskVolume>
 }
 
 /** What an agent will report of a task. */
@@ -79,7 +82,7 @@ export class ScriptedAgents {
     if (!task || task.Status.State !== step.from || this.#dead.has(task.NodeID ?? "")) return
     const stopping = stateRank(task.DesiredState) > stateRank("complete")
     if (stopping && step.to !== "shutdown" && !isTerminal(step.to)) return
-    const { exit, failure } = this.#behaviourOf(task)
+    const { exit, failure, volumes } = this.#behaviourOf(task)
     const hasEnded = isTerminal(step.to) && step.to !== "shutdown"
     const hasContainer = step.to === "ready" || task.Status.ContainerStatus !== undefined
     const ContainerStatus = { ContainerID: `of-${task.ID}`, ...(hasEnded && exit && { ExitCode: exit.code }) }
@@ -91,6 +94,7 @@ export class ScriptedAgents {
         Message: step.message,
         ...(step.err === undefined ? {} : { Err: step.err }),
         ...(hasContainer && { ContainerStatus }),
+        ...(hasContainer && volumes && { Volumes: task.Status.Volumes ?? volumes(task) }),
         ...(hasEnded && failure && { Failure: failure }),
       },
     })

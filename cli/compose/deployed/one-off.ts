@@ -7,7 +7,7 @@ import { createPathLabel } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
-import { writesToHost } from "../../../scheduler/placement/host-folders.ts"
+import { writesToHost } from "../../../scheduler/data/holdings.ts"
 import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 
 /** How the container of `compose run` differs from those of its service. */

@@ -5,6 +5,7 @@ import { at } from "../../../client/engine-client.ts"
 import { CliError, ResponseError } from "../../../client/errors.ts"
 import type { Node, Service } from "../../../client/types.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
+import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { NodeVolume } from "../../../nodes/protocol/node-volumes.ts"
 import type { Cli } from "../../cli.ts"
@@ -35,7 +36,7 @@ async function survey(cli: Cli): Promise<Survey> {
 }
 
 const volumeMounts = (services: ReadonlyArray<Service>): ReadonlyArray<Mount> =>
-  services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === "volume")
+  services.flatMap(({ Spec }) => namedVolumesOf(Spec))
 
 /** The stack's volumes that only `leaving` services use. `isWhole`: also those that no service uses any more. */
 export async function findVolumes(

@@ -7,17 +7,17 @@ import { minutes, nanosToMillis } from "../../../core/instant.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { shownLine } from "../../../core/shown-text.ts"
+import { mayBeLeft } from "../../../scheduler/data/moves.ts"
 import type { Plan } from "../../../scheduler/plan/plan.ts"
-import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 import { bool, duration } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
 import { confirmed } from "../../confirm.ts"
 import { recording } from "../../planning/recording.ts"
-import { leftBehindLines, planLines, renderPlan } from "../../planning/show.ts"
+import { leftBehindLines, leftFolderLines, planLines, renderPlan } from "../../planning/show.ts"
 import { counted } from "../../watch/words.ts"
 import { inSequence } from "../in-sequence.ts"
-import { idleVolumesOn, volumesLeftOn } from "../volumes-left.ts"
+import { dataLeftOn, idleVolumesOn } from "../volumes-left.ts"
 import { beforeDrain, followDrain } from "./follow.ts"
 import type { Progress } from "./progress.ts"
 
@@ -43,9 +43,12 @@ export const command = define({
     const plan = await inSequence(cli, node, planDrain)
     const idle = plan ? await idleVolumesOn(cli, node) : []
     if (flags["dry-run"] && plan) return cli.out(renderPlan(plan) + idle.map((line) => `${shownLine(line)}\n`).join(""))
-    const leftBehind = plan ? [...leftBehindLines(plan), ...idle] : await volumesLeftOn(cli, node.ID, nodeName(node))
+    // A folder may be one that all nodes share, so it is only named.
+    const { volumes: leftBehind, folders } = plan
+      ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
+      : await dataLeftOn(cli, node.ID, nodeName(node))
     const unplanned = ["This is Docker's swarm, which shows no plan and stops all of the node's tasks at once."]
-    print(cli, plan ? [...planLines(plan), ...idle] : [...unplanned, ...leftBehind])
+    print(cli, plan ? [...planLines(plan), ...idle] : [...unplanned, ...leftBehind, ...folders])
     if (flags["dry-run"]) return
 
     const isHarmful = leftBehind.length > 0 || (plan?.Unplaced.length ?? 0) > 0
@@ -62,7 +65,7 @@ export const command = define({
     const result = await followDrain(cli, node, drain, timeout_ms || Number.POSITIVE_INFINITY)
     if (result.outcome !== "drained") throw new CliError(failure(node, result).map(shownLine).join("\n"))
     print(cli, [await success(cli, node, drain.replicas)])
-    for (const line of leftBehind) cli.err(`Warning: ${shownLine(line)}\n`)
+    for (const line of [...leftBehind, ...folders]) cli.err(`Warning: ${shownLine(line)}\n`)
   },
 })
 
@@ -73,8 +76,7 @@ async function refuseLostData(cli: Cli, plan: Plan | undefined): Promise<void> {
   const advice = `Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
   for (const { Service, Slot, Volume } of plan.LeftBehind ?? []) {
     const { Spec } = await api.inspectService(cli.engine, Service)
-    const claim = claimsOfSpec(Spec, Slot).find(({ name }) => name === Volume)
-    if (claim?.label !== "per-node") throw new CliError(`${withoutData}\n${advice}`)
+    if (!mayBeLeft(Spec, Slot, Volume)) throw new CliError(`${withoutData}\n${advice}`)
   }
 }
 

@@ -1,4 +1,5 @@
 import { naturalCompare } from "../../../core/go/natural-order.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Model } from "./model.ts"
 import type { Resource } from "./resources.ts"
@@ -52,7 +53,7 @@ function volumeRows(
   )
   for (const { ID, Spec } of services.values()) {
     for (const mount of Spec.TaskTemplate.ContainerSpec?.Mounts ?? []) {
-      if (mount.Type !== "volume" || !mount.Source) continue
+      if (!useOf(mount).isVolume || !mount.Source) continue
       for (const { NodeID = "", Slot, Status } of tasksOfService.get(ID) ?? []) {
         const node = nodes.get(NodeID)?.Description.Hostname
         if (node === undefined || !(Status.State === "running" || Status.ContainerStatus?.ContainerID)) continue

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import type { InitStep } from "../../../core/model/carried/hooks.ts"
 import { initStepSpec } from "../../../core/model/carried/init-step.ts"
 import { loginFor } from "../../../core/model/logins.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import {
   type ContainerRequest,
   type EngineCommand,
@@ -126,7 +127,7 @@ function stepRequest(context: StepContext, step: InitStep, number: number): Resu
   const { ports: _, ...assignment } = context.assignment
   const { ContainerSpec, ...rest } = initStepSpec(assignment.spec, step)
   // The others, anonymous volumes too, come from the task's container.
-  const Mounts = (ContainerSpec?.Mounts ?? []).filter(({ Type }) => Type === "tmpfs")
+  const Mounts = (ContainerSpec?.Mounts ?? []).filter((mount) => useOf(mount).kind === "tmpfs")
   const spec = { ...rest, ContainerSpec: { ...ContainerSpec, Mounts } }
   return Result.map(containerRequest({ ...assignment, spec }, context.node), (request) => {
     const name = `${request.name}.pre_start.${number}`

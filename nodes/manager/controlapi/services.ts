@@ -12,6 +12,7 @@ import { noLogin } from "../../../core/registry-auth.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { portConflictAmong, portConflictMessage, publishesThroughIngress } from "../../../scheduler/allocator/ports.ts"
+import { volumeWarnings } from "../../../scheduler/data/warnings.ts"
 import { keepsRun } from "../../../scheduler/dependencies/run-once.ts"
 import {
   deleteRevisions,
@@ -42,7 +43,7 @@ import { normalizeSpec } from "./service-spec.ts"
 import { carriedLabelsError, jobLabelError } from "./validate-labels.ts"
 import { conversionError, modeChange, sctpError, serviceNameTaken, serviceSpecError } from "./validate-service.ts"
 import { missingReferences } from "./validate-task.ts"
-import { volumeLabelsError, volumeWarnings } from "./volume-checks.ts"
+import { volumeLabelsError } from "./volume-checks.ts"
 
 export function listServices(context: ControlContext, filters: Filters, status: boolean): Answer<Listing<ApiService>> {
   const error = unknownFilter(filters, ["name", "id", "label", "mode", "runtime"])

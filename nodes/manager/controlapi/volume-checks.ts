@@ -1,21 +1,11 @@
-// What the managers say about the volumes in a service's spec.
+// Checks the volume labels of a service's spec.
 
 import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
-import { modeOf } from "../../../core/model/defaults.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
-import { usesOf } from "../../../core/model/mounts.ts"
-import type { Service, ServiceSpec } from "../../../core/model/service.ts"
-import { asksForHomes, labelledPolicy, volumeLabel, volumeLabelError } from "../../../core/model/volume-labels.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { asksForHomes, volumeLabel, volumeLabelError } from "../../../core/model/volume-labels.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
-import { secondWriters } from "../../../scheduler/data/second-writers.ts"
-import { groupOf, keyTies, servicesOf } from "../../../scheduler/groups/graph.ts"
-import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { acceptsNode, bindingOf, isSpread, liveUsers, recordsOf } from "../../../scheduler/volumes/binding.ts"
-import { claimsOfService, claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
-import { returningWriter } from "../../../scheduler/volumes/preference.ts"
-import { hostOf } from "../../../scheduler/volumes/records.ts"
-import { replicaAdvice } from "../../../scheduler/volumes/waiting.ts"
 import { homesError, keepError } from "../cluster-format.ts"
 
 /** Refuses volume labels that are wrong, or that some node could not honour. Docker's swarm takes any label. */
@@ -31,94 +21,4 @@ export function volumeLabelsError(
   if (older) return older
   const unable = asksForHomes(spec, before) ? homesError(reader, "all nodes") : undefined
   return unable && apiError(unable.status, `label ${volumeLabel}: ${unable.message}`)
-}
-
-/** Says where volumes make a service run otherwise than its spec suggests. */
-export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<string> | null {
-  if (!policyOf(reader).knowsVolumes) return null
-  const homes = boundByHomes(reader, service)
-  const warnings = [
-    ...(homes.length > 0 ? homes : unboundMounts(service.Spec)),
-    ...changedOrder(reader, service),
-    ...twins(reader, service),
-    ...apartFromGroup(reader, service),
-  ]
-  return warnings.length === 0 ? null : warnings
-}
-
-function unboundMounts(spec: ServiceSpec): ReadonlyArray<string> {
-  if (!asksForHomes(spec) || hasKeepLabel(spec.Labels)) return []
-  const claims = claimsOfSpec(spec)
-  const volumes = usesOf(spec).filter(({ mount }) => mount.Type === "volume")
-  if (volumes.length === 0) return [`${volumeLabel} has no effect on ${spec.Name}: it mounts no volume`]
-  const reason = modeOf(spec).startsWith("global")
-    ? "the service is global"
-    : "only a named local volume without options has a home, and only if one replica or slot uses it"
-  return volumes
-    .filter(({ target }) => (labelledPolicy(spec.Labels, target) ?? "per-node") !== "per-node")
-    .filter(({ mount }) => !claims.some((claim) => claim.mount === mount))
-    .map(({ target }) => `${volumeLabel} has no effect on the volume at ${target} of ${spec.Name}: ${reason}`)
-}
-
-function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
-  const { Name } = service.Spec
-  return recordsOf(reader, claimsOfService(reader, service, 1)).flatMap((record) => {
-    // A new service becomes a user only with its first task.
-    const known = record.Users.find(({ Service }) => Service === Name)
-    const { policy, bound, owners } = bindingOf(
-      reader,
-      known ? record : { ...record, Users: [...record.Users, { Service: Name }] },
-    )
-    const own = bound.find((user) => user.service.ID === service.ID)
-    if (!record.Fixed || own === undefined) return []
-    const volume = `volume ${record.ID}`
-    const home = hostOf(reader, record.Home)
-    const optOut = `${volumeLabel}=per-node`
-    if (!owners.includes(own) && !acceptsNode(service, reader.get("nodes", record.Home ?? "")))
-      return [`${Name} waits for ${volume}: its constraints exclude ${home}, which has the data`]
-    if (isSpread(own))
-      return [`${Name} runs only on the node with ${volume}, now ${home}. For a volume on each node, set ${optOut}`]
-    if (own.claim.isShared)
-      return [`only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice}`]
-    const hasLostLabel = known?.Label !== undefined && own.claim.label === undefined
-    return hasLostLabel ? [`${volume} keeps the policy ${policy} without the label. To end it, set ${optOut}`] : []
-  })
-}
-
-function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
-  const { Name, UpdateConfig, RollbackConfig } = service.Spec
-  const startsFirst = UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first"
-  const claim = startsFirst ? returningWriter(reader, service) : undefined
-  if (!claim?.mount.Source) return []
-  const reason = `so that two tasks do not write to volume ${claim.name}`
-  return [`${Name} is updated stop-first, ${reason}. If they may, set ${volumeLabel}=per-node`]
-}
-
-/** `docker stack deploy` leaves a renamed service running. Two that run the same command are probably such a pair. */
-function twins(reader: Reader, { Spec }: Service): ReadonlyArray<string> {
-  const program = ({ TaskTemplate: { ContainerSpec } }: ServiceSpec) => [
-    ContainerSpec?.Image,
-    ContainerSpec?.Command,
-    ContainerSpec?.Args,
-  ]
-  const users = recordsOf(reader, claimsOfSpec(Spec)).flatMap((record) => liveUsers(reader, record))
-  const alike = [...new Set(users.map(({ service }) => service.Spec))].filter((other) =>
-    isEqualSpec(program(other), program(Spec)),
-  )
-  return secondWriters([Spec], alike).map(({ message }) => `${message}. If one replaces the other, remove the old one`)
-}
-
-/** A label moves no data, so a group stays split until the user moves a volume. */
-function apartFromGroup(reader: Reader, service: Service): ReadonlyArray<string> {
-  const volumesOf = (member: Service) =>
-    recordsOf(reader, claimsOfService(reader, member, 1)).filter(({ Fixed }) => Fixed)
-  const companions = servicesOf(groupOf(reader, { service }, keyTies))
-  const theirs = companions.length > 1 ? companions.flatMap(volumesOf) : []
-  const own = theirs.length > 0 ? volumesOf(service)[0]?.Home : undefined
-  const apart = theirs.find(({ Home = "" }) => (own ? Home !== own : !acceptsNode(service, reader.get("nodes", Home))))
-  if (apart === undefined) return []
-  const command = `drydock volume move ${apart.ID} ${own ? hostOf(reader, own) : "NODE"}`
-  return [
-    `${service.Spec.Name} cannot join its group on ${hostOf(reader, apart.Home)}. To unite them, run '${command}'`,
-  ]
 }

@@ -5,6 +5,7 @@ import { taggedImage } from "../../../core/image-name.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
+import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { imageLabel, stackNameOf } from "../../../core/model/stack.ts"
@@ -69,10 +70,8 @@ const changesRole = (present: ServiceSpec, wanted: ServiceSpec): boolean =>
 
 /** An engine reads the driver and options of a volume only when it creates it. */
 function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyArray<string> {
-  const volumesOf = ({ TaskTemplate }: ServiceSpec) =>
-    (TaskTemplate.ContainerSpec?.Mounts ?? []).filter(({ Type, Source }) => Type === "volume" && Source)
-  return volumesOf(wanted).flatMap(({ Source, VolumeOptions }) => {
-    const before = volumesOf(present).find((mount) => mount.Source === Source)
+  return namedVolumesOf(wanted).flatMap(({ Source, VolumeOptions }) => {
+    const before = namedVolumesOf(present).find((mount) => mount.Source === Source)
     if (!before || isEqualSpec(before.VolumeOptions?.DriverConfig, VolumeOptions?.DriverConfig)) return []
     return `volume ${Source} keeps its driver and options on nodes that have it. Under a new name it gets the new ones`
   })

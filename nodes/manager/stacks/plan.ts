@@ -3,9 +3,10 @@ import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
+import { shareLabel } from "../../../core/model/volume-labels.ts"
 import type { DataConflict } from "../../../scheduler/data/finding.ts"
 import { dataFindings } from "../../../scheduler/data/findings.ts"
-import { secondWriters } from "../../../scheduler/data/second-writers.ts"
+import { secondWriters } from "../../../scheduler/data/sharing.ts"
 import { creationOrder, hasPlainVolume } from "../../../scheduler/volumes/claims.ts"
 import { changesStack, type PlanOptions, type StackPlan, type WantedStack } from "../../protocol/release.ts"
 import { planFiles } from "./plan-files.ts"
@@ -58,8 +59,7 @@ function checkWriters(
 
   const renamed = writers.filter(({ isRenamed, services: [, earlier] }) => isRenamed && own.includes(earlier))
   if (renamed.length > 0) {
-    const advice =
-      "If you have renamed the service, remove the old one first, as --prune does. If both should run, keep both in the file"
+    const advice = `If you have renamed the service, remove the old one first, as --prune does. If both should run, keep both in the file, or give one the label ${shareLabel}=true`
     remarks.Refusals.push({
       Message: `${renamed.map(({ message }) => message).join("; ")}. Nothing was changed. ${advice}`,
     })

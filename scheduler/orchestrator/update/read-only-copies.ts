@@ -4,6 +4,7 @@ import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { writtenSources } from "../../data/sharing.ts"
 import { hasAnonymousData } from "../../volumes/kept/mounts.ts"
 
 /**
@@ -16,7 +17,7 @@ export function templateFor(reader: Reader, task: Task, template: TaskSpec): Tas
   // `compose restart` adds the first label too, but only a deploy adds both.
   const isUpgraded = hasKeepLabel(labels) && labels?.[earlyNamesLabel] !== undefined
   if (!Mounts.some(sharedPathOf) || isUpgraded) return template
-  if (!hasAnonymousData(task) && !Mounts.some(({ Source, ReadOnly }) => Source && !ReadOnly)) return template
+  if (!hasAnonymousData(task) && writtenSources(Mounts).length === 0) return template
   return { ...template, ContainerSpec: { ...template.ContainerSpec, Mounts: Mounts.map(asReadOnlyCopy) } }
 }
 

@@ -1,4 +1,5 @@
 import { fromRfc3339, type Instant, type Millis } from "../../../core/instant.ts"
+import { useOf } from "../../../core/model/mounts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import type { SimulatedContainer } from "../../docker/engine/container.ts"
@@ -13,7 +14,7 @@ const taskLabel = "com.docker.swarm.task.id"
 const serviceLabel = "com.docker.swarm.service.id"
 
 const isReader = ({ Request }: Pick<SimulatedContainer, "Request">): boolean =>
-  Request.spec.ContainerSpec?.Mounts?.some(({ ReadOnly }) => ReadOnly) ?? false
+  Request.spec.ContainerSpec?.Mounts?.some((mount) => !useOf(mount).isWritable) ?? false
 
 /**
  * Makes every running container write to its volumes, and checks the disks and the containers:

@@ -1,0 +1,59 @@
+// What a service of a project waits for if its node is lost.
+
+import { anchorTarget, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { descope, stackNameOf } from "../../core/model/stack.ts"
+import { connectedTo, tiesBetween } from "../../core/model/together.ts"
+import type { ShownVolume } from "../volumes/view.ts"
+
+/** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
+export function awaitedData(
+  spec: ServiceSpec,
+  declared: ReadonlyArray<string>,
+  stack: ReadonlyArray<ServiceSpec>,
+  volumes: ReadonlyArray<ShownVolume>,
+): ReadonlyArray<string> {
+  const own = usesOf(spec)
+  const ofImage = declared.map((path) => useOf(imageVolume(`/${path}`), spec))
+  const unmounted = ofImage.filter(({ target }) => !own.some((use) => use.target === target))
+
+  const nameIfAwaited = ({ kind, volume = "", target, isDisposable, isWritable }: MountUse): string | false => {
+    switch (kind) {
+      case "anonymous":
+        return !isDisposable && target
+      case "path": {
+        // At a volume of the image, it counts as written from the start.
+        const isWritten = volumes.some(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
+        return (isWritten || (isWritable && ofImage.some((use) => use.target === target))) && target
+      }
+      case "named": {
+        // One service's label counts for all that share the volume.
+        const policies = stack.flatMap(usesOf).flatMap((use) => (use.volume === volume && use.policy) || [])
+        const recorded = volumes.flatMap(({ Name, Policy }) => (Name === volume ? Policy : []))
+        return [...policies, ...recorded].some((policy) => policy !== "per-node") && volume
+      }
+      case "host":
+        return own.some((use) => use.target === anchorTarget(volume)) && volume
+      default:
+        return false
+    }
+  }
+  const bound = [...own, ...unmounted].filter(({ policy }) => policy !== "per-node")
+  return [...new Set(bound.flatMap((use) => nameIfAwaited(use) || []))]
+}
+
+/** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */
+export function neededBy(
+  spec: ServiceSpec,
+  stack: ReadonlyArray<ServiceSpec>,
+  dataOf: (spec: ServiceSpec) => ReadonlyArray<string>,
+): ReadonlyArray<string> {
+  const own = dataOf(spec)
+  if (own.length > 0) return own
+  const group = connectedTo(spec, (member) =>
+    stack.filter((other) => tiesBetween(member, other).some(({ isFirm }) => isFirm)),
+  )
+  return group
+    .filter((member) => dataOf(member).length > 0)
+    .map((member) => descope(stackNameOf(member) ?? "", member.Name))
+}

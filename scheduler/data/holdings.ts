@@ -1,0 +1,98 @@
+// What data a task has.
+
+import type { Mount } from "../../core/model/container-spec.ts"
+import { type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { type Claim, claimsOfTask } from "../volumes/claims.ts"
+
+/** Where the files behind a mount are. An "unnamed" volume is on its node too, but only that node knows its name. */
+export type Store = "volume" | "unnamed" | "folder" | "remote"
+
+/** Undefined if the mount holds no data. */
+export function storeOf({ mount, kind, isVolume, isDisposable, isOnHostDisk }: MountUse): Store | undefined {
+  switch (kind) {
+    case "named":
+    case "anchor":
+      return "volume"
+    case "anonymous":
+      return isDisposable ? undefined : "unnamed"
+    case "path":
+      return "unnamed"
+    case "driver":
+      if (!isVolume || isRemote(mount)) return "remote"
+      return mount.Source ? "volume" : "unnamed"
+    case "host":
+    case "system":
+      return isOnHostDisk ? "folder" : undefined
+    case "files":
+    case "tmpfs":
+      return undefined
+  }
+}
+
+/** A plugin may keep its volumes anywhere. */
+export function isRemote({ VolumeOptions }: Mount): boolean {
+  const { Name, Options } = VolumeOptions?.DriverConfig ?? {}
+  return (Name || "local") !== "local" || /^(nfs|cifs|smb|ceph|gluster)/.test(Options?.type ?? "")
+}
+
+const usesIn = (spec: TaskSpec | undefined): ReadonlyArray<MountUse> =>
+  spec?.ContainerSpec?.Mounts?.map((mount) => useOf(mount)) ?? []
+
+/** The named volumes of which each node has its own. Read-only ones count: a reader needs them too. */
+export const localVolumes = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
+  usesIn(spec).flatMap((use) => (storeOf(use) === "volume" && use.volume) || [])
+
+/** The same for a task, with the names of its slot. */
+export function volumesOfTask(reader: Reader, task: Task): ReadonlyArray<string> {
+  const claims = claimsOfTask(reader, task)
+  return localVolumes(specOf(reader, task)).map(
+    (source) => claims.find(({ mount }) => mount.Source === source)?.name ?? source,
+  )
+}
+
+/** The folders of its node that a task writes to, without system paths such as `/`. */
+export const writtenFolders = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
+  usesIn(spec).flatMap(({ kind, isWritable, volume }) => (kind === "host" && isWritable && volume) || [])
+
+export const writesToHost = (spec: TaskSpec | undefined): boolean =>
+  usesIn(spec).some((use) => use.isWritable && storeOf(use) === "folder")
+
+/** As far as the spec shows it. The volumes of its image are known only from its tasks. */
+export const writesData = (spec: ServiceSpec): boolean =>
+  usesOf(spec).some((use) => use.isWritable && !use.isDisposable && storeOf(use) !== undefined)
+
+/** Whether a task writes to the volume, and another node's copy will not do. */
+export const isOwnData = ({ isWritable, label }: Claim): boolean => isWritable && label !== "per-node"
+
+/** Whether its node has reported an anonymous volume or a written path. An empty volume counts: it may be written at any time. */
+export const hasUnnamedData = ({ Status }: Task): boolean =>
+  Status.Volumes?.some(({ Target, Written }) => Target !== undefined || Written !== undefined) ?? false
+
+/** The volumes and paths that a migration has to find again on each host. */
+export function isNamedData(mount: Mount): boolean {
+  const { isVolume } = useOf(mount)
+  return isVolume ? Boolean(mount.Source) : needsOneWriter(mount)
+}
+
+/** The system paths that any number of programs use at once. A serial port or a program's own folder in /run is none. */
+const openToAll = [
+  /\.sock(et)?$/,
+  /^\/(proc|sys|lib\/modules|usr\/share\/zoneinfo|var\/lib\/docker\/containers)(\/|$)/,
+  /^\/etc\/(localtime|timezone|machine-id)$/,
+  /^\/dev\/(null|zero|u?random|log|shm|fuse|kvm|net\/tun|dri(\/.*)?)\/?$/,
+  /^(\/var)?\/run(\/(dbus|udev|systemd|log|docker|containerd|podman)(\/.*)?)?\/?$/,
+]
+
+/** Whether it shows only what its node offers to every program. It makes no difference that it is writable. */
+export const isOpenToAll = ({ kind, volume = "" }: MountUse): boolean =>
+  kind === "system" && openToAll.some((path) => path.test(volume))
+
+/** Whether a task and its replacement would get in each other's way there. */
+export function needsOneWriter(mount: Mount): boolean {
+  const use = useOf(mount)
+  return use.isWritable && Boolean(mount.Source) && use.kind !== "tmpfs" && !isOpenToAll(use)
+}

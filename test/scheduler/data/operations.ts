@@ -1,0 +1,114 @@
+// Each operation runs the code that decides it, and says in a word what has come of it.
+
+import { complete, each } from "../../../core/files/work.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { Random } from "../../../core/random.ts"
+import { takesData } from "../../../scheduler/data/finding.ts"
+import { dataFactsOf } from "../../../scheduler/data/known-data.ts"
+import { mayBeLeft } from "../../../scheduler/data/moves.ts"
+import { lossWarnings, takenData } from "../../../scheduler/data/taken-data.ts"
+import { planOf } from "../../../scheduler/plan/plan.ts"
+import { rebalancing } from "../../../scheduler/rebalance.ts"
+import { commandsOf, problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
+import { declaringImage, type Site } from "./site.ts"
+
+const isDb = ({ Service }: { readonly Service: string }): boolean => Service === "shop_db"
+
+export const operations = {
+  /** `drydock deploy` of a file without the mount. Its client knows the images' volumes. */
+  deploy(site: Site) {
+    const { store } = site.opened()
+    const declared = (spec: ServiceSpec): boolean => spec.TaskTemplate.ContainerSpec?.Image === declaringImage
+    const facts = { ...complete(dataFactsOf(store, "shop")), declares: { before: declared, after: declared } }
+    const taken = takenData(site.wanted().Services, site.wanted({ mount: "dropped" }).Services, facts)
+    return taken.some(({ Stake }) => Stake === "data") ? "asks" : "goes on"
+  },
+
+  /** `stack deploy` of a file without the mount. */
+  stackDeploy(site: Site) {
+    const plan = site.opened().preview({ op: "stack.deploy", stack: site.wanted({ mount: "dropped" }) })
+    return lossWarnings(plan).length > 0 ? "warns" : "goes on"
+  },
+
+  /** A changed variable. The service has a health check. */
+  update(site: Site) {
+    const since = site.opened().elapsed
+    const { ID } = site.release({ version: 2 }).named("db")
+    const [started = Number.NaN] = site.times(ID, "running", since)
+    const [stopped = Number.NaN] = site.times(ID, "shutdown", since)
+    if (started < stopped) return "starts first"
+    return stopped < started ? "stops first" : "hangs"
+  },
+
+  /** `stack rollback` to a release without the mount. */
+  rollback(site: Site) {
+    const { Findings = [] } = site
+      .release({ mount: "dropped" })
+      .opened()
+      .preview({ op: "stack.rollback", name: "shop" })
+    return Findings.some(takesData) ? "asks" : "goes on"
+  },
+
+  /** The leader's own rollback, past a bad release that has added the mount. */
+  undo(site: Site) {
+    site.release({ mount: "dropped" }).release({ isBroken: true }).release({ isBroken: true, version: 2 }, true)
+    const undo = site.releases.find(({ Release }) => Release.Number === 3)?.Release.Outcome?.Undo
+    if (undo?.State === "committed") return "goes on"
+    return undo?.State === "refused" && undo.Reason.includes("change the volumes") ? "stops" : "fails"
+  },
+
+  /** `--prune` removes the service, and a later deploy adds it again. */
+  prune(site: Site) {
+    const [task] = site.opened().release({ lacksDb: true }).release().runningOf("db")
+    if (task === undefined) return "hangs"
+    return task.NodeID === "node1" ? "returns to it" : "starts anywhere"
+  },
+
+  /** "refuses" is about a script. */
+  drain(site: Site) {
+    const { store, now } = site.opened()
+    const plan = complete(
+      planOf(store, now, new Random("plan"), (tx) =>
+        each([site.get("node1")], (node) =>
+          tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } }),
+        ),
+      ),
+    )
+    const left = plan.LeftBehind?.find(isDb)
+    if (left) return mayBeLeft(site.named("db").Spec, 1, left.Volume) ? "names it" : "refuses"
+    if (plan.LeftFolders?.some(isDb)) return "names it"
+    if (!plan.Steps.some((step) => isDb(step) && step.Action === "start")) return "waits"
+    return plan.Moves ? "takes it along" : "moves"
+  },
+
+  rebalance(site: Site) {
+    const moves = complete(rebalancing(site.opened().store, site.now, 10))
+    return moves.some(({ serviceId }) => serviceId === site.named("db").ID) ? "moves" : "stays"
+  },
+
+  lostNode(site: Site) {
+    site.opened().down("node1")
+    return site.after(120).runningOf("db").length > 0 ? "fails over" : "waits"
+  },
+
+  /** The rollback that `why` offers after a release that has mounted it in the place of other data, and then crashes. */
+  repair(site: Site) {
+    site.release({ mount: "swapped" })
+    for (const [image, behaviour] of site.behaviours)
+      if (image.startsWith("db:")) site.behaviours.set(image, { ...behaviour, exit: { after: 1_000, code: 1 } })
+    const { TaskTemplate, Labels } = site.wanted({ version: 2 }).Services.find(({ Name }) => Name === "shop_db") ?? {}
+    site.edit("db", (spec) => ({
+      ...spec,
+      Labels: { ...Labels },
+      TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...TaskTemplate?.ContainerSpec } },
+      UpdateConfig: { Parallelism: 1, FailureAction: "pause", Order: "stop-first" },
+    }))
+    const problems = problemsOf(site.after(20))
+    if (commandsOf(problems).some((command) => command.includes("rollback"))) return "offered"
+    return problems.some(({ Advice }) => Advice?.includes("it mounts other data")) ? "withheld" : "unexplained"
+  },
+} as const
+
+export type Operation = keyof typeof operations
+
+export type Answer<O extends Operation> = ReturnType<(typeof operations)[O]>
