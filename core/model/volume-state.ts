@@ -63,7 +63,7 @@ const stateAfter: Readonly<Record<MoveState, MoveState | undefined>> = {
 export function wrongChange(before: VolumeRecord, after: VolumeRecord): string | undefined {
   // Nodes tell the orders for the present home from late ones by the epoch.
   if (after.Epoch < before.Epoch) return "has an earlier epoch than before"
-  const hasNewHome = after.Home !== undefined && after.Home !== before.Home
+  const hasNewHome = before.Home !== undefined && after.Home !== undefined && after.Home !== before.Home
   if (hasNewHome && after.Epoch === before.Epoch) return "has a new home in the same epoch"
 
   if (before.Origin && after.Origin && originKey(before.Origin) !== originKey(after.Origin))
