@@ -3,6 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { DockerVolumes } from "../../nodes/daemon/copier/docker-volumes.ts"
+import type { VolumeCommand } from "../../nodes/engine/volumes.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
@@ -98,6 +100,40 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
   })
 
   const state = () => engine(1).docker("ps", "--filter=volume=tree", "--format={{.State}}")
+
+  it("make a rollback's copy of a volume and of a host folder only once, and discard it", async () => {
+    const { socketPath, docker } = engine(0)
+    const streams = { invite: () => {}, open: () => expect.unreachable("a copy leaves its node") }
+    const volumes = new DockerVolumes({ address: { socketPath }, dataDir: folder, streams, warn: expect.unreachable })
+    onTestFinished(() => volumes.close())
+    const execute = (command: VolumeCommand) => new Promise((resolve) => volumes.execute(command, resolve))
+    shell("mkdir hosted; tar -cf empty.tar hosted")
+    const image = await docker("import", join(folder, "empty.tar"))
+    const containerId = await docker(
+      "create",
+      "--pull=never",
+      "-vout:/out",
+      `-v${folder}/hosted:/hosted`,
+      image,
+      "true",
+    )
+
+    for (const [source, mount] of [
+      [await dataOf(0, "out"), { target: "/out", volume: "out" }],
+      [join(folder, "hosted"), { target: "/hosted" }],
+    ] as const) {
+      const job = { name: "copy", id: "task" }
+      for (const text of ["before", "after"]) {
+        shell(`echo ${text} >dump; chown 70 dump`, source)
+        expect(await execute({ op: "copy-aside", ...job, containerId, ...mount })).toMatchObject({ type: "copied" })
+      }
+      expect(shell("cat dump; stat -c %u dump", await dataOf(0, "copy"))).toBe("before\n70\n")
+
+      volumes.execute({ op: "retain", transfers: [job], watches: false }, () => {})
+      expect(await execute({ op: "discard", ...job })).toMatchObject({ type: "removed" })
+      await expect(dataOf(0, "copy")).rejects.toThrow(/no such volume/i)
+    }
+  })
 
   it("hold one instant of two files that a container keeps writing to", async () => {
     shell("rm sparse", await dataOf(1, "tree"))
