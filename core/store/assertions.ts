@@ -63,3 +63,15 @@ export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work
     assertions.unstoppable = outer
   }
 }
+
+/** The same for a plain function. */
+export function unstoppableCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
+  const { assertions } = tx
+  const outer = assertions?.unstoppable
+  if (assertions) assertions.unstoppable = subject
+  try {
+    act()
+  } finally {
+    if (assertions) assertions.unstoppable = outer
+  }
+}

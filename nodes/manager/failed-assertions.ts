@@ -63,7 +63,7 @@ export const isWayOut = (request: ControlRequest): boolean =>
 
 const bug = rpcError(
   "Internal",
-  "an assertion has failed, which is a bug in Drydock. Nothing was changed: see drydock why",
+  "an assertion has failed, which is a bug in Drydock. Nothing was changed. For details: drydock why NAME",
 )
 
 /** Executes a request. If an assertion fails, it is refused and leaves no change. */

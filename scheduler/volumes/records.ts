@@ -10,7 +10,7 @@ import type {
 } from "../../core/model/volume.ts"
 import type { ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
 import { wrongChange } from "../../core/model/volume-state.ts"
-import { checkInvariant } from "../../core/store/assertions.ts"
+import { checkInvariant, unstoppableCall } from "../../core/store/assertions.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 
@@ -110,10 +110,15 @@ export function endMove(
   if (record.Move === undefined) return
   const { From, To, StartedAt } = record.Move
   const LastMove = { ...outcome, From, To, StartedAt, EndedAt: tx.timestamp }
-  for (const member of members) {
-    const SetAside = member.Move?.IsInstalled && member.Move.Aside
-    changeVolume(tx, member.ID, { ...afterAttempt(member), Move: undefined, LastMove: { ...LastMove, SetAside } })
+  const end = (): void => {
+    for (const member of members) {
+      const SetAside = member.Move?.IsInstalled && member.Move.Aside
+      changeVolume(tx, member.ID, { ...afterAttempt(member), Move: undefined, LastMove: { ...LastMove, SetAside } })
+    }
   }
+  // Users also cancel a move by ending its drain, and the mover then does it.
+  if (outcome.Result === "cancelled") unstoppableCall(tx, { Kind: "volume", Name: record.ID }, end)
+  else end()
 }
 
 /** A last pass marks the source as left. If it stays the home after all, it needs a new generation. */

@@ -31,7 +31,10 @@ type Statements = ReadonlyArray<WhyStatement>
  */
 export function* why(facts: ClusterFacts, name: string): Work<Answer<Why>> {
   const problems = yield* diagnose(facts)
-  return Result.map(yield* statementsAbout(facts, name, problems), (Statements) => {
+  // Nobody knows what a failed assertion of the whole cluster has affected.
+  const bugs = problems.filter(({ Kind, Subject }) => Kind === "assertion" && Subject.Kind === "cluster")
+  return Result.map(yield* statementsAbout(facts, name, problems), (own) => {
+    const Statements = [...own, ...problemStatements(bugs)]
     const stated = new Set(Statements.map(({ Problem }) => Problem))
     return { Statements, Problems: problems.filter(({ ID }) => stated.has(ID)) }
   })

@@ -4,14 +4,16 @@ import { assert } from "../../../core/assert.ts"
 import { InvariantViolation } from "../../../core/errors.ts"
 import { complete } from "../../../core/files/work.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
-import { checkInvariant } from "../../../core/store/assertions.ts"
+import { checkInvariant, isolatedCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
+import { ClusterStore } from "../../../core/store/store.ts"
 import { Transaction } from "../../../core/store/transaction.ts"
 import { diagnose } from "../../../nodes/diagnosis/diagnose.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import { Dispatcher } from "../../../nodes/manager/dispatcher/dispatcher.ts"
 import { DependencyGate } from "../../../scheduler/dependencies/gate.ts"
 import { Reaper } from "../../../scheduler/orchestrator/reaper.ts"
+import { endMove } from "../../../scheduler/volumes/records.ts"
 import { LoneManager } from "./lone-manager.ts"
 
 afterEach(() => void vi.restoreAllMocks())
@@ -87,6 +89,44 @@ describe("a failed assertion", () => {
     expect(problemsOf(lone)).toHaveLength(1)
   })
 
+  it("in a stack's deploy appears in its why", () => {
+    const lone = realManager()
+    lone.ask(create)
+    breakServices()
+    const stack = {
+      Name: "shop",
+      Networks: [],
+      ExternalNetworks: [],
+      Secrets: [],
+      Configs: [],
+      Services: [web("web:2")],
+    }
+    expect(Result.isFailure(lone.ask({ op: "stack.deploy", stack }))).toBe(true)
+    expect(lone.ask({ op: "why", name: "shop" })).toMatchObject({
+      success: { Problems: expect.arrayContaining([expect.objectContaining({ Kind: "assertion" })]) },
+    })
+  })
+
+  it.each([
+    ["cancelled", undefined],
+    ["failed", "copying"],
+  ] as const)("at the end of a move that is %s leaves it in the state %s", (result, state) => {
+    const tx = new ClusterStore().begin(0)
+    const noted: Array<string> = []
+    tx.assertions = { note: (_, { message }) => noted.push(message) }
+    const intent = { From: "a", Reason: "request", StartedAt: tx.timestamp, Failures: 0 } as const
+    const Move = { ...intent, ID: "m", State: "copying", To: "b", Volumes: ["data"] } as const
+    const record = tx.create("volumes", { ID: "data", Home: "a", Fixed: true, Epoch: 1, Copies: [], Users: [], Move })
+    const { update } = tx
+    vi.spyOn(tx, "update").mockImplementation((table, object) => {
+      checkInvariant(tx, false, "it is wrong")
+      return Reflect.apply(update, tx, [table, object])
+    })
+
+    isolatedCall(tx, { Kind: "volume", Name: "data" }, () => endMove(tx, record, { Result: result }))
+    expect([tx.get("volumes", "data")?.Move?.State, noted]).toEqual([state, ["it is wrong"]])
+  })
+
   it("discards the writes of a control loop, and the other loops go on", () => {
     const lone = realManager()
     const turn = breakLoop(Reaper)
@@ -96,6 +136,7 @@ describe("a failed assertion", () => {
     expect(lone.manager.store.count("secrets")).toBe(0)
     expect(lone.manager.store.count("tasks")).toBe(1)
     expect(problemsOf(lone)).toEqual(['an assertion has failed for the control loop "reap": it is wrong'])
+    expect(JSON.stringify(lone.ask({ op: "why", name: "shop_web" }))).toContain("it is wrong")
     expect(turn.mock.calls.length).toBeLessThan(10)
   })
 
