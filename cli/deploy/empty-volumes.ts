@@ -4,7 +4,8 @@ import * as api from "../../client/api/index.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { descope } from "../../core/model/stack.ts"
 import type { VolumeContent } from "../../nodes/protocol/node-volumes.ts"
-import { type DataFinding, takesData } from "../../scheduler/data/finding.ts"
+import { stillAtStake, worthAsking } from "../../scheduler/data/empty-volumes.ts"
+import type { DataFinding } from "../../scheduler/data/finding.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
 import { Deadline } from "../stack/deadline.ts"
@@ -21,26 +22,17 @@ export interface Sorted {
   readonly empty: ReadonlyArray<ShownVolume>
 }
 
-/** A node that is lost, or too old to answer, may have data. So may a volume without a record, which nothing would keep. */
+/** A node that is lost, or too old to answer, may have data. */
 export async function sortOutEmptyVolumes(
   cli: Cli,
   findings: ReadonlyArray<DataFinding>,
   volumes: ReadonlyArray<ShownVolume>,
 ): Promise<Sorted> {
-  const takes = (finding: DataFinding, { Name }: ShownVolume): boolean =>
-    takesData(finding) && finding.Stake === "data" && finding.Volume === Name
-  const dropped = volumes.filter(
-    (volume) => volume.Origin?.Kind === "anonymous" && findings.some((finding) => takes(finding, volume)),
-  )
-
-  const contents = await Promise.all(dropped.map((volume) => (isAtHome(volume) ? askHome(cli, volume) : undefined)))
-  const empty = dropped.filter((_, index) => contents[index]?.IsEmpty)
-  return { atStake: findings.filter((finding) => !empty.some((volume) => takes(finding, volume))), empty }
+  const asked = worthAsking(findings, volumes)
+  const contents = await Promise.all(asked.map((volume) => askHome(cli, volume)))
+  const empty = asked.filter((_, index) => contents[index]?.IsEmpty)
+  return { atStake: stillAtStake(findings, empty), empty }
 }
-
-/** Otherwise the home may have an empty volume under the name of data that is elsewhere. */
-const isAtHome = ({ IsMissing, IsUnconfirmed, Move, Import, WithoutData }: ShownVolume): boolean =>
-  !IsMissing && !IsUnconfirmed && !Move && !Import && !WithoutData
 
 const askHome = (cli: Cli, { HomeID, Name }: ShownVolume): Promise<VolumeContent | undefined> =>
   Deadline.within(cli, answer_ms_max, async (deadline) =>

@@ -3,6 +3,7 @@
 import { complete, each } from "../../../core/files/work.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { Random } from "../../../core/random.ts"
+import { stillAtStake, worthAsking } from "../../../scheduler/data/empty-volumes.ts"
 import { takesData } from "../../../scheduler/data/finding.ts"
 import { dataFactsOf } from "../../../scheduler/data/known-data.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
@@ -15,13 +16,16 @@ import { declaringImage, type Site } from "./site.ts"
 const isDb = ({ Service }: { readonly Service: string }): boolean => Service === "shop_db"
 
 export const operations = {
-  /** `drydock deploy` of a file without the mount. Its client knows the images' volumes. */
+  /** `drydock deploy` of a file without the mount. Its client knows the images' volumes, and the node answers. */
   deploy(site: Site) {
     const { store } = site.opened()
     const declared = (spec: ServiceSpec): boolean => spec.TaskTemplate.ContainerSpec?.Image === declaringImage
     const facts = { ...complete(dataFactsOf(store, "shop")), declares: { before: declared, after: declared } }
     const taken = takenData(site.wanted().Services, site.wanted({ mount: "dropped" }).Services, facts)
-    return taken.some(({ Stake }) => Stake === "data") ? "asks" : "goes on"
+    const empty = site.hasData ? [] : worthAsking(taken, facts.volumes)
+    return stillAtStake(taken, empty).some((finding) => takesData(finding) && finding.Stake === "data")
+      ? "asks"
+      : "goes on"
   },
 
   /** `stack deploy` of a file without the mount. */

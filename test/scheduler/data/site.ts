@@ -31,12 +31,12 @@ const converted = new Map<string, WantedStack>()
 /** The stack "shop" on node1. Its service "db" has a mount of one kind, which is empty or has data. */
 export class Site extends StackWorld {
   readonly #setting: Setting
-  readonly #hasData: boolean
+  readonly hasData: boolean
 
   constructor(setting: Setting, hasData: boolean) {
     super(["node1"])
     this.#setting = setting
-    this.#hasData = hasData
+    this.hasData = hasData
     for (const image of ["db:1", declaringImage])
       this.behaviours.set(image, { volumes: (task) => this.#volumesOf(task) })
   }
@@ -98,7 +98,7 @@ export class Site extends StackWorld {
     const Name = volumesToMount(this.store, task)?.[0]?.Name ?? `unnamed-on-${task.NodeID}`
     return [...Mounts, ...declared].flatMap((mount): ReadonlyArray<TaskVolume> => {
       const Path = sharedPathOf(mount)
-      if (Path !== undefined) return [{ Name, Path, ...(this.#hasData && { Written: "photo.jpg" }) }]
+      if (Path !== undefined) return [{ Name, Path, ...(this.hasData && { Written: "photo.jpg" }) }]
       return useOf(mount).kind === "anonymous" ? [{ Name, Target: "/data" }] : []
     })
   }

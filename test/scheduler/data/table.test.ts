@@ -95,7 +95,7 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
     repair: "withheld",
   },
   "an anonymous volume": {
-    deploy: "asks",
+    deploy: { empty: "goes on", data: "asks" },
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -107,7 +107,7 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
     repair: "withheld",
   },
   "an image's VOLUME": {
-    deploy: "asks",
+    deploy: { empty: "goes on", data: "asks" },
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",

@@ -1,0 +1,26 @@
+// When a deploy may take a node's word that a volume is empty.
+
+import type { ShownVolume } from "../volumes/view.ts"
+import { type DataFinding, takesData } from "./finding.ts"
+
+const takes = (finding: DataFinding, { Name }: ShownVolume): boolean =>
+  takesData(finding) && finding.Stake === "data" && finding.Volume === Name
+
+/** The anonymous volumes that a deploy drops. One without a record is none of them, because nothing would keep it. */
+export const worthAsking = (
+  findings: ReadonlyArray<DataFinding>,
+  volumes: ReadonlyArray<ShownVolume>,
+): ReadonlyArray<ShownVolume> =>
+  volumes.filter(
+    (volume) =>
+      volume.Origin?.Kind === "anonymous" && isAtHome(volume) && findings.some((finding) => takes(finding, volume)),
+  )
+
+/** Otherwise the home may have an empty volume under the name of data that is elsewhere. */
+const isAtHome = ({ IsMissing, IsUnconfirmed, Move, Import, WithoutData }: ShownVolume): boolean =>
+  !IsMissing && !IsUnconfirmed && !Move && !Import && !WithoutData
+
+export const stillAtStake = (
+  findings: ReadonlyArray<DataFinding>,
+  empty: ReadonlyArray<ShownVolume>,
+): ReadonlyArray<DataFinding> => findings.filter((finding) => !empty.some((volume) => takes(finding, volume)))
