@@ -27,7 +27,8 @@ export async function explain(cli: Cli, followed: Followed): Promise<string> {
     return head(cause ?? followed.reason) + (await logOf(cli, task?.NodeID ? task.ID : undefined))
   }
 
-  let text = head(followed.reason)
+  // The problem of a check says the same.
+  let text = head(first.Kind === "check" ? undefined : followed.reason)
   // A rollback of the service and of its release tell of the same crash.
   for (const problem of [first, ...others.filter(({ Kind }) => Kind !== "release")])
     text += `${shownLine(problem.Cause)}\n${await bodyOf(cli, problem)}`

@@ -16,13 +16,17 @@ import type { PresentService } from "./present.ts"
 
 /** Labels each named volume `follow`, in the services that write to it. */
 export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
-  const claims = specs.flatMap((spec) => claimsOfSpec(spec).map((claim) => ({ ...claim, spec })))
+  // A check must not give a home to a volume that others mount, since that would decide where they run.
+  const ofOthers = specs.flatMap((spec) => (isCheck(spec) ? [] : mountsOf(spec).map(({ Source }) => Source)))
+  const claims = specs
+    .flatMap((spec) => claimsOfSpec(spec).map((claim) => ({ ...claim, spec })))
+    .filter(({ spec, mount }) => !isCheck(spec) || !ofOthers.includes(mount.Source))
   const isOwner = ({ spec, isWritable }: (typeof claims)[number]): boolean =>
-    modeOf(spec) === "replicated" && isWritable && !isCheck(spec)
+    modeOf(spec) === "replicated" && isWritable
   const following = claims.filter((claim) => {
     const users = claims.filter(({ name }) => name === claim.name)
     const isDecided = claim.label !== undefined || users.some(({ label }) => label === "stay" || label === "follow")
-    // A job, a check or a reader goes where the data is. With the label it would have a say in that.
+    // A job or a reader goes where the data is. With the label it would have a say in that.
     return !isDecided && (isOwner(claim) || !users.some(isOwner))
   })
   return specs.map((spec) => {
@@ -36,7 +40,7 @@ export function withFollowingVolumes(specs: ReadonlyArray<ServiceSpec>): Readonl
 export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>): ReadonlyArray<Mount> {
   const isPinned = spec.TaskTemplate.Placement?.Constraints?.some((one) => /^\s*node\.(hostname|id)\s*==/.test(one))
   if (modeOf(spec) !== "replicated" || replicasOf(spec) < 2 || isPinned) return []
-  const claims = all.flatMap((one) => claimsOfSpec(one))
+  const claims = all.flatMap((other) => (isCheck(other) ? [] : claimsOfSpec(other)))
   return usesOf(spec).flatMap(({ mount, kind, volume = "", isWritable, policy }) => {
     const hasHome = claims.some(({ name, label }) => name === volume && label !== "per-node")
     return kind === "named" && isWritable && !volume.includes("{{") && !hasHome && !policy ? mount : []

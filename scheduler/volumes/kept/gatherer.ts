@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { scan, type Work } from "../../../core/files/work.ts"
 import { type Instant, seconds } from "../../../core/instant.ts"
+import { isCheck } from "../../../core/model/check.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
@@ -56,7 +57,9 @@ export class VolumeGatherer implements ControlLoop {
       const task = tx.get("tasks", id)
       const volumes = task?.WaitsFor && isDesiredRunning(task) ? boundVolumes(tx, task) : []
       const service = tx.get("services", task?.ServiceID ?? "")
-      if (volumes.length < 2 || !service || !keepsVolumes(tx, service)) this.#waiting.delete(id)
+      // A move stops the services that own the data, which a check is not worth.
+      if (volumes.length < 2 || !service || !keepsVolumes(tx, service) || isCheck(service.Spec))
+        this.#waiting.delete(id)
       else if (areApart(volumes)) yield* this.#unite(turn, { service, slot: task?.Slot })
       yield
     }

@@ -66,6 +66,26 @@ it("`stack deploy` reports a failed check of a stack file, and undoes nothing", 
   expect([shop.cart(), await shop.states()]).toEqual([0, ["good", "failed"]])
 })
 
+it("a script that fails before the leader knows that a node is lost does not undo a good release", async () => {
+  const shop = new CheckedShop()
+  const on = (role: string) => ({ placement: { constraints: [`node.role==${role}`] } })
+  const check = script({
+    command: "sh -c 'sleep 1; wget -T 1 -qO- web/cart'",
+    restart: "no",
+    ...asCheck(on("manager")),
+  })
+  await shop.push({ web: web(1, false, on("worker")), check })
+  await shop.push({ web: web(2, false, on("worker")), check }, 0, "--detach")
+  shop.cluster.runUntil(() => shop.started("check").length === 2)
+
+  shop.cluster.act({ do: "crash", host: "worker1" })
+  shop.cluster.run("50s")
+  expect(shop.started("check").map(({ State }) => State.ExitCode)).toEqual([0, 1])
+  shop.cluster.act({ do: "start", host: "worker1" })
+  shop.settle()
+  expect([shop.cart(), await shop.states()]).toEqual([2, ["good", "good"]])
+})
+
 it("a script that runs out of time shows how far it has got", async () => {
   const shop = new CheckedShop()
   const check = script({
@@ -110,7 +130,7 @@ describe("a watching check that begins to fail", () => {
     expect(shop.healthLine()).toMatch(/^the check shop_check fails: at \d+ with/)
     expect(await metricsOf(shop)).toContain('drydock_check_failing{service="shop_check"} 1')
     expect(() => shop.cluster.converge({ within: "10s" })).toThrow(/shop_check.*404 Not Found/s)
-    expect(await shop.deploys(2)).toContain("the check fails")
+    expect(await shop.deploys(2)).toContain("the check shop_check fails")
 
     shop.shell("web", "mv /w/lost /w/cart")
     shop.cluster.converge()

@@ -5,8 +5,11 @@ import { Random } from "../../../core/random.ts"
 import { randomRuns } from "../../support/runs.ts"
 import { CheckedShop, script, watching, web } from "./checked-shop.ts"
 
+/** Slow enough for a crash to hit it. */
+const command = "sh -c 'sleep 3; wget -T 2 -qO- http://web/cart'"
+
 /** With one attempt, nothing but the leader's care keeps a lost node from failing a good release. */
-const checks = [script(), script({ restart: "no" }), watching()]
+const checks = [script({ command }), script({ command, restart: "no" }), watching()]
 
 const releasesPerCluster = 5
 
@@ -24,12 +27,13 @@ async function releaseWithCrash(shop: CheckedShop, random: Random, services: obj
   const began = cluster.now
   await shop.push(services, 0, "--detach")
 
-  // Half of the crashes hit the rollout, and the others the check or the rollback.
-  if (random.int(2) === 0) cluster.runUntil(() => hasCheckBegun(shop, began))
-  cluster.run(random.int(random.pick([500, 12_000])))
+  // Most crashes hit the check, and the others any moment from the rollout to the rollback.
+  const hitsCheck = random.int(3) > 0
+  if (hitsCheck) cluster.runUntil(() => hasCheckBegun(shop, began))
+  cluster.run(random.int(hitsCheck ? 4_000 : 40_000))
   const host = (random.int(2) === 0 ? cluster.leader() : hostOfCheck(shop)) ?? expect.unreachable()
   cluster.act({ do: "crash", host })
-  cluster.run(random.pick([1_000, 8_000, 40_000]))
+  cluster.run(1_000 + random.int(40_000))
   cluster.act({ do: "start", host })
   cluster.converge({ allowRollback: true, within: "10m" })
 }

@@ -342,7 +342,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       }
     })
 
-    test("the answer to a stop has the output of the health check that failed", async () => {
+    test("the output of a failed health check can be read, and is in the answer to a stop", async () => {
       const Healthcheck = { Test: ["CMD-SHELL", "echo no page; exit 1"], Interval: 300 * ms, Retries: 1 }
       const created = await engine.ask({ op: "create", container: request(["sleep", "1d"], { Healthcheck }) })
       if (created.type !== "done" || created.reply.op !== "create") throw new Error(JSON.stringify(created))
@@ -350,6 +350,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       made.push(containerId)
       await engine.ask({ op: "start", containerId })
       expect(await engine.event(containerId)).toMatchObject({ health: "unhealthy" })
+      expect(await engine.ask({ op: "health", containerId })).toMatchObject({ reply: { failedCheck: "no page\n" } })
       expect(await engine.ask({ op: "stop", containerId, grace_ms: 0 })).toMatchObject({
         reply: { failedCheck: "no page\n" },
       })
