@@ -13,7 +13,7 @@ interface Circumstances {
   readonly settles: boolean
 }
 
-interface Deploy extends Required<Version>, Circumstances {
+interface Deploy extends Required<Omit<Version, "check">>, Circumstances {
   readonly do: "deploy"
   readonly client: "waits" | "detaches" | "is killed"
 }
@@ -42,6 +42,8 @@ export const sequences: fc.Arbitrary<ReadonlyArray<Step>> = fc.array(
   { minLength: 1, maxLength: 6, size: "max" },
 )
 
+export const checks = fc.constantFrom("none", "script", "watching")
+
 const timeout = ["--timeout", "90s"]
 /** Enough for the timeout and a rollback, or for three late crashes. */
 const settle_s = 170
@@ -57,6 +59,8 @@ export class Model {
   readonly #looping = new Set<number>()
   /** The last deploy, unless a user has rolled back since. */
   #last: Deploy | undefined
+  /** That of all versions. */
+  #check: NonNullable<Version["check"]> = "none"
   #isSettled = false
   #seconds = 0
   readonly #agenda: Array<{ readonly at: number; readonly act: () => void }> = []
@@ -66,8 +70,11 @@ export class Model {
     this.#shop.parts = { sleep: async () => this.#pass(2) }
   }
 
-  async check(steps: ReadonlyArray<Step>, isLenient: boolean): Promise<void> {
-    await this.#shop.push(1, { isLenient })
+  async check(steps: ReadonlyArray<Step>, isLenient: boolean, check: NonNullable<Version["check"]>): Promise<void> {
+    // Only a check can find such a fault.
+    const needsCheck = steps.some((step) => step.do === "deploy" && step.kind === "failing check")
+    this.#check = check === "none" && needsCheck ? "script" : check
+    await this.#shop.push(1, { isLenient, check: this.#check })
     this.#shop.cluster.act({ do: "transfer" })
     this.#pass(2)
 
@@ -87,7 +94,7 @@ export class Model {
     this.#deployed.set(version, step)
     this.#last = step
     this.#isSettled = false
-    shop.save(servicesOf(version, step))
+    shop.save(servicesOf(version, { ...step, check: this.#check }))
     if (step.client === "detaches") return void (await shop.deploys(0, "--detach", ...timeout))
     if (step.client === "is killed") return this.#deployAndDie()
 
@@ -156,7 +163,8 @@ export class Model {
     }
     this.#isSettled = true
 
-    expect(shop.healthLine() === "all tasks run", `the screen agrees\n${shop.healthLine()}`).toBe(isWell)
+    const claim = this.#check === "watching" ? "healthy" : "all tasks run"
+    expect(shop.healthLine() === claim, `the screen agrees\n${shop.healthLine()}`).toBe(isWell)
     const release = (await shop.releases()).at(-1)
     expect(!release?.Failed, `the history agrees\n${JSON.stringify(release)}`).toBe(isWell)
     expect(release?.Outcome?.State, "a release ends").not.toBe("deploying")

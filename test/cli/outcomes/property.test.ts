@@ -1,14 +1,14 @@
 import fc from "fast-check"
 import { it } from "vitest"
 import { randomRuns } from "../../support/runs.ts"
-import { Model, sequences } from "./model.ts"
+import { checks, Model, sequences } from "./model.ts"
 
 /** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. A single seed's failure is shrunk. */
 const seeds = Array.from({ length: randomRuns(6) }, (_, index) => Number(process.env.DRYDOCK_SEED ?? 1) + index)
 
 it.for(seeds)("releases end whole, on a version that has worked, and cut off no migration (seed %i)", async (seed) => {
-  const property = fc.asyncProperty(sequences, fc.boolean(), (steps, isLenient) =>
-    new Model(seed).check(steps, isLenient),
+  const property = fc.asyncProperty(sequences, fc.boolean(), checks, (steps, isLenient, check) =>
+    new Model(seed).check(steps, isLenient, check),
   )
   await fc.assert(property, {
     seed,

@@ -1,7 +1,7 @@
 import { envOf, type SimulatedContainer } from "../../../sim/docker/engine/container.ts"
 import { onWorker, Shop } from "../../support/shop.ts"
 
-export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration"] as const
+export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration", "failing check"] as const
 
 export interface Version {
   readonly kind?: (typeof kinds)[number]
@@ -11,6 +11,7 @@ export interface Version {
   readonly isLenient?: boolean
   readonly migration_s?: number
   readonly failure_action?: "rollback" | "pause"
+  readonly check?: "none" | "script" | "watching"
 }
 
 const base = { image: "busybox", stop_signal: "SIGKILL" }
@@ -18,7 +19,7 @@ const lives_s: Readonly<Record<string, number>> = { crashing: 1, "late-crashing"
 
 export function servicesOf(
   V: number,
-  { kind = "good", faulty = "web", migration_s = 0, failure_action, isLenient }: Version = {},
+  { kind = "good", faulty = "web", migration_s = 0, failure_action, isLenient, check = "none" }: Version = {},
 ) {
   const app = (name: string, start: string) => ({
     ...base,
@@ -37,11 +38,19 @@ export function servicesOf(
     kind === "failing migration" ? "echo table is locked; exit 1" : `echo ${V} >/db/schema`,
   ]
   const data = { ...base, volumes: ["./db:/db"], deploy: onWorker }
+  const page = kind === "failing check" ? "lost.html" : "index.html"
+  const request = "wget -T 1 -qO- web"
+  const checks = {
+    script: { command: request },
+    watching: { command: "sleep 99999", healthcheck: { test: request, interval: "2s" } },
+  }
+  const asCheck = { labels: { "drydock.check": "true" }, update_config: { failure_action } }
   return {
+    ...(check !== "none" && { check: { ...base, ...checks[check], deploy: asCheck } }),
     db: { ...data, command: "sleep 99999" },
     migrate: { ...data, command: ["sh", "-c", migration.join("\n")] },
     web: {
-      ...app("web", `echo ${V} >/tmp/index.html; httpd -h /tmp`),
+      ...app("web", `echo ${V} >/tmp/${page}; httpd -h /tmp`),
       depends_on: { migrate: { condition: "service_completed_successfully" } },
     },
     worker: app("worker", "true"),

@@ -1,4 +1,5 @@
 // One release of a shop, or its rollback, during which one host crashes at a chosen entry of the log.
+import assert from "node:assert/strict"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -8,7 +9,7 @@ import { releasesOf } from "../../../../nodes/manager/stacks/records.ts"
 import { envOf } from "../../../../sim/docker/engine/container.ts"
 import { Cluster } from "../../../../sim/index.ts"
 
-export type Change = "release" | "rollback"
+export type Change = "release" | "rollback" | "release that fails its check"
 
 export interface CrashPoint {
   readonly host: string
@@ -22,8 +23,22 @@ const down_ms = 25_000
 const options = { seed: 1, managers: 3, workers: 1, strict: true }
 export const hosts = ["manager1", "manager2", "manager3", "worker1"]
 
+/** A replica says in the database which version serves, as an application would on a page. */
+const serving = (version: number): string =>
+  `until psql -h db -U postgres -c 'create table if not exists served (version int); delete from served; insert into served values (${version})'; do sleep 1; done`
+
+/** It is the same in both versions, and only the first passes it. */
+const check = `
+  check:
+    image: postgres:16
+    tmpfs: [/var/lib/postgresql/data]
+    environment: { PGPASSWORD: secret }
+    command: [sh, -c, "psql -h db -U postgres -Atc 'select version from served' | grep 1"]
+    restart: "no"
+    deploy: { labels: { drydock.check: "true" } }`
+
 /** Each replica prints every order that the database has confirmed. */
-const fileOf = (version: number): string => `
+const fileOf = (version: number, isChecked: boolean): string => `
 x-common: &common
   image: postgres:16
   environment: { VERSION: ${version}, POSTGRES_PASSWORD: secret, PGPASSWORD: secret }
@@ -55,18 +70,19 @@ services:
       - sh
       - -c
       - |
+        ${isChecked ? serving(version) : ""}
         while true; do
           id=order-$$(hostname)-$$(date +%s)
           psql -h db -U postgres -c "insert into orders values ('$$id')" >/dev/null && echo $$id
           sleep 4
         done
     depends_on: { migrate: { condition: service_completed_successfully } }
-    deploy: { replicas: 2 }
+    deploy: { replicas: 2 }${isChecked ? check : ""}
 volumes: { data: {} }
 `
 
 /** What `drydock deploy` sends for both versions. Runs repeat these requests, which costs less than the command. */
-async function recordDeploys(): Promise<readonly [ControlRequest, ControlRequest]> {
+async function recordDeploys(isChecked: boolean): Promise<readonly [ControlRequest, ControlRequest]> {
   const sent: Array<ControlRequest> = []
   const cluster = new Cluster({
     ...options,
@@ -80,8 +96,9 @@ async function recordDeploys(): Promise<readonly [ControlRequest, ControlRequest
   try {
     const path = join(folder, "compose.yaml")
     for (const version of [1, 2]) {
-      writeFileSync(path, fileOf(version))
-      await deployProject(cluster, { path, name: "shop" })
+      writeFileSync(path, fileOf(version, isChecked))
+      const deploying = deployProject(cluster, { path, name: "shop" })
+      await (isChecked && version === 2 ? assert.rejects(deploying, { exitCode: 4 }) : deploying)
     }
   } finally {
     rmSync(folder, { recursive: true })
@@ -92,7 +109,8 @@ async function recordDeploys(): Promise<readonly [ControlRequest, ControlRequest
   return [first, second]
 }
 
-const [first, second] = await recordDeploys()
+const unchecked = await recordDeploys(false)
+const checked = await recordDeploys(true)
 
 const committedIndex = ({ world }: Cluster): number =>
   Math.max(...world.hosts.map(({ manager }) => manager?.store.index ?? 0))
@@ -127,13 +145,14 @@ function awaitRelease(cluster: Cluster, number: number): void {
 /** A cluster that has just been sent the change. Up to a crash, every run is the same. */
 function begin(change: Change) {
   const cluster = new Cluster(options)
-  const earlier = change === "release" ? [first] : [first, second]
+  const [first, second] = change === "release that fails its check" ? checked : unchecked
+  const earlier = change === "rollback" ? [first, second] : [first]
   for (const [i, request] of earlier.entries()) {
     cluster.request(request)
     awaitRelease(cluster, i + 1)
   }
 
-  const request: ControlRequest = change === "release" ? second : { op: "stack.rollback", name: "shop" }
+  const request: ControlRequest = change === "rollback" ? { op: "stack.rollback", name: "shop" } : second
   const follower = hosts.find((host) => host !== cluster.leader()) ?? ""
   const index = committedIndex(cluster)
   cluster.apply({ type: "request", host: follower, request })
@@ -172,7 +191,8 @@ export function runWithCrash(change: Change, { host, entry }: CrashPoint): numbe
 
   // Only a release may be undone: its migration can fail with the host.
   const last = lastRelease(cluster)
-  const isUndone = change === "release" && last?.Undoes === number
+  const isUndone = change !== "rollback" && last?.Undoes === number
+  if (change === "release that fails its check" && !isUndone) throw new Error("the release was not undone")
   if (last?.Number !== number + Number(isUndone)) throw new Error(`one request has led to release ${last?.Number}`)
   const version = change === "release" && !isUndone ? 2 : 1
 
