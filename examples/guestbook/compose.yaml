@@ -37,5 +37,16 @@ services:
       interval: 2s
       start_period: 60s
 
+  # It asks as a visitor does, through the proxy and down to the database, but counts no visit.
+  check:
+    build: ./app
+    command: sleep infinity
+    stop_signal: SIGKILL
+    healthcheck:
+      test: wget -q -O - http://proxy/count
+      interval: 2s
+    deploy:
+      labels: { drydock.check: "true" }
+
 volumes:
   data:

@@ -95,6 +95,7 @@ const preparations: Readonly<Record<string, (shop: Checkout) => Promise<void>>> 
 it.each([
   ...exactGuides,
   "backup",
+  "checks",
   "daemon",
   "history",
   "maintenance",

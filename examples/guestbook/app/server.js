@@ -10,9 +10,19 @@ async function greet(path) {
   return `${greetings.rows[0].word}, visitor ${visits.rows[0].id}\n`
 }
 
+async function count() {
+  const visits = await db.query("SELECT count(*) AS total FROM visits")
+  return `${visits.rows[0].total} visits\n`
+}
+
+function answer(path) {
+  if (path === "/health") return "ok\n"
+  return path === "/count" ? count() : greet(path)
+}
+
 const server = createServer(async (request, response) => {
   try {
-    response.end(request.url === "/health" ? "ok\n" : await greet(request.url))
+    response.end(await answer(request.url))
   } catch (error) {
     console.error(error.message)
     response.statusCode = 503

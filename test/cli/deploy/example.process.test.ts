@@ -17,7 +17,7 @@ it("a test deploys examples/guestbook to a simulated cluster with the command, a
   expect(cluster.exec(proxy, "wget -qO- 127.0.0.1").stdout).toBe("Hello, visitor 1\n")
 
   const again = await cluster.command(process.execPath, [main, "deploy"], { cwd: "examples/guestbook", within: "10m" })
-  expect((stdout + stderr).trim().split("\n").length, stdout + stderr).toBeLessThanOrEqual(20)
+  expect((stdout + stderr).trim().split("\n").length, stdout + stderr).toBeLessThanOrEqual(23)
   expect((again.stdout + again.stderr).trim().split("\n")).toHaveLength(5)
 })
 

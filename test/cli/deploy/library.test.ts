@@ -9,7 +9,7 @@ it("a test deploys the guestbook in the same way each time, and its database kee
   const runs = []
   for (const path of ["examples/guestbook", "examples/guestbook/compose.yaml"]) {
     const cluster = new Cluster({ seed: 1, managers: 3, workers: 1 })
-    expect(await deployProject(cluster, { path })).toContain("4 of 4 services converged")
+    expect(await deployProject(cluster, { path })).toContain("5 of 5 services converged")
     runs.push([cluster.now, cluster.tasks().map(({ ID, NodeID }) => [ID, NodeID])])
     expect(visit(cluster)).toBe("Hello, visitor 1\n")
     cluster.drain(cluster.hostOf(cluster.running("guestbook_db")[0]))
