@@ -1,34 +1,27 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
-import { quoteLog } from "../../client/problems/last-lines.ts"
+import { quoteLog, readQuotes } from "../../client/problems/last-lines.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
-import { describeLastLine } from "../../nodes/protocol/problem.ts"
+import { describeLastLine, type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
 import { needingHistory } from "./supported.ts"
 
-/** A manager's explanation, with the error from the log of each crash that it names. */
+/** A manager's explanation, with the errors from the logs that it refers to. */
 export async function askWhy(engine: Engine, name: string): Promise<Why> {
   const { Statements, Problems } = await needingHistory(api.explainState(engine, name))
 
-  const taskOf = ({ Problem, CrashedTask, State }: WhyStatement): string | undefined => {
-    if (Problem !== undefined) return Problems?.find(({ ID }) => ID === Problem)?.CrashedTask
-    // A service's summary names the same crash as its problem, unless the manager is too old to know problems.
-    return Problems && State ? undefined : CrashedTask
-  }
-  const tasks = [...new Set(Statements.flatMap((statement) => taskOf(statement) ?? []))]
-  const lines = new Map(
-    await Promise.all(tasks.map(async (task) => [task, (await quoteLog(engine, task))?.Line] as const)),
-  )
+  const read = async (problem: Problem): Promise<Problem> => ({ ...problem, ...(await readQuotes(engine, problem)) })
+  const quoted = Problems && (await Promise.all(Problems.map(read)))
 
-  return {
-    Statements: Statements.flatMap((statement): ReadonlyArray<WhyStatement> => {
-      const line = lines.get(taskOf(statement) ?? "")
-      return line ? [statement, { What: describeLastLine(line), Level: "warning", Depth: 1 }] : [statement]
-    }),
-    ...(Problems && {
-      Problems: Problems.map((problem) => {
-        const LastLine = lines.get(problem.CrashedTask ?? "")
-        return LastLine ? { ...problem, LastLine } : problem
-      }),
-    }),
+  const linesOf = async ({ Problem, CrashedTask, State }: WhyStatement): Promise<ReadonlyArray<string>> => {
+    if (Problem !== undefined) return quotedLines(quoted?.find(({ ID }) => ID === Problem) ?? {})
+    // A service's summary names the same crash as its problem, unless the manager is too old to know problems.
+    if (CrashedTask === undefined || (Problems && State)) return []
+    const line = (await quoteLog(engine, CrashedTask))?.Line
+    return line ? [describeLastLine(line)] : []
   }
+  const withLines = async (statement: WhyStatement): Promise<ReadonlyArray<WhyStatement>> => [
+    statement,
+    ...(await linesOf(statement)).map((What) => ({ What, Level: "warning", Depth: 1 }) as const),
+  ]
+  return { Statements: (await Promise.all(Statements.map(withLines))).flat(), ...(quoted && { Problems: quoted }) }
 }

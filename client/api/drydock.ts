@@ -44,11 +44,12 @@ export const explainTasks = (
 
 export const explainState = (engine: Engine, name: string): Promise<Why> => getObject(engine, at("drydock/why", name))
 
+/** Query: `since` (RFC 3339). */
 export const getLastLines = (
   engine: Engine,
   taskId: string,
   options?: RequestOptions,
-): Promise<{ readonly Lines: List<string>; readonly Line?: string }> =>
+): Promise<{ readonly Lines: List<string>; readonly Line?: string; readonly IsError?: true }> =>
   getObject(engine, at("drydock/tasks", taskId, "/last-lines"), options)
 
 /** Query: `service`, `since` (seconds since 1970) and `limit`. */

@@ -1,5 +1,5 @@
-import { logLinesRead_max, type Quote, quoteOf } from "../../nodes/diagnosis/log-lines.ts"
-import type { Problem } from "../../nodes/protocol/problem.ts"
+import { logLinesRead_max, logsWantedBy, type Quote, quoteOf, quotesFor } from "../../nodes/diagnosis/log-lines.ts"
+import type { Problem, Quotes } from "../../nodes/protocol/problem.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
@@ -12,10 +12,10 @@ const timeout_ms = 10_000
 const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s\S]{4}/g, "")
 
 /** Undefined if the task's log cannot be read, or may contain secrets. */
-export async function quoteLog(engine: Engine, taskId: string): Promise<Quote | undefined> {
+export async function quoteLog(engine: Engine, taskId: string, since?: string): Promise<Quote | undefined> {
   const signal = AbortSignal.timeout(timeout_ms)
   try {
-    return await api.getLastLines(engine, taskId, { signal }).then(
+    return await api.getLastLines(engine, taskId, { signal, ...(since && { query: { since } }) }).then(
       // Managers of 0.7.0 send only the lines.
       (quote) => (quote.Line === undefined ? quoteOf(quote.Lines.join("\n"), { spec: {} }) : quote),
       (error: unknown) => (isNotFound(error) ? readHere(engine, taskId, signal) : Promise.reject(error)),
@@ -35,6 +35,12 @@ async function readHere(engine: Engine, taskId: string, signal: AbortSignal): Pr
   return quoteOf(withoutFrames(body === undefined ? "" : String(body)), { spec: task.Spec })
 }
 
+/** Reads the logs that a problem refers to. */
+export async function readQuotes(engine: Engine, problem: Problem): Promise<Quotes> {
+  const quotes = logsWantedBy(problem).map(({ Task, Since }) => quoteLog(engine, Task, Since))
+  return quotesFor(problem, await Promise.all(quotes))
+}
+
 /** Problems whose logs a screen reads. More do not fit on it. */
 const problems_max = 10
 
@@ -45,10 +51,11 @@ const wait_ms = 1_500
 const attempts_max = 5
 
 interface Reading {
-  readonly task: string
+  /** Which logs, as JSON. */
+  readonly logs: string
   readonly attempt: number
   state: "pending" | "failed" | "done"
-  line: string | undefined
+  quotes: Quotes | undefined
 }
 
 /** Adds last lines to the problems of a cluster that is polled. A task's log is read once, unless no line comes. */
@@ -63,34 +70,31 @@ export class LastLines {
 
   /** `mayRead` is false without a quorum, when no log can be read. */
   async addTo(problems: ReadonlyArray<Problem>, mayRead: boolean): Promise<ReadonlyArray<Problem>> {
-    const wanted = problems.filter(({ CrashedTask }) => CrashedTask !== undefined).slice(0, problems_max)
+    const wanted = problems.filter((problem) => logsWantedBy(problem).length > 0).slice(0, problems_max)
     this.#readings = new Map([...this.#readings].filter(([id]) => wanted.some(({ ID }) => ID === id)))
 
     const first: Array<Promise<void>> = []
-    for (const { ID, CrashedTask: task = "" } of mayRead ? wanted : []) {
-      const before = this.#readings.get(ID)
-      const attempt = before?.task === task ? before.attempt + 1 : 1
+    for (const problem of mayRead ? wanted : []) {
+      const logs = JSON.stringify(logsWantedBy(problem))
+      const before = this.#readings.get(problem.ID)
+      const attempt = before?.logs === logs ? before.attempt + 1 : 1
       const isRetry = before?.state === "failed" && attempt <= attempts_max
-      if (before?.state === "pending" || (before?.task === task && !isRetry)) continue
+      if (before?.state === "pending" || (before?.logs === logs && !isRetry)) continue
       // In a crash loop, the line of the task before stays until the next has arrived.
-      const reading: Reading = { task, attempt, state: "pending", line: before?.line }
-      this.#readings.set(ID, reading)
-      const done = this.#read(reading)
+      const reading: Reading = { logs, attempt, state: "pending", quotes: before?.quotes }
+      this.#readings.set(problem.ID, reading)
+      const done = this.#read(problem, reading)
       if (before === undefined) first.push(done)
     }
     if (first.length > 0) await atMost(wait_ms, Promise.all(first))
 
-    return problems.map((problem) => {
-      const LastLine = this.#readings.get(problem.ID)?.line
-      return LastLine === undefined ? problem : { ...problem, LastLine }
-    })
+    return problems.map((problem) => ({ ...problem, ...this.#readings.get(problem.ID)?.quotes }))
   }
 
-  async #read(reading: Reading): Promise<void> {
+  async #read(problem: Problem, reading: Reading): Promise<void> {
     // Nobody may be waiting any more, and a screen without the line is better than none.
-    const quote = await quoteLog(this.#engine, reading.task).catch(() => undefined)
-    if (quote) reading.line = quote.Line
-    reading.state = quote?.Line === undefined ? "failed" : "done"
+    reading.quotes = await readQuotes(this.#engine, problem).catch((): Quotes => ({}))
+    reading.state = Object.keys(reading.quotes).length === 0 ? "failed" : "done"
   }
 }
 

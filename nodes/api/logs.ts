@@ -31,16 +31,18 @@ export const logRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
       return yield* logs(gateway, call, { services: [], tasks }, objectAt(task, "Spec"))
     }),
   ),
-  route("GET", "/drydock/tasks/:id/last-lines", (call) => lastLines(gateway, call.param("id"))),
+  route("GET", "/drydock/tasks/:id/last-lines", (call) => lastLines(gateway, call)),
 ]
 
 /** Only a manager can remove a task's secrets from its log, because no client gets their values. */
-const lastLines = Effect.fnUntraced(function* (gateway: Gateway, taskId: string) {
+const lastLines = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
+  const taskId = call.param("id")
   const secrets = gateway.secretsOfTask?.(taskId)
   if (secrets === undefined)
     return yield* Effect.fail(apiError(404, `task ${taskId} or the value of one of its secrets is not known`))
 
-  const options = { follow: false, stdout: true, stderr: true, tail: logLinesRead_max }
+  const since = Date.parse(call.query("since") ?? "")
+  const options = { follow: false, stdout: true, stderr: true, tail: logLinesRead_max, ...(since > 0 && { since }) }
   const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
   return json(quoteOf(textOf(parts.flatMap(({ entries }) => entries)), secrets))
 })

@@ -11,6 +11,7 @@ import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { describeEnd, incidentOf } from "./task-end.ts"
+import { witnessesOf } from "./witnesses.ts"
 
 /** The user's checks that fail. They show that something is wrong, but not what, so they come with no command. */
 export function* checkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
@@ -36,6 +37,7 @@ function failingCheck(facts: ClusterFacts, service: Service, task: Task, { Outpu
     ...about("check", ofService(service)),
     Cause: `the check ${service.Spec.Name} fails${Output.length > 0 ? `: ${Output.at(-1)}` : ""}`,
     Evidence: [...output, `it runs on ${hostOf(facts.reader, task.NodeID)}`],
+    Witnesses: witnessesOf(facts.reader, service, task),
     Advice: adviceFor(facts, service),
   }
 }

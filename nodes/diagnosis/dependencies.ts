@@ -52,10 +52,9 @@ function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMa
   return { ...rest, Kind: "dependency", Advice: `repair ${broken.Service} first, which it depends on` }
 }
 
-/** How many services it needs, also through others. A service has more of them than each that it depends on. */
-export function depthOf(reader: Reader, { Kind, Subject }: Problem): number {
-  if (Kind !== "dependency") return 0
-  const names = new Set([Subject.Name])
+/** How many others a service needs, also indirectly. It has more of them than each that it depends on. */
+export function depthOf(reader: Reader, service: string): number {
+  const names = new Set([service])
   for (const name of names)
     for (const { Service } of dependenciesOf(serviceNamed(reader, name)?.Spec ?? {})) names.add(Service)
   return names.size - 1

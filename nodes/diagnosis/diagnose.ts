@@ -70,7 +70,7 @@ const worstFirst =
   (a: Problem, b: Problem): number =>
     rankOf(a) - rankOf(b) ||
     Number(isOutage(b)) - Number(isOutage(a)) ||
-    depthOf(reader, a) - depthOf(reader, b) ||
+    (a.Kind === "dependency" ? depthOf(reader, a.Subject.Name) - depthOf(reader, b.Subject.Name) : 0) ||
     b.Services.length - a.Services.length ||
     naturalCompare(a.Subject.Name, b.Subject.Name)
 

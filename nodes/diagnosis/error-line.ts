@@ -40,10 +40,7 @@ const timestamp =
   /^\[?\d{4}[-/]\d\d[-/]\d\d[T ] ?\d?\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d| [A-Z]{3}(?= \[))?\]? +/
 
 /** A line that is no part of a stack trace. */
-interface Statement {
-  readonly text: string
-  /** Its index in the log. */
-  readonly at: number
+interface Statement extends ErrorLine {
   readonly isError: boolean
   /** An uncaught error is what has ended the program, whatever came before. */
   readonly hasTrace: boolean
@@ -53,6 +50,8 @@ export interface ErrorLine {
   readonly text: string
   /** The index of the line, or of the first of them. */
   readonly at: number
+  /** The program itself calls it an error. A mere word such as "cannot" is enough only in the log of one that has ended. */
+  readonly isMarked: boolean
 }
 
 /** If no line looks like an error, it is the last statement. `lines` has no empty ones. */
@@ -68,7 +67,7 @@ export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined
 }
 
 const lastOf = (lines: ReadonlyArray<string>): ErrorLine | undefined =>
-  lines.length === 0 ? undefined : { text: lines.at(-1) ?? "", at: lines.length - 1 }
+  lines.length === 0 ? undefined : { text: lines.at(-1) ?? "", at: lines.length - 1, isMarked: false }
 
 function statementsOf(lines: ReadonlyArray<string>): ReadonlyArray<Statement> {
   const inTrace = lines.map(
@@ -77,18 +76,18 @@ function statementsOf(lines: ReadonlyArray<string>): ReadonlyArray<Statement> {
   return lines.flatMap((line, at) => {
     if (inTrace[at]) return []
     const text = messageOf(line.trim())
-    const isThrown = exception.test(text) || errorLevel.test(text)
-    const hasTrace = isThrown && [at - 1, at + 1, at + 2].some((other) => inTrace[other])
-    return { text, at, isError: isError(text), hasTrace }
+    const isMarked = isMarkedAsError(text)
+    const hasTrace = isMarked && [at - 1, at + 1, at + 2].some((other) => inTrace[other])
+    return { text, at, isMarked, isError: isMarked || (!otherLevel.test(text) && namesCause(text)), hasTrace }
   })
 }
 
 /** The level that comes first in a line is its own. */
-function isError(text: string): boolean {
+function isMarkedAsError(text: string): boolean {
   const error = text.search(errorLevel)
   const other = text.search(otherLevel)
   if (other >= 0) return error >= 0 && error < other
-  return error >= 0 || exception.test(text) || namesCause(text)
+  return error >= 0 || exception.test(text)
 }
 
 const namesCause = (text: string): boolean => rootCause.test(text) || cause.test(text)
@@ -115,9 +114,9 @@ const isHeading = (text: string): boolean => /(?::|\*\*\*|===)$/.test(text)
 function withNeighbours(statements: ReadonlyArray<Statement>, error: Statement): ErrorLine {
   const index = statements.indexOf(error)
   const before = statements[index - 1]
-  if (before && namesCause(before.text)) return before
+  if (before && namesCause(before.text)) return { ...before, isMarked: error.isMarked }
   const texts = statements.slice(index, index + continued_max).map(({ text }) => text)
-  return isHeading(error.text) ? { text: texts.join(" "), at: error.at } : error
+  return isHeading(error.text) ? { ...error, text: texts.join(" ") } : error
 }
 
 /** Without its time, which would fill the room on a screen. Of a line of JSON: the level, the message and the error. */

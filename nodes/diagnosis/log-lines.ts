@@ -6,6 +6,7 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { failureWithDetail, redactorOf, type Secrets } from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
+import type { Problem, Quotes, Witness } from "../protocol/problem.ts"
 import { errorLineOf } from "./error-line.ts"
 
 /** Lines that are read from the end of a log. Most of them may be a stack trace. */
@@ -70,6 +71,8 @@ export interface Quote {
   readonly Lines: ReadonlyArray<string>
   /** The line that says why the program has ended. Absent if the log is empty. */
   readonly Line?: string
+  /** The program has marked that line as an error. */
+  readonly IsError?: true
 }
 
 export function quoteOf(log: string, secrets: Secrets): Quote {
@@ -83,5 +86,22 @@ export function quoteOf(log: string, secrets: Secrets): Quote {
   const Lines = isAbove ? [lines[error.at] ?? "", "...", ...lines.slice(2 - lines_max)] : lines.slice(-lines_max)
   // A line of JSON has been decoded, which may have brought a secret to light.
   const Line = failureWithDetail("exit", error.text, secrets).Detail
-  return { Lines, ...(Line !== undefined && { Line }) }
+  return { Lines, ...(Line !== undefined && { Line }), ...(error.isMarked && { IsError: true }) }
+}
+
+/** A task's log from some time on, or all of it. */
+export type WantedLog = Pick<Witness, "Task"> & Partial<Witness>
+
+export const logsWantedBy = ({ CrashedTask, Witnesses = [] }: Problem): ReadonlyArray<WantedLog> =>
+  CrashedTask === undefined ? Witnesses : [{ Task: CrashedTask }]
+
+/** `quotes`: one for each of `logsWantedBy`, if it could be read. */
+export function quotesFor({ CrashedTask, Witnesses = [] }: Problem, quotes: ReadonlyArray<Quote | undefined>): Quotes {
+  const LastLine = quotes[0]?.Line
+  if (CrashedTask !== undefined) return LastLine === undefined ? {} : { LastLine }
+
+  const LoggedErrors = Witnesses.flatMap(({ Service }, at) =>
+    quotes[at]?.IsError ? `${Service} logs: ${quotes[at].Line}` : [],
+  )
+  return LoggedErrors.length === 0 ? {} : { LoggedErrors }
 }

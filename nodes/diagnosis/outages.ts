@@ -1,5 +1,6 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { dependenciesOf, isRunOnce } from "../../core/model/carried/dependencies.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -13,14 +14,14 @@ import { about, ofService } from "./facts.ts"
 
 /**
  * A service without a running task is no problem while it merely starts, or if somebody has stopped it. It becomes one
- * when another crashes that needs it. Without `depends_on`, that is assumed only of one that is being rolled back.
+ * when a check fails, or a service crashes that needs it. Without `depends_on`, that is assumed only of one that is being rolled back.
  */
 export function* outagesBehind(reader: Reader, known: ReadonlyArray<Problem>): Work<ReadonlyArray<Problem>> {
   const explained = new Set(known.flatMap(({ Level, Services }) => (Level === "failure" ? Services : [])))
   const outages: Array<Problem> = []
 
-  yield* each(known, ({ CrashedTask, Subject }) => {
-    const victim = CrashedTask === undefined ? undefined : reader.get("services", Subject.ID)
+  yield* each(known, ({ Kind, CrashedTask, Subject }) => {
+    const victim = CrashedTask !== undefined || Kind === "check" ? reader.get("services", Subject.ID) : undefined
     for (const service of victim ? neededBy(reader, victim) : []) {
       if (explained.has(service.Spec.Name) || !isDown(reader, service)) continue
       explained.add(service.Spec.Name)
@@ -44,10 +45,21 @@ function neededBy(reader: Reader, { Spec }: Service): ReadonlyArray<Service> {
   const required = dependenciesOf(Spec).filter(({ Optional }) => !Optional)
   const stack = stackNameOf(Spec)
   const neighbours = stack === undefined ? [] : reader.find("services", "stack", stack)
+  if (isCheck(Spec)) return neighbours.filter((service) => isMeantToRun(reader, service))
   return [
     ...required.flatMap(({ Service }) => serviceNamed(reader, Service) ?? []),
     ...neighbours.filter((service) => isRollingBack(reader, service)),
   ]
+}
+
+/** By the user's file, as the last release has it. */
+function isMeantToRun(reader: Reader, { Spec }: Service): boolean {
+  const released = releasesOf(reader, stackNameOf(Spec) ?? "")
+    .at(-1)
+    ?.Services.find(({ Name }) => Name === Spec.Name)
+  return (
+    released !== undefined && !isCheck(released) && !isStopped(released) && released.Mode?.Replicated?.Replicas !== 0
+  )
 }
 
 /** One that waits for others is part of their problem. */

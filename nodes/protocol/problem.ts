@@ -33,10 +33,21 @@ export interface Problem {
   readonly CrashedTask?: string
   /** The line of that log that says why it has ended, without passwords. Managers keep no logs, so a client adds it. */
   readonly LastLine?: string
+  /** Running tasks whose logs may say why a check fails. Those that the others depend on come first. */
+  readonly Witnesses?: ReadonlyArray<Witness>
+  /** The last error of each of those that has logged one, as a sentence. A client adds them too. */
+  readonly LoggedErrors?: ReadonlyArray<string>
   readonly Advice: string
   readonly Repair?: Repair
   /** A command that gives up data. It is never shown without `Loses`, or before the advice. */
   readonly LastResort?: { readonly Command: string; readonly Loses: string }
+}
+
+export interface Witness {
+  readonly Service: string
+  readonly Task: string
+  /** Earlier lines of its log do not count. In RFC 3339. */
+  readonly Since: string
 }
 
 export interface Subject {
@@ -66,8 +77,13 @@ export type RepairAction =
 
 export const describeLastLine = (line: string): string => `in its log: ${line}`
 
-export const evidenceOf = ({ LastLine, Evidence }: Problem): ReadonlyArray<string> =>
-  LastLine === undefined ? Evidence : [describeLastLine(LastLine), ...Evidence]
+/** What a client has read from logs. */
+export type Quotes = Pick<Problem, "LastLine" | "LoggedErrors">
+
+export const quotedLines = ({ LastLine, LoggedErrors = [] }: Quotes): ReadonlyArray<string> =>
+  LastLine === undefined ? LoggedErrors : [describeLastLine(LastLine), ...LoggedErrors]
+
+export const evidenceOf = (problem: Problem): ReadonlyArray<string> => [...quotedLines(problem), ...problem.Evidence]
 
 export const describeLastResort = ({ Loses, Command }: NonNullable<Problem["LastResort"]>): string =>
   `last resort, which loses ${Loses}: ${Command}`

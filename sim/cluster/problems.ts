@@ -1,9 +1,19 @@
 import { complete } from "../../core/files/work.ts"
+import { fromRfc3339 } from "../../core/instant.ts"
 import { listReader } from "../../core/store/list-reader.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"
-import { logLinesRead_max, quoteOf, secretsOfTask, textOf } from "../../nodes/diagnosis/log-lines.ts"
+import {
+  logLinesRead_max,
+  logsWantedBy,
+  type Quote,
+  quoteOf,
+  quotesFor,
+  secretsOfTask,
+  textOf,
+  type WantedLog,
+} from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
 import type { Host } from "./host.ts"
@@ -32,14 +42,18 @@ function faultOf({ running, conditions, node, hasEngine }: Host, isCutOff: boole
 
 /** The diagnosis of a simulated cluster. Logs are read from the hosts: a request would change the run, and the past takes none. */
 export function problemsOf(world: World, reader: Reader = listReader({})): ReadonlyArray<Problem> {
-  return complete(diagnose(factsOf(world, reader))).map((problem) => {
-    const task = reader.get("tasks", problem.CrashedTask ?? "")
-    const secrets = task && secretsOfTask(reader, task.ID)
-    if (task === undefined || secrets === undefined) return problem
+  const quote = ({ Task, Since }: WantedLog): Quote | undefined => {
+    const task = reader.get("tasks", Task)
+    const secrets = secretsOfTask(reader, Task)
+    if (task === undefined || secrets === undefined) return undefined
 
     const container = task.Status.ContainerStatus?.ContainerID ?? ""
     const entries = world.host(task.NodeID ?? "")?.engine.logs(container, { tail: logLinesRead_max }) ?? []
-    const LastLine = quoteOf(textOf(entries), secrets).Line
-    return LastLine === undefined ? problem : { ...problem, LastLine }
-  })
+    const since = Since === undefined ? 0 : fromRfc3339(Since)
+    return quoteOf(textOf(entries.filter(({ at }) => at >= since)), secrets)
+  }
+  return complete(diagnose(factsOf(world, reader))).map((problem) => ({
+    ...problem,
+    ...quotesFor(problem, logsWantedBy(problem).map(quote)),
+  }))
 }
