@@ -64,6 +64,11 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
     (host) => `restart Docker on ${host}. That restores its firewall rules, which a reload of the firewall removes`,
   ],
   [
+    /unable to retrieve OCI runtime error|runc did not terminate/,
+    "host",
+    (host) => `repair runc on ${host}: it fails before it starts a container`,
+  ],
+  [
     /input\/output error|too many open files|cannot allocate memory/i,
     "host",
     (host) => `check the kernel's log on ${host}, and restart Docker there`,

@@ -14,7 +14,7 @@ import { repairedBy } from "./commands.ts"
 import { knownErrorOf } from "./engine-errors.ts"
 import { about, type ClusterFacts, isOpen, ofNode, ofService } from "./facts.ts"
 import { rollbackFor } from "./rollback.ts"
-import { describeEnd, incidentOf, pointOf } from "./task-end.ts"
+import { describeEnd, incidentOf, pointOf, signalCodes } from "./task-end.ts"
 
 /** How a service suffers from tasks that have ended. `task` is absent if the cluster no longer keeps it. */
 interface Failure {
@@ -40,7 +40,7 @@ export function* failingService(
   }
 
   const end = describeEnd(facts.reader, service, incident, task)
-  const blame = isOwnFailure(incident) ? blameFor(facts, service, incident, task) : undefined
+  const blame = isOwnFailure(incident) ? blameFor(facts.reader, service, incident, task) : undefined
   const node = facts.reader.get("nodes", task?.NodeID ?? "")
   if (blame === "host" && node) return [brokenEngine(node, incident, { service, state, evidence: end.Evidence })]
 
@@ -70,7 +70,8 @@ interface Victim {
 /** Every version of the service would fail there, so no rollback is offered. */
 function brokenEngine(node: Node, { Detail = "" }: Incident, { service, state, evidence }: Victim): Problem {
   const host = nodeName(node)
-  const advice = knownErrorOf(Detail)?.advice(host) ?? `restart Docker on ${host}: the same task runs on another node`
+  const advice =
+    knownErrorOf(Detail)?.advice(host) ?? `read Docker's log on ${host}, and restart it: the same task has run before`
   const needsDeploy = state === "paused" || state === "given up"
   return {
     ...about("node", ofNode(node), "engine"),
@@ -120,9 +121,6 @@ function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["st
       return `${Name} has failed`
   }
 }
-
-/** After SIGKILL and SIGTERM. */
-const signalCodes: ReadonlyArray<number | undefined> = [137, 143]
 
 /** A program that has failed by itself would do so again, and a job may not be safe to repeat. */
 function mayStartAgain(facts: ClusterFacts, service: Service, incident: Incident): boolean {

@@ -78,6 +78,9 @@ function describeTask(reader: Reader, { Spec }: Service, task: Task, { Type }: I
   return `${subject}: ${State}${code}${Err ? `: ${maskSecrets(Err)}` : ""}`
 }
 
+/** After SIGKILL and SIGTERM. */
+export const signalCodes: ReadonlyArray<number | undefined> = [137, 143]
+
 function adviceFor({ Type, Node = "its node", ExitCode, Detail = "" }: Incident, { Resources }: TaskSpec): string {
   const known = knownErrorOf(Detail)?.advice(Node)
   switch (Type) {
@@ -96,6 +99,7 @@ function adviceFor({ Type, Node = "its node", ExitCode, Detail = "" }: Incident,
         return "keep the program in the foreground. If it is meant to finish, set restart_policy.condition to on-failure"
       if (ExitCode === 126 || ExitCode === 127)
         return "correct command or entrypoint: it calls a program that cannot be run"
+      if (signalCodes.includes(ExitCode)) return `find what has killed it on ${Node}: the swarm has not`
       return "correct the command, environment or image, as its log suggests"
     default:
       return `make ${Node} available again, and then redeploy the service`

@@ -23,6 +23,7 @@ describe("after an update that an engine refuses", () => {
   it.each<readonly [string, string, RegExp]>([
     [noChain, "node1", /^restart Docker on node1.*Then deploy again$/],
     ["mkdir /var/lib/docker/overlay2/1: no space left on device", "node1", /free space .* but no volumes/],
+    ["OCI runtime create failed: unable to retrieve OCI runtime error", "node1", /repair runc on node1/],
     ["something new", "shop_app", /If it names none, restart Docker on node1/],
     ["bind source path does not exist: /srv", "shop_app", /create that path on node1/],
     ["port is already allocated", "shop_app", /stop what holds that port/],
@@ -41,6 +42,12 @@ describe("after an update that an engine refuses", () => {
     world.setImage("app", "app:2").after(5)
     world.behaviours.set("app:2", { reject: "something new" })
     expect(blamed(world.after(30))).toMatchObject({ subjects: [expect.stringMatching(/^node/)], commands: [] })
+  })
+
+  it("with an unknown error, the node is the problem if the same task has run there before", () => {
+    const world = opened(on("node1"))
+    world.behaviours.set("app:1", { reject: "something new" })
+    expect(blamed(world.exit("app").after(1))).toMatchObject({ subjects: ["node1"], commands: [] })
   })
 
   it("with an unknown error on two nodes, the update is the problem", () => {

@@ -38,6 +38,7 @@ describe("a new service has one problem, and no command, if its container", () =
 
   it.for<readonly [string, Behaviour, RegExp, object?]>([
     ["crashes", exits(3), /keeps failing: it exited with code 3 on node1.*as its log suggests/],
+    ["is killed", exits(143), /code 143.*find what has killed it on node1/],
     ["finishes", exits(0), /exited with code 0.*foreground/],
     ["calls a program that does not exist", exits(127), /code 127.*correct command or entrypoint/],
     ["is not restarted", exits(1), /is not restarted.*no further attempt/, { restart_policy: { condition: "none" } }],
