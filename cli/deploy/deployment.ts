@@ -29,6 +29,7 @@ import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { scope } from "../../core/model/stack.ts"
+import * as worked from "../../core/model/worked.ts"
 import { versionOfLabel } from "../../nodes/protocol/release.ts"
 import { takesData } from "../../scheduler/data/finding.ts"
 import { dataFindings } from "../../scheduler/data/findings.ts"
@@ -191,7 +192,7 @@ async function prepare(
   const held = heldTags(loaded.project, specs, request.pull ? [] : present, volumes)
   const leakedSecrets = await storedBuildSecrets(cli, loaded)
   deadline.checkInterrupt()
-  const hasWorked = Releases.some(({ Outcome }) => [undefined, "good", "failed later"].includes(Outcome?.State))
+  const hasWorked = Releases.some((Release) => worked.hasWorked({ Release }))
   return { ...options, after, hasWorked, volumes, empty, flagged, images, held, leakedSecrets, draft: specs, ignored }
 }
 

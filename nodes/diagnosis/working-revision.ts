@@ -1,16 +1,18 @@
 import type { Work } from "../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
+import { isCheck } from "../../core/model/check.ts"
 import type { RevisionRecord } from "../../core/model/revision.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import { specId } from "../../core/model/task.ts"
+import { verdictOn } from "../../core/model/worked.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { monitorOf } from "../../scheduler/condition/condition.ts"
 import { presentDeploy, revisionsOf } from "../../scheduler/orchestrator/revisions.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 import { isOwnFailure, recordsOfService } from "../manager/history/records.ts"
-import { isGood, releasesOf } from "../manager/stacks/records.ts"
+import { releasesOf } from "../manager/stacks/records.ts"
 
 /** When tasks of a service have failed by themselves, as far as the history goes back. */
 export const failureTimes = (reader: Reader, { ID, Spec }: Service): ReadonlyArray<Instant> =>
@@ -37,7 +39,8 @@ export function* lastWorkingRevision(reader: Reader, service: Service): Work<Rev
     const hasRun = revision.Spec.Mode?.Replicated?.Replicas !== 0
     const isCandidate = hasRun && (isPresent ? hasPassedOthers : firstUse <= returnedTo)
     // If the service has gone back to a version that worked, and fails all the same, no version is the cause.
-    if (isCandidate && hasWorked(reader, service, revision, until)) return isPresent ? undefined : revision
+    if (isCandidate && (verdictOfReleases(reader, revision.Spec) ?? hasRunWell(reader, service, revision, until)))
+      return isPresent ? undefined : revision
 
     hasPassedOthers ||= !isPresent
     returnedTo = Math.min(returnedTo, firstUse)
@@ -50,8 +53,16 @@ export function* lastWorkingRevision(reader: Reader, service: Service): Work<Rev
 const haveSameTasks = (one: ServiceSpec, other: ServiceSpec): boolean =>
   isEqualSpec(one.TaskTemplate, other.TaskTemplate) && isEqualSpec(one.EndpointSpec, other.EndpointSpec)
 
-/** `until`: when the next revision replaced it. */
-function hasWorked(reader: Reader, service: Service, { Spec, Deploy }: RevisionRecord, until: Instant): boolean {
+function verdictOfReleases(reader: Reader, spec: ServiceSpec): boolean | undefined {
+  const hasIt = ({ Name, TaskTemplate }: ServiceSpec): boolean =>
+    Name === spec.Name && isEqualSpec(TaskTemplate, spec.TaskTemplate)
+  const releases = releasesOf(reader, stackNameOf(spec) ?? "").filter(({ Services }) => Services.some(hasIt))
+  const checks = releases.flatMap(({ Services }) => Services.filter(isCheck)).map(({ Name }) => Name)
+  return verdictOn(spec.Name, releases, checks)
+}
+
+/** For a revision that no release has judged. `until`: when the next one replaced it. */
+function hasRunWell(reader: Reader, service: Service, { Spec, Deploy }: RevisionRecord, until: Instant): boolean {
   const since = fromRfc3339(Deploy.At)
   const isDuring = (at: Instant): boolean => at > since && at <= until
   const hasFailed = failureTimes(reader, service).some(isDuring)
@@ -61,12 +72,7 @@ function hasWorked(reader: Reader, service: Service, { Spec, Deploy }: RevisionR
     .filter((record) => isEqualSpec(record.Spec, Spec.TaskTemplate))
     .flatMap(({ SpecVersion }) => reader.find("tasks", "spec", specId(service.ID, SpecVersion)))
     .some(({ Status, DesiredState }) => Status.State === "running" && DesiredState === "running")
-  const wasGood = releasesOf(reader, stackNameOf(Spec) ?? "")
-    .filter(isGood)
-    .some(({ Services }) =>
-      Services.some(({ Name, TaskTemplate }) => Name === Spec.Name && isEqualSpec(TaskTemplate, Spec.TaskTemplate)),
-    )
-  if (stillRuns || wasGood) return true
+  if (stillRuns) return true
 
   // A long crash loop pushes earlier failures out of the history.
   const incidents = recordsOfService(reader, Spec.Name, ["incidents"])

@@ -3,6 +3,7 @@ import { earliest, type Instant } from "../../../core/instant.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
+import { hasWorked } from "../../../core/model/worked.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
@@ -13,7 +14,7 @@ import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
 import { probationEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
-import { hasWorked, haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+import { haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 
 /**
  * Marks good releases whose services crash in a loop, and makes them good again when that ends. Returns when to look

@@ -4,11 +4,12 @@ import type { Work } from "../../../core/files/work.ts"
 import { type Millis, minutes } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
+import { hasWorked } from "../../../core/model/worked.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { lifeOf } from "../../../scheduler/condition/slot.ts"
 import { newestOf } from "../../../scheduler/tasks.ts"
-import { hasWorked, releasesOf } from "./records.ts"
+import { releasesOf } from "./records.ts"
 
 /** What runs for longer counts as a server, unless the release has a timeout of its own. */
 export const oneShot_ms_max = minutes(10)

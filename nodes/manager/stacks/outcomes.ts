@@ -5,6 +5,7 @@ import { minutes } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
+import { hasWorked, isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
@@ -14,9 +15,7 @@ import type { ReleaseOptions } from "../../protocol/release.ts"
 import { Examiner, type Findings } from "./examiner.ts"
 import {
   differingServices,
-  hasWorked,
   haveSameTasks,
-  isGood,
   outcomeWith,
   recordRelease,
   releasesOf,

@@ -3,6 +3,7 @@ import { limits } from "../../../core/limits.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
+import { hasWorked, isGood } from "../../../core/model/worked.ts"
 import { checkInvariant } from "../../../core/store/assertions.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -26,13 +27,6 @@ function withoutStaleOutcome(record: ReleaseRecord): ReleaseRecord {
 
 export const specsOf = (reader: Reader, stack: string): ReadonlyArray<ServiceSpec> =>
   reader.find("services", "stack", stack).map(({ Spec }) => Spec)
-
-/** Whether a rollback may choose it. */
-export const isGood = ({ Release: { Outcome, Failed } }: ReleaseRecord): boolean =>
-  Outcome ? Outcome.State === "good" : !Failed
-
-export const hasWorked = (record: ReleaseRecord): boolean =>
-  isGood(record) || record.Release.Outcome?.State === "failed later"
 
 export const trialOf = ({ Trial, Release }: ReleaseRecord): Trial =>
   Trial ?? { Unproven: [...Release.Created, ...Release.Updated] }

@@ -4,9 +4,10 @@ import { withNewestLogin } from "../../../core/model/logins.ts"
 import { referencesOf } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
+import { isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { differingServices, isGood, releasesOf } from "./records.ts"
+import { differingServices, releasesOf } from "./records.ts"
 import { withWrittenPaths } from "./written-paths.ts"
 
 /** The release to return to, or why there is none. By default it is the last good one that differs. */

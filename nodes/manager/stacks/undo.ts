@@ -6,11 +6,12 @@ import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import { isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { dataFactsOf, hasMounted } from "../../../scheduler/data/known-data.ts"
 import { takenData } from "../../../scheduler/data/taken-data.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
+import { isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
 import { wantedBy } from "./rollback.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
