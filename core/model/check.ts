@@ -22,11 +22,13 @@ export const checkActionLabel = "drydock.check.failure-action"
 /** A script is a job that passes with exit code 0. A watching check passes when it is healthy, and keeps running. */
 export type CheckKind = "script" | "watching"
 
-/** What the health check of a watching check has said. Its node reports only changes of `IsFailing`. */
+/** What the health check of a watching check has said. Its node reports it only when it begins to pass, to fail, or to have a gap. */
 export interface CheckResult {
-  /** Counts the task's results from 1. Passing and failing alternate. */
+  /** Counts the task's results from 1. */
   readonly Number: number
   readonly IsFailing: boolean
+  /** Why it fails, in one line: the error in its output, or else its exit code. Without secrets. */
+  readonly Reason?: string
   /** The last lines of the run that made it fail, without secrets. */
   readonly Output?: ReadonlyArray<string>
   /** What a simulated engine lacks to run it. Such a check does not fail. */

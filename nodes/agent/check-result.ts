@@ -1,20 +1,30 @@
+import { errorLineOf } from "../../core/error-line.ts"
 import { type CheckResult, checkLines_max } from "../../core/model/check.ts"
 import { detail_max } from "../../core/model/history.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { EngineReply } from "../engine/engine.ts"
-import { type Secrets, withoutSecrets } from "./failure.ts"
+import { failureWithDetail, type Secrets, withoutSecrets } from "./failure.ts"
 
 /** The result of a watching check. Managers store it, so it leaves the node without secrets. */
 export function checkResultOf(
   isUnhealthy: boolean,
-  { failedCheck, gap }: Extract<EngineReply, { readonly op: "health" }>,
+  { failedCheck, exitCode, gap }: Extract<EngineReply, { readonly op: "health" }>,
   secrets: Secrets | undefined,
 ): Omit<CheckResult, "Number"> {
-  const lines = withoutSecrets(gap ?? failedCheck, secrets)
+  const inOneLine = (text: string): string | undefined => failureWithDetail("unhealthy", text, secrets).Detail
+  if (gap !== undefined) return { IsFailing: false, Gap: inOneLine(gap) ?? "" }
+  if (!isUnhealthy) return { IsFailing: false }
+
+  const lines = withoutSecrets(failedCheck, secrets)
     .replace(/\p{Surrogate}/gu, "\ufffd")
     .split(/[\r\n]+/)
-    .map((line) => shortened(line.trim(), detail_max))
-    .filter((line) => line !== "")
-  if (gap !== undefined) return { IsFailing: false, Gap: lines[0] ?? "" }
-  return isUnhealthy ? { IsFailing: true, Output: lines.slice(-checkLines_max) } : { IsFailing: false }
+    .filter((line) => line.trim() !== "")
+  // A check may print the pages that it gets, so a mere word such as "required" is no sign of an error.
+  const error = errorLineOf(lines)
+  const line = inOneLine((error?.isMarked ? error.text : lines.at(-1)) ?? "")
+  return {
+    IsFailing: true,
+    Reason: line ?? `it printed nothing${exitCode === undefined ? "" : `, and exited with code ${exitCode}`}`,
+    Output: lines.slice(-checkLines_max).map((text) => shortened(text.trim(), detail_max)),
+  }
 }

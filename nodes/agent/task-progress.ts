@@ -61,10 +61,11 @@ export class TaskProgress {
     if (this.#status.State === "running") this.#status = { ...this.#status, Prefetched }
   }
 
-  /** Only a change between passing and failing is news, since every report is written to the Raft log. */
+  /** Other output with the same verdict is no news, since every report is written to the Raft log. */
   showCheck(result: Omit<CheckResult, "Number">): void {
     const { State, Check } = this.#status
-    if (State !== "running" || Check?.IsFailing === result.IsFailing) return
+    const isSame = Check?.IsFailing === result.IsFailing && (Check.Gap === undefined) === (result.Gap === undefined)
+    if (State !== "running" || isSame) return
     this.#status = { ...this.#status, Check: { Number: (Check?.Number ?? 0) + 1, ...result } }
   }
 

@@ -31,11 +31,17 @@ export function* checkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>
   return problems
 }
 
-function failingCheck(facts: ClusterFacts, service: Service, task: Task, { Output = [] }: CheckResult): Problem {
-  const output = Output.length > 0 ? Output.map((line) => `output: ${line}`) : ["it printed nothing"]
+function failingCheck(
+  facts: ClusterFacts,
+  service: Service,
+  task: Task,
+  { Reason, Output = [] }: CheckResult,
+): Problem {
+  // A single line is in the cause already.
+  const output = Output.length > 1 ? Output.map((line) => `output: ${line}`) : []
   return {
     ...about("check", ofService(service)),
-    Cause: `the check ${service.Spec.Name} fails${Output.length > 0 ? `: ${Output.at(-1)}` : ""}`,
+    Cause: `the check ${service.Spec.Name} fails${Reason ? `: ${Reason}` : ""}`,
     Evidence: [...output, `it runs on ${hostOf(facts.reader, task.NodeID)}`],
     Witnesses: witnessesOf(facts.reader, service, task),
     Advice: adviceFor(facts, service),

@@ -1,3 +1,4 @@
+import { errorLineOf } from "../../core/error-line.ts"
 import { escapeSequence } from "../../core/escape-sequence.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
@@ -7,7 +8,6 @@ import { failureWithDetail, redactorOf, type Secrets } from "../agent/failure.ts
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 import type { Problem, Quotes, Witness } from "../protocol/problem.ts"
-import { errorLineOf } from "./error-line.ts"
 
 /** Lines that are read from the end of a log. Most of them may be a stack trace. */
 export const logLinesRead_max = 200

@@ -153,8 +153,8 @@ export type EngineReply =
   /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
   | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
   | { readonly op: "remove" }
-  /** `failedCheck`: the output of the last run that has failed, as far as the engine keeps them. */
-  | { readonly op: "health"; readonly failedCheck: string; readonly gap?: string }
+  /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
+  | { readonly op: "health"; readonly failedCheck: string; readonly exitCode?: number; readonly gap?: string }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** `isCut`: the log goes on, and another command has to read the rest. */

@@ -147,7 +147,7 @@ export class Commands {
       case "health":
         return Effect.map(this.#inspect(command.containerId), ({ State }) => {
           const failed = State.Health?.Log?.findLast(({ ExitCode }) => ExitCode !== 0)
-          answer({ op: "health", failedCheck: failed?.Output ?? "" })
+          answer({ op: "health", failedCheck: failed?.Output ?? "", ...(failed && { exitCode: failed.ExitCode }) })
         })
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)

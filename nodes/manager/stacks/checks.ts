@@ -115,7 +115,7 @@ const hasPassed = (check: CheckState<Task>): boolean =>
   check.state === "passed" || check.state === "not run" || (check.state === "failing" && check.result.Number > 1)
 
 function describeFailure(reader: Reader, check: CheckState<Task>): string | undefined {
-  if (check.state === "failing") return ["the check fails", ...(check.result.Output?.slice(-1) ?? [])].join(": ")
+  if (check.state === "failing") return `the check fails${check.result.Reason ? `: ${check.result.Reason}` : ""}`
   if (check.state !== "failed") return undefined
   const incident = check.task && endOf(check.task, reader.get("nodes", check.task.NodeID ?? ""))
   return `the check has failed${incident ? `: ${describeIncident(incident)}` : ""}`

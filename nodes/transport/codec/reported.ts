@@ -113,6 +113,7 @@ const ReportedTaskVolume = Schema.Struct({
 const ReportedCheck = Schema.Struct({
   Number: Count,
   IsFailing: Schema.Boolean,
+  Reason: Schema.optionalKey(Text(detail_max)),
   Output: Schema.optionalKey(list(Text(detail_max), checkLines_max)),
   Gap: Schema.optionalKey(Text(detail_max)),
 }) satisfies Shape<CheckResult>

@@ -4,7 +4,6 @@ import { type EngineCommand, type EngineOp, type EngineReply, hookOutput_max } f
 import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { ExecResult, Execs } from "./exec.ts"
-import { firstNotice } from "./gaps.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import type { LatencyModel, LaterCommand } from "./latency-model.ts"
 import type { LogReaders } from "./log-readers.ts"
@@ -151,11 +150,8 @@ export class AgentConnection {
       case "remove":
         return this.#remove(now, command)
       case "health": {
-        if (!containers.get(command.containerId)) return `No such container: ${command.containerId}`
-        const log = runtime.healthLog(command.containerId)
-        const failedCheck = log.findLast(({ ExitCode }) => ExitCode !== 0)?.Output ?? ""
-        const gap = firstNotice(log.at(-1)?.Output ?? "")
-        return { op: "health", failedCheck, ...(gap && { gap }) }
+        const container = containers.get(command.containerId)
+        return container ? runtime.healthOf(container) : `No such container: ${command.containerId}`
       }
       case "list":
         return {

@@ -46,6 +46,8 @@ export class ContainerRun {
   console: Console | undefined
   /** Its application's server, from the first connection on, and the connections that end with it. */
   server: { readonly accept: Acceptor; readonly sockets: Set<Socket> } | undefined
+  /** When a client outside the container last tried to connect to it. */
+  askedAt: Instant = Number.NEGATIVE_INFINITY
   /** When its kernel runs next. */
   alarm: Instant = Number.POSITIVE_INFINITY
   /** Its first process has ended. */

@@ -1,7 +1,7 @@
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { withFields } from "../../../core/with-fields.ts"
-import type { Health } from "../../../nodes/engine/engine.ts"
+import type { EngineReply, Health } from "../../../nodes/engine/engine.ts"
 import type { Console } from "../kernel/console.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import { signalNumber, signals } from "../kernel/signals.ts"
@@ -10,7 +10,15 @@ import { type KernelEnvironment, missingUser } from "./container-kernel.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 import { ContainerRun, type RunEvent, type RuntimeEvent } from "./container-run.ts"
 import type { Containers } from "./containers.ts"
-import { gapLines_max, gapOf, gapOfScript, isPlaceholderScript, isScriptCheck } from "./gaps.ts"
+import {
+  firstNotice,
+  gapLines_max,
+  gapOf,
+  gapOfAnswers,
+  gapOfScript,
+  isPlaceholderScript,
+  isScriptCheck,
+} from "./gaps.ts"
 import type { HealthProbe } from "./health.ts"
 import type { LatencyModel } from "./latency-model.ts"
 import { logLimit } from "./log-limit.ts"
@@ -211,7 +219,8 @@ export class ContainerRuntime {
     outbox.emitNetworkMessages(now, container, "disconnect")
     outbox.emitContainerMessage(now, container, "die", { exitCode: String(how.exitCode) })
     const gap = isScriptCheck(container)
-      ? gapOfScript(container, run, logs.read(id, undefined, undefined))
+      ? (gapOfScript(container, run, logs.read(id, undefined, undefined)) ??
+        (how.exitCode === 0 ? undefined : gapOfAnswers(this.#options.sandbox?.(container), run.since)))
       : gapOf(run, () => logs.read(id, undefined, gapLines_max))
     const failed = run.failedCheck !== undefined && { failedCheck: run.failedCheck, ...(gap && { gap }) }
     for (const command of run.stops) {
@@ -260,6 +269,22 @@ export class ContainerRuntime {
   healthLog(id: string): HealthProbe["log"] {
     const container = this.#options.containers.get(id)
     return this.#runs.get(id)?.probe?.log ?? (container && this.#healthLogs.get(container.Request)) ?? []
+  }
+
+  /** What the agent learns of a watching check. */
+  healthOf(container: SimulatedContainer): Extract<EngineReply, { readonly op: "health" }> {
+    const log = this.healthLog(container.Id)
+    const last = log.at(-1)
+    const failed = log.findLast(({ ExitCode }) => ExitCode !== 0)
+    const gap =
+      firstNotice(last?.Output ?? "") ??
+      (last?.ExitCode ? gapOfAnswers(this.#options.sandbox?.(container), Date.parse(last.Start)) : undefined)
+    return {
+      op: "health",
+      failedCheck: failed?.Output ?? "",
+      ...(failed && { exitCode: failed.ExitCode }),
+      ...(gap && { gap }),
+    }
   }
 
   /** Subscribes to a container's output. Returns a function that unsubscribes. */

@@ -10,6 +10,7 @@ import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.
 import type { ContainerRun, RuntimeEvent } from "./container-run.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
+import { isPlaceholder } from "./gaps.ts"
 import type { ImageStore } from "./image-store.ts"
 import { listenerAt, localSandbox, publisherOf } from "./local-sandbox.ts"
 import { pairOf } from "./options.ts"
@@ -127,6 +128,22 @@ export class ContainerServers {
       ...this.answering(container, from),
       ...(run && protocol && { open: () => this.#open(container, run, protocol) }),
     }
+  }
+
+  /** A client tries to connect to a container. */
+  noteClient(containerId: string, from = gateway): void {
+    const run = this.#engine.runtime.run(containerId)
+    if (run && !isLoopback(from)) run.askedAt = this.#engine.clock()
+  }
+
+  /** Whether a container has had a client since then, and could not answer as its real program would. An injected fault is no such case. */
+  isAskedPlaceholder(container: SimulatedContainer, since: Instant): boolean {
+    const run = this.#engine.runtime.run(container.Id)
+    if (run === undefined || run.askedAt < since || run.isHung || container.Defect !== undefined) return false
+    // A rehearsal knows which ports are open, and its checks ask no more than that.
+    if (container.Request.labels[standInPortsLabel] !== undefined) return false
+    const image = baseOf(container)
+    return isPlaceholder(run) && !userland().applicationOf(image) && !userland().streamServerOf(image)
   }
 
   /** Replays the connection of an outside client. What it receives is dropped. */

@@ -1,5 +1,6 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
+import { namespaceLabel } from "../../../core/model/stack.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { Direction, Route } from "../kernel/route.ts"
@@ -62,6 +63,9 @@ function linksOf({ from, via, to }: Path): ReadonlyArray<readonly [DataPlaneHost
   ]
 }
 
+const stackOf = ({ Request }: SimulatedContainer): string | undefined =>
+  Request.spec.ContainerSpec?.Labels?.[namespaceLabel]
+
 /** Where every name outside the cluster leads (TEST-NET-1, RFC 5737). */
 const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
@@ -86,6 +90,7 @@ export class DataPlane {
       interfaces: () => addressesOf(container).map((address) => ({ address })),
       resolve: (name) => this.#resolve(container, name),
       connect: (address, port) => this.#connect(container, address, port),
+      askedPlaceholder: (since) => this.#askedPlaceholder(container, since),
     }
   }
 
@@ -152,6 +157,16 @@ export class DataPlane {
     return this.#answer({ from, to: task.host }, task.container, port, this.#published(endpoint.serviceId), source)
   }
 
+  #askedPlaceholder(client: SimulatedContainer, since: Instant): string | undefined {
+    for (const { engine } of this.#options.hosts()) {
+      const asked = engine
+        .containers()
+        .find((one) => stackOf(one) === stackOf(client) && engine.servers.isAskedPlaceholder(one, since))
+      if (asked) return asked.Request.labels["com.docker.swarm.service.name"] ?? asked.Name
+    }
+    return undefined
+  }
+
   #inTurn<A>(key: string | number, choices: ReadonlyArray<A>): A | undefined {
     const turn = this.#turns.get(key) ?? 0
     if (choices.length > 1) this.#turns.set(key, turn + 1)
@@ -177,6 +192,7 @@ export class DataPlane {
   ): Connection {
     const host = path.to
     const route = this.#route(path, server)
+    host.engine.servers.noteClient(server.Id, source)
     if (port !== undefined && !host.engine.servers.listens(this.#options.now(), server.Id, port, published, source)) {
       return { state: "refused", route }
     }

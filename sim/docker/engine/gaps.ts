@@ -3,10 +3,12 @@
 
 import { textOf } from "../../../core/files/bytes.ts"
 import { familiarName } from "../../../core/image-name.ts"
+import type { Instant } from "../../../core/instant.ts"
 import { checkKindOfTask } from "../../../core/model/check.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import { baseOf, type SimulatedContainer } from "./container.ts"
 import type { ContainerRun } from "./container-run.ts"
+import type { NetworkSandbox } from "./sandbox.ts"
 
 export const isNotice = (line: string): boolean => /not simulated|the simulation .*could not install/i.test(line)
 
@@ -64,9 +66,18 @@ export const firstNotice = (output: string): string | undefined =>
 
 export const isScriptCheck = ({ Request }: SimulatedContainer): boolean => checkKindOfTask(Request.spec) === "script"
 
+export const isPlaceholder = ({ plain, kernel }: ContainerRun): boolean =>
+  plain?.serves !== undefined || kernel?.standsFor !== undefined
+
+/** For a check's run that began at `since` and has failed: the real program might have given the answer that it wants. */
+export function gapOfAnswers(network: NetworkSandbox | undefined, since: Instant): string | undefined {
+  const service = network?.askedPlaceholder?.(since)
+  return service && `it needs an answer from ${service}, whose program is not simulated`
+}
+
 /** A placeholder runs until it is stopped. In the place of a script it would only use up the check's time. */
-export const isPlaceholderScript = (container: SimulatedContainer, { plain, kernel }: ContainerRun): boolean =>
-  isScriptCheck(container) && (plain?.serves !== undefined || kernel?.standsFor !== undefined)
+export const isPlaceholderScript = (container: SimulatedContainer, run: ContainerRun): boolean =>
+  isScriptCheck(container) && isPlaceholder(run)
 
 /** What the simulation lacks to run a script that is a check. */
 export function gapOfScript(

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../core/instant.ts"
+import type { Instant, Millis } from "../../../core/instant.ts"
 import type { AppRequest, AppResponse } from "../http/request.ts"
 import { handshakeTime, type Route } from "../kernel/route.ts"
 import type { Socket } from "../kernel/socket.ts"
@@ -11,6 +11,8 @@ export interface NetworkSandbox {
   resolve(name: string): ReadonlyArray<string> | undefined
   /** Opens a TCP connection, or without a port sends an ICMP echo. */
   connect(address: string, port?: number): Connection
+  /** The service of a placeholder in its stack that has had a connection since then, from it or from another client. */
+  askedPlaceholder?(since: Instant): string | undefined
 }
 
 /** As `connect`, for the addresses of hosts. Undefined: no host has this one. */

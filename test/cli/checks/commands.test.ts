@@ -107,6 +107,26 @@ it.for([
   expect(shop.healthLine()).toBe("all tasks run")
 })
 
+describe.for(["script", "watching"] as const)("in the simulation, a %s check that fails", (kind) => {
+  const api = (version: number) => ({ image: `example/api:${version}` })
+  const asking = (test: string) => (kind === "script" ? script({ command: ["sh", "-c", test] }) : watching({}, test))
+
+  it("at the answer of a placeholder decides nothing", async () => {
+    const shop = new CheckedShop()
+    const text = await shop.push({ api: api(1), check: asking("wget -qO- http://api/cart | grep -q total") })
+    expect(text).toContain("it was not run: it needs an answer from shop_api")
+    shop.cluster.converge()
+    expect(shop.healthLine()).toBe("all tasks run")
+  })
+
+  it("beside a placeholder that nobody asks undoes the release", async () => {
+    const shop = new CheckedShop()
+    await shop.push({ web: web(1), api: api(1), check: checks[kind]() })
+    await shop.push({ web: web(2, true), api: api(1), check: checks[kind]() }, 4)
+    expect(shop.cart()).toBe(1)
+  })
+})
+
 describe("a watching check that begins to fail", () => {
   async function broken(): Promise<CheckedShop> {
     const shop = new CheckedShop({ managers: 1, workers: 2 })
@@ -127,7 +147,8 @@ describe("a watching check that begins to fail", () => {
     const why = await shop.does("why shop")
     expect(why).toContain("404 Not Found")
     expect(why).not.toContain("s3cr3t")
-    expect(shop.healthLine()).toMatch(/^the check shop_check fails: at \d+ with/)
+    expect(shop.healthLine()).toMatch(/^the check shop_check fails: wget: .* 404 Not Found/)
+    expect(why).toMatch(/output: at \d+ with/)
     expect(await metricsOf(shop)).toContain('drydock_check_failing{service="shop_check"} 1')
     expect(() => shop.cluster.converge({ within: "10s" })).toThrow(/shop_check.*404 Not Found/s)
     expect(await shop.deploys(2)).toContain("the check shop_check fails")

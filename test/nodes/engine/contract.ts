@@ -350,7 +350,9 @@ export function engineContract(name: string, options: ContractOptions): void {
       made.push(containerId)
       await engine.ask({ op: "start", containerId })
       expect(await engine.event(containerId)).toMatchObject({ health: "unhealthy" })
-      expect(await engine.ask({ op: "health", containerId })).toMatchObject({ reply: { failedCheck: "no page\n" } })
+      expect(await engine.ask({ op: "health", containerId })).toMatchObject({
+        reply: { failedCheck: "no page\n", exitCode: 1 },
+      })
       expect(await engine.ask({ op: "stop", containerId, grace_ms: 0 })).toMatchObject({
         reply: { failedCheck: "no page\n" },
       })
