@@ -37,8 +37,5 @@ it("a service that was scaled to 0 comes before the check that fails without it"
   const shop = await opened()
   await shop.does("service scale --detach shop_web=0")
   shop.cluster.run("30s")
-  expect(problemsIn(shop)).toMatchObject([
-    { Cause: "shop_web is down: it is scaled to 0" },
-    { Kind: "check" },
-  ])
+  expect(problemsIn(shop)).toMatchObject([{ Cause: "shop_web is down: it is scaled to 0" }, { Kind: "check" }])
 })
