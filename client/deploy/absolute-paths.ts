@@ -1,5 +1,6 @@
 // Some projects name their own folder by its absolute path, in a variable. No node has that path.
 
+import { isOnDrive } from "../../core/client-path.ts"
 import { useOf, usesOf } from "../../core/model/mounts.ts"
 import { detailsLabel } from "../../core/model/path-details.ts"
 import { pathKey } from "../../core/model/project-files.ts"
@@ -41,7 +42,8 @@ export function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): O
     // A removed stack finds its data again, and services that name the folder relatively have to see the same files.
     const hasVolume = facts.volumes.some((volume) => volume.startsWith(scope(project.name, pathKey(name))))
     const isAlsoRelative = loaded.binds.some(({ source, isOfProject }) => isOfProject && source === own)
-    return !hasVolume && !isAlsoRelative && isKeptForWriting(loaded, path) ? undefined : own
+    // No node has a path of Windows.
+    return hasVolume || isAlsoRelative || isOnDrive(path) || !isKeptForWriting(loaded, path) ? own : undefined
   }
 }
 

@@ -26,6 +26,7 @@ export function withHostFolders(
 ): ServiceSpec {
   const labels: Record<string, string> = {}
   const anchors = new Map<string, Mount>()
+  const deployed = present.flatMap((service) => (service.spec.Name === spec.Name ? mountsOf(service.spec) : []))
   const constraints = spec.TaskTemplate.Placement?.Constraints ?? []
   const isPlaced =
     modeOf(spec).startsWith("global") || constraints.some((text) => /^\s*node\.(hostname|id)\s*==/.test(text))
@@ -34,12 +35,13 @@ export function withHostFolders(
     const { Source = "", Target = "" } = mount
     const users = binds.filter(({ source, isOfProject }) => source === hostPath && !isOfProject)
     const mayCreate = users.some(({ mount }) => mount.target === Target && mount.bind?.create_host_path)
-    // A folder in the place of a missing system path would break the host.
-    if (!mayCreate || kind === "system" || present.some((service) => needsExisting(service, Source))) continue
+    const target = anchorTarget(Source)
+    // A folder in the place of a missing system path would break the host. To drop an anchor would restart the tasks.
+    const isSystem = kind === "system" && !deployed.some((other) => other.Target === target)
+    if (!mayCreate || isSystem || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
 
     if (isPlaced || users.every(({ mount }) => mount.read_only) || policy === "per-node") continue
-    const target = anchorTarget(Source)
     anchors.set(target, {
       Type: "volume",
       Source: anchorOf(namespace, Source),

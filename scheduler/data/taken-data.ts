@@ -52,8 +52,10 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
   const has = placesOf(after, stillDeclared, context)
 
   return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target) => {
-    const [old, next] = [had.get(Target), has.get(Target)]
-    if (describe(old) === describe(next)) return []
+    const [earlier, next] = [had.get(Target), has.get(Target)]
+    // A path such as /dev/null holds nothing, but may take the place of data.
+    const old = earlier && isOpenToAll(earlier) ? undefined : earlier
+    if (describe(old) === describe(next) || (!old && next && isOpenToAll(next))) return []
     const isStranded = old !== undefined && strands(old, [...has.values()], context)
     const Stake = isStranded ? "data" : stakeOf(old, next, !context.neverRan?.includes(before.Name))
     if (Stake === undefined) return []
@@ -114,8 +116,7 @@ function placesOf(
   declared: ReadonlyArray<{ readonly Target: string }>,
   facts: DataFacts,
 ): ReadonlyMap<string, Place> {
-  const own = usesOf(spec).filter((use) => !isOpenToAll(use))
-  const uses = [...declared.map(({ Target }) => useOf(imageVolume(Target), spec)), ...own]
+  const uses = [...declared.map(({ Target }) => useOf(imageVolume(Target), spec)), ...usesOf(spec)]
   return new Map(uses.map((use) => [use.target, { ...use, ...dataAt(use, spec, facts) }]))
 }
 

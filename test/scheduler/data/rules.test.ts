@@ -1,12 +1,16 @@
 import { describe, expect, it } from "vitest"
+import { anchorOf } from "../../../client/deploy/host-folders.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
+import { anchorTarget, mountsOf } from "../../../core/model/mounts.ts"
+import { createPathLabel } from "../../../core/model/project-labels.ts"
 import type { MoveState, VolumeRecord } from "../../../core/model/volume.ts"
 import { wrongChange } from "../../../core/model/volume-state.ts"
 import { isNamedData, needsOneWriter } from "../../../scheduler/data/holdings.ts"
 import { hasDataOnNodes } from "../../../scheduler/data/moves.ts"
+import { takenData } from "../../../scheduler/data/taken-data.ts"
 import { changeVolume } from "../../../scheduler/volumes/records.ts"
 import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
-import { asStack } from "../../nodes/manager/stacks/wanted.ts"
+import { asProject, asStack } from "../../nodes/manager/stacks/wanted.ts"
 
 describe("a writable path of the node", () => {
   const bind = (Source: string): Mount => ({ Type: "bind", Source, Target: "/x" })
@@ -33,6 +37,40 @@ describe("a writable path of the node", () => {
     "takes one task at a time: %s",
     (path) => expect(needsOneWriter(bind(path))).toBe(true),
   )
+})
+
+describe("a path that every program may use", () => {
+  const specs = (...volumes: ReadonlyArray<string>) => asStack({ db: { image: "db:1", volumes } }).Services
+  const Origin = { Kind: "anonymous", Service: "shop_db", Slot: 1, Target: "/data" } as const
+
+  it.each([
+    ["a host folder", ["/srv/data:/data"], ["/dev/null:/data"], ["data"]],
+    ["an image's VOLUME", [], ["/dev/shm:/data"], ["data"]],
+    ["nothing", [], ["/etc/localtime:/etc/localtime"], []],
+    ["another", ["/etc/localtime:/x"], ["/usr/share/zoneinfo/UTC:/x"], []],
+  ])("in the place of %s", (_, before, after, stakes) => {
+    const facts = { volumes: [], nodes: [], unrecorded: [{ Name: "unnamed", Origin }] }
+    expect(takenData(specs(...before), specs(...after), facts).map(({ Stake }) => Stake)).toEqual(stakes)
+  })
+
+  it("keeps the anchor that an earlier release gave it, so that its service is not restarted", () => {
+    const zone = "/usr/share/zoneinfo/UTC"
+    const services = { web: { image: "app:1", volumes: [`${zone}:/etc/localtime`] } }
+    const [fresh = expect.unreachable()] = asProject(services).Services
+    expect(mountsOf(fresh)).toHaveLength(1)
+
+    const Mounts = [
+      ...mountsOf(fresh),
+      { Type: "volume", Source: anchorOf("shop", zone), Target: anchorTarget(zone) } as const,
+    ]
+    const spec = {
+      ...fresh,
+      Labels: { ...fresh.Labels, [`${createPathLabel}/etc/localtime`]: "true" },
+      TaskTemplate: { ...fresh.TaskTemplate, ContainerSpec: { ...fresh.TaskTemplate.ContainerSpec, Mounts } },
+    }
+    const present = [{ spec, hasStarted: true, wasRejected: false, isLooping: false }]
+    expect(asProject(services, {}, present).Services.flatMap(mountsOf)).toEqual(Mounts)
+  })
 })
 
 it.each([

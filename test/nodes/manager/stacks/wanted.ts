@@ -3,6 +3,7 @@
 import * as Result from "effect/Result"
 import { convertProject } from "../../../../client/deploy/convert.ts"
 import { loadDeployable } from "../../../../client/deploy/load.ts"
+import type { PresentService } from "../../../../client/deploy/present.ts"
 import { wantedStack } from "../../../../client/wanted-stack.ts"
 import type { StackTarget } from "../../../../compose/convert/project/target.ts"
 import { convertStack, stackOf } from "../../../../compose/index.ts"
@@ -33,9 +34,13 @@ function load(services: Services, more: object) {
 }
 
 /** `drydock deploy`. */
-export function asProject(services: Services, more: object = {}): WantedStack {
+export function asProject(
+  services: Services,
+  more: object = {},
+  present: ReadonlyArray<PresentService> = [],
+): WantedStack {
   const shipped = { images: new Map(), files: new Map() }
-  const { specs, refusals } = convertProject(load(services, more), { ...options, paths: [], shipped })
+  const { specs, refusals } = convertProject(load(services, more), { ...options, paths: [], shipped, present })
   if (specs === undefined || refusals.length > 0) throw new Error(refusals[0]?.message)
   return wantedStack(specs)
 }
