@@ -5,13 +5,10 @@ import type { PresentService } from "../../client/deploy/present.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import { taggedImage } from "../../core/image-name.ts"
-import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { keepLabel } from "../../core/model/kept-volumes.ts"
-import { usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope } from "../../core/model/stack.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { mayHaveData } from "../../scheduler/data/holdings.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 
 /** By the name of a service, the deployed spec whose version of the image it gets. */
@@ -36,18 +33,8 @@ export function heldTags(
     if (isShipped(tag) || project.services.get(key)?.pull_policy === "always") continue
 
     const users = present.filter(({ spec }) => tagOf(spec) === tag)
-    const withData = users.find((service) => mayHaveData(service, volumes))
+    const withData = users.find(({ spec, hasStarted }) => mayHaveData(spec, hasStarted, volumes))
     if (withData) held.set(wanted.Name, (users.find(({ spec }) => spec.Name === wanted.Name) ?? withData).spec)
   }
   return held
-}
-
-function mayHaveData({ spec, hasStarted }: PresentService, volumes: ReadonlyArray<ShownVolume>): boolean {
-  const writes = usesOf(spec).some(({ kind, isWritable }) => isWritable && !["tmpfs", "files", "path"].includes(kind))
-  if (writes || isJobMode(modeOf(spec))) return writes
-
-  // Only the nodes know an image's own volumes. Their silence counts once they have had a reason to report them.
-  const isOptedOut = Object.keys(spec.Labels ?? {}).some((key) => key.startsWith(volumeLabel))
-  const areReported = hasStarted && spec.Labels?.[keepLabel] === "true" && !isOptedOut && modeOf(spec) === "replicated"
-  return !areReported || volumes.some(({ Services }) => Services.includes(spec.Name))
 }

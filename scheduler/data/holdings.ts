@@ -1,10 +1,13 @@
 // What data a task has.
 
 import type { Mount } from "../../core/model/container-spec.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { keepLabel } from "../../core/model/kept-volumes.ts"
 import { type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { type Claim, claimsOfTask } from "../volumes/claims.ts"
 
@@ -65,12 +68,23 @@ export const writesToHost = (spec: TaskSpec | undefined): boolean =>
 export const writesData = (spec: ServiceSpec): boolean =>
   usesOf(spec).some((use) => use.isWritable && !use.isDisposable && storeOf(use) !== undefined)
 
+/** Whether a newer image might meet data. Even a socket counts. `hasStarted`: one of its tasks has had a container. */
+export function mayHaveData(
+  spec: ServiceSpec,
+  hasStarted: boolean,
+  volumes: ReadonlyArray<{ readonly Services: ReadonlyArray<string> }>,
+): boolean {
+  const writes = usesOf(spec).some(({ kind, isWritable }) => isWritable && !["tmpfs", "files", "path"].includes(kind))
+  if (writes || isJobMode(modeOf(spec))) return writes
+
+  // Only the nodes know an image's own volumes. Their silence counts once they have had a reason to report them.
+  const isOptedOut = Object.keys(spec.Labels ?? {}).some((key) => key.startsWith(volumeLabel))
+  const areReported = hasStarted && spec.Labels?.[keepLabel] === "true" && !isOptedOut && modeOf(spec) === "replicated"
+  return !areReported || volumes.some(({ Services }) => Services.includes(spec.Name))
+}
+
 /** Whether a task writes to the volume, and another node's copy will not do. */
 export const isOwnData = ({ isWritable, label }: Claim): boolean => isWritable && label !== "per-node"
-
-/** Whether its node has reported an anonymous volume or a written path. An empty volume counts: it may be written at any time. */
-export const hasUnnamedData = ({ Status }: Task): boolean =>
-  Status.Volumes?.some(({ Target, Written }) => Target !== undefined || Written !== undefined) ?? false
 
 /** The volumes and paths that a migration has to find again on each host. */
 export function isNamedData(mount: Mount): boolean {

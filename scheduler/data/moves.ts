@@ -11,9 +11,10 @@ import { slotKey } from "../../core/store/tables.ts"
 import { isDesiredRunning, newestOf } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
+import { hasAnonymousData } from "../volumes/kept/mounts.ts"
 import { hasStarted } from "../volumes/starts.ts"
 import type { ShownVolume } from "../volumes/view.ts"
-import { hasUnnamedData, localVolumes, volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
+import { localVolumes, volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
 import { type VolumeNodes, volumeNodes } from "./whereabouts.ts"
 
 /** Whether a new task of the service would return to the node of the old one, or start without its data. */
@@ -23,7 +24,8 @@ export function hasDataOnNodes(reader: Reader, service: Service): boolean {
   // Replicas that all name one folder take any node's, as they do with logs.
   const hasFolderForEach = writtenFolders(TaskTemplate).some((path) => path.includes(".Task.Slot"))
   if (hasFolderForEach || (replicasOf(service.Spec) === 1 && writesToHost(TaskTemplate))) return true
-  return reader.find("tasks", "service", service.ID).some((task) => isDesiredRunning(task) && hasUnnamedData(task))
+  // An empty anonymous volume counts: it may be written at any time. A written path has a claim.
+  return reader.find("tasks", "service", service.ID).some((task) => isDesiredRunning(task) && hasAnonymousData(task))
 }
 
 /** Where data is before a planned change. */

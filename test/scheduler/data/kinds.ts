@@ -36,6 +36,7 @@ export const kinds = {
   "a subpath": { volumes: inSubpath("old"), swapped: inSubpath("new") },
   "a network driver's volume": { volumes: named, volume: { driver_opts: { type: "nfs", device: ":/data" } } },
   "an anonymous volume": { volumes: ["/data"] },
+  "a stack's anonymous volume": { isOfStack: true, volumes: ["/data"] },
   "an image's VOLUME": { isDeclared: true },
   "shipped files": { shipped: { Type: "volume", Target: "/data", ReadOnly: true, VolumeOptions: { Labels: files } } },
   "writable shipped files": {

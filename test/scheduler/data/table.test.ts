@@ -106,6 +106,19 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
     lostNode: "waits",
     repair: "withheld",
   },
+  // As in Docker, it ends with its task. So a deploy asks even if it is empty: a late write would be lost.
+  "a stack's anonymous volume": {
+    deploy: "asks",
+    stackDeploy: "warns",
+    update: "stops first",
+    rollback: "asks",
+    undo: "stops",
+    prune: "starts anywhere",
+    drain: "moves",
+    rebalance: "stays",
+    lostNode: "fails over",
+    repair: "withheld",
+  },
   "an image's VOLUME": {
     deploy: { empty: "goes on", data: "asks" },
     stackDeploy: "goes on",
@@ -210,13 +223,18 @@ const keysOf = <K extends string>(record: Readonly<Record<K, unknown>>) => Objec
 describe.each(keysOf(table))("%s", (kind) => {
   const cells = keysOf(operations).flatMap((operation) => {
     const cell = table[kind][operation]
-    return (["empty", "data"] as const).map(
-      (content) => [operation, content, typeof cell === "string" ? cell : cell[content]] as const,
-    )
+    const { empty, data } = typeof cell === "string" ? { empty: cell, data: cell } : cell
+    // Only these learn what a mount holds. For any other, both runs would be the same run.
+    const seesContent = operation === "deploy" || "shipped" in kinds[kind]
+    if (!seesContent && empty === data) return [{ operation, content: "empty or with data", answer: data }]
+    return [
+      { operation, content: "empty", answer: empty },
+      { operation, content: "with data", answer: data },
+    ]
   })
 
-  it.each(cells)("in %s, %s: %s", (operation, content, answer) => {
-    expect(operations[operation](new Site(kinds[kind], content === "data"))).toBe(answer)
+  it.each(cells)("in $operation, $content: $answer", ({ operation, content, answer }) => {
+    expect(operations[operation](new Site(kinds[kind], content !== "empty"))).toBe(answer)
   })
 })
 
