@@ -2,7 +2,7 @@ import { scan, type Work } from "../core/files/work.ts"
 import { earliest, type Instant } from "../core/instant.ts"
 import type { AssertionSubject } from "../core/model/cluster.ts"
 import type { Random } from "../core/random.ts"
-import { isolated } from "../core/store/assertions.ts"
+import { isolated, unstoppable } from "../core/store/assertions.ts"
 import type { Applied } from "../core/store/change.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import { Allocation } from "./allocator/allocation.ts"
@@ -32,6 +32,7 @@ import { VolumeGatherer } from "./volumes/kept/gatherer.ts"
 import { VolumeKeeper } from "./volumes/kept/keeper.ts"
 import { VolumeMover } from "./volumes/mover.ts"
 import { ReconnectTimer } from "./volumes/recovery.ts"
+import { isOnWayOut } from "./way-out.ts"
 
 interface Stage {
   readonly loop: ControlLoop
@@ -59,11 +60,13 @@ interface ControlPlaneOptions {
  * discarded.
  *
  * On a real manager, a loop that fails an assertion pauses, and the others go on without it unless it is a guard.
+ * But a rollback needs the loops too, so their failures are only noted while one rolls out.
  */
 export class ControlPlane {
   readonly #options: ControlPlaneOptions
   #stages: ReadonlyArray<Stage>
   readonly #pauses = new Pauses()
+  #isUnstoppable = false
 
   /** Both change only in a turn, and are asked for in every step of the leader. */
   #isPending = false
@@ -77,19 +80,23 @@ export class ControlPlane {
   /** Runs the loops that have something to look at: writes they have not seen, a timer that is due, or the cluster for the first time. */
   *turn(now: Instant, tx: Transaction): Work<void> {
     this.#pauses.update(now)
+    if (this.#isUnstoppable) this.#isUnstoppable = yield* isOnWayOut(tx)
+    else if (this.#pauses.nextWake() !== undefined) yield* this.#makeWay(tx)
+
     const start = tx.savepoint()
     for (let failed = yield* this.#runLoops(now, tx); failed; failed = yield* this.#runLoops(now, tx)) {
+      this.#pauses.add(now, failed.isGuard ? this.#stages.map(({ loop }) => loop.name) : [failed.loop.name])
+      if (!this.#isUnstoppable) yield* this.#makeWay(tx)
       // The loops share state, and remember writes that are discarded. So all begin again, as under a new leader.
       tx.rollback(start)
-      this.#pauses.add(now, failed.isGuard ? this.#stages.map(({ loop }) => loop.name) : [failed.loop.name])
       this.#stages = newStages(this.#options)
     }
     this.#endTurn(tx.steps)
   }
 
-  /** Gives the loops that have failed an assertion another try in the next turn. */
-  resume(): void {
-    this.#pauses.clear()
+  *#makeWay(tx: Transaction): Work<void> {
+    this.#isUnstoppable = yield* isOnWayOut(tx)
+    if (this.#isUnstoppable) this.#pauses.clear()
   }
 
   /** Stops at a loop that fails an assertion on a real manager, and returns it. */
@@ -99,7 +106,8 @@ export class ControlPlane {
       const isDue = first || missed.length + tx.steps.length > 0 || (loop.nextWake() ?? Number.POSITIVE_INFINITY) <= now
       if (isDue && !this.#pauses.has(loop.name)) {
         const changes = first ? [] : missed.concat(tx.steps)
-        const work = checkedTurn(loop, { now, tx, first, changes, random: this.#options.random })
+        const turn = checkedTurn(loop, { now, tx, first, changes, random: this.#options.random })
+        const work = this.#isUnstoppable ? unstoppable(tx, stage.subject, turn) : turn
         if (!(yield* isolated(tx, stage.subject, work))) return stage
         stage.first = false
       }
@@ -133,7 +141,7 @@ function* checkedTurn(loop: ControlLoop, input: CycleInput): Work<void> {
   const { steps } = input.tx
   const written = steps.length
   yield* loop.turn(input)
-  if (steps.length > written) yield* scan(steps.slice(written), (write) => checkWrite(loop.name, write))
+  if (steps.length > written) yield* scan(steps.slice(written), (write) => checkWrite(input.tx, loop.name, write))
 }
 
 function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {

@@ -1,12 +1,12 @@
-import { InvariantViolation } from "../core/errors.ts"
 import { stateRank, type Task } from "../core/model/task.ts"
 import type { Applied } from "../core/store/change.ts"
+import type { Transaction } from "../core/store/transaction.ts"
 
-/** Stops the manager before it commits a write of a control loop that agents could not follow. */
-export function checkWrite(loop: string, write: Applied): void {
+/** Fails for a write of a control loop that agents could not follow. */
+export function checkWrite(tx: Transaction, loop: string, write: Applied): void {
   if (write.table !== "tasks" || write.after === undefined) return
   const broken = brokenInvariant(write.before ?? write.after, write.after)
-  if (broken !== undefined) throw new InvariantViolation(`${loop}: task ${write.id} ${broken}`, write)
+  if (broken !== undefined) tx.failAssertion(`${loop}: task ${write.id} ${broken}`, write)
 }
 
 function brokenInvariant(before: Task, after: Task): string | undefined {

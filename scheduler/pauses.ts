@@ -28,6 +28,7 @@ export class Pauses {
 
   clear(): void {
     this.#until.clear()
+    this.#last_ms.clear()
   }
 
   nextWake(): Instant | undefined {

@@ -13,35 +13,40 @@ import type { Savepoint, Transaction } from "./transaction.ts"
 
 /** For a rule that a write must keep. `message` says what is wrong, and is shown to users: it must not have secrets. */
 export function checkInvariant(tx: Transaction, holds: boolean, message: string, state?: unknown): void {
-  if (holds) return
-  const violation = new InvariantViolation(message, state)
-  const { assertions } = tx
-  if (assertions?.unstoppable === undefined) throw violation
-  assertions.note(assertions.unstoppable, violation)
+  if (!holds) tx.failAssertion(message, state)
 }
 
-/** If an assertion fails in the work, its writes are discarded and the result is undefined. What it has changed in memory stays. */
+/**
+ * If an assertion fails in the work, its writes are discarded and the result is undefined. What it has changed in memory
+ * stays. That also holds inside `unstoppable` work, which can go on without it.
+ */
 export function* isolated<A>(
   tx: Transaction,
   subject: AssertionSubject,
   work: Work<A>,
 ): Work<{ readonly value: A } | undefined> {
   const before = tx.savepoint()
+  const outer = swapUnstoppable(tx, undefined)
   try {
     return { value: yield* work }
   } catch (error) {
     discard(tx, before, subject, error)
     return undefined
+  } finally {
+    swapUnstoppable(tx, outer)
   }
 }
 
 /** The same for a plain function. */
 export function isolatedCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
   const before = tx.savepoint()
+  const outer = swapUnstoppable(tx, undefined)
   try {
     act()
   } catch (error) {
     discard(tx, before, subject, error)
+  } finally {
+    swapUnstoppable(tx, outer)
   }
 }
 
@@ -53,25 +58,29 @@ function discard(tx: Transaction, before: Savepoint, subject: AssertionSubject, 
 
 /** For a user's way out of trouble: a rollback, or the cancelling of a move. `checkInvariant` only notes a failure in it. */
 export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work: Work<A>): Work<A> {
-  const { assertions } = tx
-  if (assertions === undefined) return yield* work
-  const outer = assertions.unstoppable
-  assertions.unstoppable = subject
+  const outer = swapUnstoppable(tx, subject)
   try {
     return yield* work
   } finally {
-    assertions.unstoppable = outer
+    swapUnstoppable(tx, outer)
   }
 }
 
 /** The same for a plain function. */
 export function unstoppableCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
-  const { assertions } = tx
-  const outer = assertions?.unstoppable
-  if (assertions) assertions.unstoppable = subject
+  const outer = swapUnstoppable(tx, subject)
   try {
     act()
   } finally {
-    if (assertions) assertions.unstoppable = outer
+    swapUnstoppable(tx, outer)
   }
+}
+
+function swapUnstoppable(
+  { assertions }: Transaction,
+  subject: AssertionSubject | undefined,
+): AssertionSubject | undefined {
+  const outer = assertions?.unstoppable
+  if (assertions) assertions.unstoppable = subject
+  return outer
 }

@@ -106,10 +106,20 @@ export class Transaction implements Reader {
     return count
   }
 
-  /** Adds an object. Throws InvariantViolation if it exists. */
+  /** Throws InvariantViolation, except in `unstoppable` work of a real manager, where it only notes it. */
+  failAssertion(message: string, state: unknown): void {
+    const violation = new InvariantViolation(message, state)
+    if (this.assertions?.unstoppable === undefined) throw violation
+    this.assertions.note(this.assertions.unstoppable, violation)
+  }
+
+  /** Adds an object. If it exists, an assertion fails, and nothing is written. */
   create<T extends TableName>(table: T, draft: Draft<T>): Tables[T] {
     const before = this.get(table, draft.ID)
-    if (before) throw new InvariantViolation(`${table}: ${draft.ID} is there already`, draft)
+    if (before) {
+      this.failAssertion(`${table}: ${draft.ID} is there already`, draft)
+      return before
+    }
     // Draft is Tables[T] without exactly these fields, which the compiler cannot infer.
     const object = withFields(draft, {
       Version: uncommitted,
@@ -120,12 +130,15 @@ export class Transaction implements Reader {
   }
 
   /**
-   * Replaces an existing object, and throws InvariantViolation if there is none. It has an internal version until it is
-   * committed.
+   * Replaces an existing object. It has an internal version until it is committed. If there is none, an assertion fails,
+   * and nothing is written.
    */
   update<T extends TableName>(table: T, object: Tables[T]): Tables[T] {
     const before = this.get(table, object.ID)
-    if (!before) throw new InvariantViolation(`${table}: ${object.ID} is not there to be updated`, object)
+    if (!before) {
+      this.failAssertion(`${table}: ${object.ID} is not there to be updated`, object)
+      return object
+    }
     const after = withFields(object, { Version: uncommitted, CreatedAt: before.CreatedAt, UpdatedAt: this.timestamp })
     return this.#put(table, before, after)
   }

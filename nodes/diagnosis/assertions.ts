@@ -15,7 +15,9 @@ export function assertionProblems({ reader, now }: ClusterFacts): ReadonlyArray<
       ...about("assertion", named(Subject.Kind, Subject.Name), Message),
       Level: "warning",
       Cause: `an assertion has failed for ${Subject.Kind === "cluster" ? "" : `${Subject.Kind} `}${Subject.Name}: ${Message}`,
-      Evidence: [`at ${toRfc3339(At)}. The leader discards such a change, unless it is a rollback or cancels a move`],
+      Evidence: [
+        `at ${toRfc3339(At)}. The leader discards such a change, unless a rollback or a cancelled move needs it`,
+      ],
       Services: servicesOf(reader, Subject),
       Advice: "this is a bug in Drydock. Please report it, with the leader's log",
     }))

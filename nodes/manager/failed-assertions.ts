@@ -55,7 +55,7 @@ export class FailedAssertions {
 }
 
 /** Whether users get out of trouble with it. */
-export const isWayOut = (request: ControlRequest): boolean =>
+const isWayOut = (request: ControlRequest): boolean =>
   request.op === "stack.rollback" ||
   request.op === "service.restore" ||
   request.op === "volume.cancel" ||

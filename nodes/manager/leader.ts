@@ -16,7 +16,7 @@ import type { ControlContext, Judging } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
 import { entriesOf } from "./entries.ts"
-import { type FailedAssertions, isWayOut } from "./failed-assertions.ts"
+import type { FailedAssertions } from "./failed-assertions.ts"
 import { HistoryRecorder } from "./history/recorder.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 import type { ManagerOutput } from "./io.ts"
@@ -335,7 +335,6 @@ export class Leader {
       const earlier = context.tx.get("requests", pending.id) ? undefined : this.#options.refusals.get(pending)
       const answer = earlier ?? (yield* executeOnce(context, pending))
       this.#executing = []
-      if (isWayOut(pending.request) && Result.isSuccess(answer)) this.#controlPlane.resume()
       const refusal = quota.refusal(before.steps)
       if (refusal !== undefined) context.tx.rollback(before)
       this.#history.requested(pending.request, steps.slice(before.steps))

@@ -1,10 +1,11 @@
 import { expect, it } from "vitest"
+import { ClusterStore } from "../../core/store/store.ts"
 import { checkWrite } from "../../scheduler/invariants.ts"
 import { add } from "../../scheduler/placement/node-info.ts"
 
 const before = Object({ ServiceID: "s", Slot: 1, NodeID: "a", DesiredState: "running", Status: { State: "running" } })
 const write = (change: object) =>
-  checkWrite("loop", { table: "tasks", id: "t", before, after: { ...before, ...change } })
+  checkWrite(new ClusterStore().begin(0), "loop", { table: "tasks", id: "t", before, after: { ...before, ...change } })
 
 it.each([
   [{ DesiredState: "ready" }, "has an earlier desired state"],

@@ -27,6 +27,9 @@ import {
 
 const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "superseded"
 
+export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
+  failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
+
 /** Stores what follows from the findings for a release that has not been seen working. */
 export function advance(tx: Transaction, record: ReleaseRecord, { failures, undecided }: Findings): ReleaseRecord {
   const { Outcome } = record.Release
@@ -35,7 +38,7 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
 
   const { UndoFor = [], ...unguarded } = trialOf(record)
   const broken = failures.filter(isBroken)
-  if (broken.some(({ Name }) => UndoFor.includes(Name)))
+  if (mustBeUndone(record, { failures }))
     return setOutcome(tx, record, { ...outcomeWith("failed", broken), Undo: { State: "pending" } })
 
   // The services behind a rollback's job go on if it fails, so the rollback is not over yet.

@@ -3,7 +3,7 @@ import { earliest, type Instant, seconds } from "../../../core/instant.ts"
 import type { AssertionSubject } from "../../../core/model/cluster.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import { hasWorked } from "../../../core/model/worked.ts"
-import { isolated, unstoppable } from "../../../core/store/assertions.ts"
+import { isolated, isolatedCall, unstoppable, unstoppableCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
@@ -14,7 +14,7 @@ import { freeChecks, takeCheckSteps } from "./check-runs.ts"
 import { CheckExaminer, type WasHeard } from "./checks.ts"
 import { Examiner } from "./examiner.ts"
 import { reviewLateFailures } from "./late-failures.ts"
-import { advance } from "./outcomes.ts"
+import { advance, mustBeUndone } from "./outcomes.ts"
 import { isSameSpec, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
 
@@ -128,7 +128,7 @@ export class ReleaseSupervisor {
     const reviewAt = mayFailLater ? (yield* isolated(tx, subject, reviewLateFailures(tx, stack)))?.value : undefined
     const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
     const record = releasesOf(tx, stack).at(-1)
-    if (record) freeChecks(context, record)
+    if (record) isolatedCall(tx, subject, () => freeChecks(context, record))
     if (record === undefined || record.Release.Outcome?.State === "good") {
       this.#watches.delete(stack)
       return nextReview
@@ -143,7 +143,10 @@ export class ReleaseSupervisor {
     }
 
     const findings = yield* examiner.examine(tx, record, now)
-    forgetUndoneSpecs(context, advance(tx, takeCheckSteps(tx, record, findings.checkSteps), findings))
+    const conclude = (): void =>
+      forgetUndoneSpecs(context, advance(tx, takeCheckSteps(tx, record, findings.checkSteps), findings))
+    if (record.Release.Action === "rollback" || mustBeUndone(record, findings)) unstoppableCall(tx, subject, conclude)
+    else conclude()
     return earliest(nextReview, findings.until)
   }
 

@@ -3,8 +3,9 @@ import { afterEach, describe, expect, it, vi } from "vitest"
 import { assert } from "../../../core/assert.ts"
 import { InvariantViolation } from "../../../core/errors.ts"
 import { complete } from "../../../core/files/work.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
-import { checkInvariant, isolatedCall } from "../../../core/store/assertions.ts"
+import { checkInvariant, isolatedCall, unstoppableCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { Transaction } from "../../../core/store/transaction.ts"
@@ -15,6 +16,7 @@ import { DependencyGate } from "../../../scheduler/dependencies/gate.ts"
 import { Reaper } from "../../../scheduler/orchestrator/reaper.ts"
 import { endMove } from "../../../scheduler/volumes/records.ts"
 import { LoneManager } from "./lone-manager.ts"
+import { StackWorld } from "./stacks/stack-world.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -25,6 +27,14 @@ const web = (Image: string) => ({
   Labels: { [namespaceLabel]: "shop" },
   TaskTemplate: { ContainerSpec: { Image } },
 })
+const stackOf = (spec: ServiceSpec) => ({
+  Name: "shop",
+  Networks: [],
+  ExternalNetworks: [],
+  Secrets: [],
+  Configs: [],
+  Services: [spec],
+})
 const create: ControlRequest = { op: "service.create", spec: web("web:1") }
 
 const problemsOf = ({ manager, now }: LoneManager, later_ms = 0) =>
@@ -33,7 +43,12 @@ const problemsOf = ({ manager, now }: LoneManager, later_ms = 0) =>
     .map(({ Cause }) => Cause)
 
 function pass(lone: LoneManager, span_ms: number): void {
-  for (const end = lone.now + span_ms; lone.now < end; ) lone.wake()
+  const end = lone.now + span_ms
+  for (let wakes = 0; (lone.manager.nextWake() ?? end) < end; wakes++) {
+    if (wakes > 20_000) expect.unreachable("the leader does not come to rest")
+    lone.wake()
+  }
+  lone.now = Math.max(lone.now, end)
 }
 
 const changesSpec = (step: Applied): boolean => step.table === "services" && step.before?.Spec !== step.after?.Spec
@@ -93,15 +108,7 @@ describe("a failed assertion", () => {
     const lone = realManager()
     lone.ask(create)
     breakServices()
-    const stack = {
-      Name: "shop",
-      Networks: [],
-      ExternalNetworks: [],
-      Secrets: [],
-      Configs: [],
-      Services: [web("web:2")],
-    }
-    expect(Result.isFailure(lone.ask({ op: "stack.deploy", stack }))).toBe(true)
+    expect(Result.isFailure(lone.ask({ op: "stack.deploy", stack: stackOf(web("web:2")) }))).toBe(true)
     expect(lone.ask({ op: "why", name: "shop" })).toMatchObject({
       success: { Problems: expect.arrayContaining([expect.objectContaining({ Kind: "assertion" })]) },
     })
@@ -149,6 +156,71 @@ describe("a failed assertion", () => {
     turn.mockRestore()
     pass(lone, 10_000)
     expect(lone.manager.store.count("tasks")).toBe(1)
+  })
+
+  it("in a loop that guards the others lets a rollback roll out", () => {
+    const lone = realManager()
+    vi.spyOn(DependencyGate.prototype, "turn").mockImplementation(function* ({ tx }) {
+      yield
+      checkInvariant(tx, false, "it is wrong")
+    })
+    const tasksAfter = (rollback: boolean): number => {
+      const version = [...lone.manager.store.all("services")][0]?.Version.Index ?? 0
+      lone.ask({ op: "service.update", name: "shop_web", version, spec: web("web:2"), rollback })
+      pass(lone, 60_000)
+      return lone.manager.store.count("tasks")
+    }
+
+    lone.ask(create)
+    expect(tasksAfter(false)).toBe(0)
+    expect(tasksAfter(true)).toBe(1)
+  })
+
+  it("in the verdict on a release, and in a loop, does not stop the automatic rollback", () => {
+    const app = (image: string) => ({ web: { image, restart: "always" } })
+    const world = new StackWorld().deploy(app("app:1")).after(600).deploy(app("app:crashes")).after(0.5)
+    const noted = new Set<string>()
+    const { begin } = ClusterStore.prototype
+    vi.spyOn(ClusterStore.prototype, "begin").mockImplementation(function (this: ClusterStore, ...args) {
+      const tx = begin.apply(this, args)
+      tx.assertions = { note: (_, { message }) => noted.add(message) }
+      return tx
+    })
+    const { update } = Transaction.prototype
+    vi.spyOn(Transaction.prototype, "update").mockImplementation(function (this: Transaction, table, object) {
+      checkInvariant(this, table !== "releases", "a release is wrong")
+      return Reflect.apply(update, this, [table, object])
+    })
+    const { turn } = DependencyGate.prototype
+    vi.spyOn(DependencyGate.prototype, "turn").mockImplementation(function* (this: DependencyGate, input) {
+      yield* turn.call(this, input)
+      checkInvariant(input.tx, false, "a loop is wrong")
+    })
+    world.after(900)
+
+    expect(world.releases.map(({ Release }) => Release.Outcome?.State)).toEqual(["good", "failed", "good"])
+    expect(world.runningOf("web")).toHaveLength(1)
+    expect([...noted].sort()).toEqual(["a loop is wrong", "a release is wrong"])
+  })
+
+  it("in the store costs a rollback only that write, and a step that can be left out is still discarded", () => {
+    const tx = new ClusterStore().begin(0)
+    const noted: Array<string> = []
+    tx.assertions = { note: (_, { message }) => noted.push(message) }
+    const subject = { Kind: "stack", Name: "shop" } as const
+    const add = (ID: string, Name: string) => void tx.create("secrets", { ID, Spec: { Name } })
+
+    unstoppableCall(tx, subject, () => {
+      add("a", "first")
+      isolatedCall(tx, subject, () => {
+        add("b", "discarded")
+        add("a", "second")
+      })
+      add("a", "third")
+      add("c", "last")
+    })
+    expect([...tx.all("secrets")].map(({ Spec }) => Spec.Name)).toEqual(["first", "last"])
+    expect(noted).toHaveLength(2)
   })
 
   it("anywhere else discards the cycle, whose requests are then executed again", () => {
