@@ -21,14 +21,15 @@ function warnOnce(text: string, key = text): void {
   printed.add(key)
 }
 
-/** A stack file's task leaves its volume behind, as in Docker, and a test that only waits for it would not notice. */
+/** A stack file's database leaves its volume behind, as in Docker, and a test that only waits for it would not notice. */
 export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
   // The node may yet answer that the volume is on a file server.
   if (record.Query !== undefined || record.Users.every(({ DataOn }) => DataOn === undefined)) return
 
   for (const { user, service, claim } of liveUsers(reader, record)) {
     if (user.DataOn === undefined || followsOthers(record, { service, claim })) continue
-    if (factsOf(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "").state === "none") continue
+    const { state = "none" } = factsOf(service.Spec.TaskTemplate.ContainerSpec?.Image ?? "")
+    if (state === "none" || !claim.isWritable) continue
     const moved = `${user.Service} has moved to ${hostOf(reader, user.Node)} and started on an empty volume, as in Docker's swarm`
     const advice = `To keep it with its data, add ${volumeLabel}=follow to its deploy.labels`
     warnOnce(`${moved}: ${record.ID} stays on ${hostOf(reader, user.DataOn)}. ${advice}`, `left data ${user.Service}`)

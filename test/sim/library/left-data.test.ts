@@ -4,15 +4,22 @@ import { Cluster } from "../../../sim/index.ts"
 const said = /^drydock: moved_db has moved to \w+ and started on an empty volume.* add drydock\.volume=follow [^\n]*$/
 
 it.each([
-  ["says once that a database has moved to an empty volume", "moved", [], [[expect.stringMatching(said)]]],
-  ["is silent if the database has the label", "labelled", ["drydock.volume=follow"], []],
-  ["is silent if each node is meant to have a volume", "spread", ["drydock.volume=per-node"], []],
-])("the library %s", (_, stack, labels, calls) => {
+  [
+    "says once that a database has moved to an empty volume",
+    "moved",
+    "postgres:17",
+    [],
+    [[expect.stringMatching(said)]],
+  ],
+  ["is silent if the database has the label", "labelled", "postgres:17", ["drydock.volume=follow"], []],
+  ["is silent if each node is meant to have a volume", "spread", "postgres:17", ["drydock.volume=per-node"], []],
+  ["is silent about an image that is not known to keep data", "unknown", "shop/web:1", [], []],
+])("the library %s", (_, stack, image, labels, calls) => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
   const volumes = ["data:/var/lib/postgresql/data"]
-  const db = { image: "postgres:17", environment: { POSTGRES_PASSWORD: "example" }, volumes, deploy: { labels } }
+  const db = { image, environment: { POSTGRES_PASSWORD: "example" }, volumes, deploy: { labels } }
   cluster.deploy({ text: JSON.stringify({ services: { db }, volumes: { data: {} } }) }, stack)
   cluster.converge()
 
