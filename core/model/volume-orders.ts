@@ -39,7 +39,7 @@ export type VolumeOrder = {
       readonly isUnused?: true
       /** For a former home: the host name of the present one. */
       readonly home?: string
-      /** A service names the volume, and this copy may be the last. */
+      /** A service names the volume, and this copy may be the last. Or a release keeps it. */
       readonly isNeeded?: true
     }
   /** The node is the home: start tasks of these services only on the expected copy. Without one, start none. */

@@ -27,8 +27,9 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
 
   const isHome = Home === nodeId && record.Fixed
   const isUnused = isHome && liveUsers(reader, record).length === 0
+  const flags = { ...(isUnused && { isUnused }), ...neededByRelease(record) }
   if (Home !== nodeId) orders.push(...copyOrders(reader, record, nodeId))
-  else if (since !== undefined) orders.push({ type: "watch", name, id: since, ...(isUnused && { isUnused }) })
+  else if (since !== undefined) orders.push({ type: "watch", name, id: since, ...flags })
   if (record.Import?.To === nodeId) orders.push(importOrder(reader, record, record.Import))
   else if (isHome && keepsMarks(reader, nodeId)) orders.push(...guardOrders(reader, record))
   if (Query && (Query.Of === "all" || Home === nodeId))
@@ -36,6 +37,9 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   const order = Move ? moveOrder(reader, record, Move, nodeId) : mergeOrder(reader, record, nodeId)
   return order ? [...orders, order] : orders
 }
+
+/** A prune spares a rollback's copy for as long as its release is kept. */
+const neededByRelease = ({ KeptWith }: VolumeRecord) => KeptWith && ({ isNeeded: true } as const)
 
 /** For a node that is not the home. While its copy may be needed, it reports on that, so that the advice is right. */
 function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {
@@ -47,7 +51,8 @@ function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): Reado
   if (copy === undefined) return watch.home ? [watch] : []
 
   if (Move?.State === "installing") return [{ ...watch, isNeeded: true }]
-  if (!lacksHome(reader, record) || bindingOf(reader, record).bound.length === 0) return [watch]
+  if (!lacksHome(reader, record) || bindingOf(reader, record).bound.length === 0)
+    return [{ ...watch, ...neededByRelease(record) }]
   return [
     { ...watch, isNeeded: true },
     { type: "look", name, id: copyLookId(record, nodeId), repeats: true },

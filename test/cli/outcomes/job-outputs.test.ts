@@ -154,9 +154,11 @@ describe("the copy that a rollback makes before it runs a job", () => {
     expect((await shop.run("volume", "ls", "--cluster")).text).not.toContain(copyIn(text))
   })
 
-  it("outlasts its stack", async () => {
-    const shop = await deployed([1, 2])
+  it("outlasts a prune, and its stack", async () => {
+    const deploy = { placement: { constraints: ["node.role==manager"] } }
+    const shop = await deployed([1, 2], { deploy })
     const text = await rollBack(shop)
+    expect((await shop.run("volume", "prune", "--all", "--force")).text).toContain(`${copyIn(text)} was not pruned`)
     await shop.run("stack", "rm", "shop")
     shop.cluster.run("1m")
     expect(copiedVersions(shop, text)).toEqual(["2"])
