@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process"
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { DockerVolumes } from "../../nodes/daemon/copier/docker-volumes.ts"
 import type { VolumeCommand } from "../../nodes/engine/volumes.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
@@ -101,28 +101,32 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
 
   const state = () => engine(1).docker("ps", "--filter=volume=tree", "--format={{.State}}")
 
-  it("make a rollback's copy of a volume and of a host folder only once, and discard it", async () => {
+  it.each([
+    ["with rsync", process.env.PATH],
+    ["without rsync", ""],
+  ])("make a rollback's copy of a volume and of a host folder only once, and discard it, %s", async (_, path) => {
     const { socketPath, docker } = engine(0)
     const streams = { invite: () => {}, open: () => expect.unreachable("a copy leaves its node") }
     const volumes = new DockerVolumes({ address: { socketPath }, dataDir: folder, streams, warn: expect.unreachable })
     onTestFinished(() => volumes.close())
-    const execute = (command: VolumeCommand) => new Promise((resolve) => volumes.execute(command, resolve))
-    shell("mkdir hosted; tar -cf empty.tar hosted")
+    const execute = (command: VolumeCommand) => {
+      vi.stubEnv("PATH", path)
+      return new Promise((resolve) => volumes.execute(command, resolve)).finally(() => vi.unstubAllEnvs())
+    }
+    shell("mkdir -p hosted; tar -cf empty.tar hosted")
     const image = await docker("import", join(folder, "empty.tar"))
-    const containerId = await docker(
-      "create",
-      "--pull=never",
-      "-vout:/out",
-      `-v${folder}/hosted:/hosted`,
-      image,
-      "true",
-    )
+    const create = (...flags: ReadonlyArray<string>) => docker("create", "--pull=never", ...flags, image, "true")
+    const containerId = await create("-vout:/out", `-v${folder}/hosted:/hosted`)
+    const job = { name: "copy", id: "task" }
+
+    // What a daemon leaves if it dies while the engine copies.
+    await create("--name=copy.writer", "-vcopy:/copy")
+    shell("echo half >dump", await dataOf(0, "copy"))
 
     for (const [source, mount] of [
       [await dataOf(0, "out"), { target: "/out", volume: "out" }],
       [join(folder, "hosted"), { target: "/hosted" }],
     ] as const) {
-      const job = { name: "copy", id: "task" }
       for (const text of ["before", "after"]) {
         shell(`echo ${text} >dump; chown 70 dump`, source)
         expect(await execute({ op: "copy-aside", ...job, containerId, ...mount })).toMatchObject({ type: "copied" })
@@ -133,6 +137,13 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
       expect(await execute({ op: "discard", ...job })).toMatchObject({ type: "removed" })
       await expect(dataOf(0, "copy")).rejects.toThrow(/no such volume/i)
     }
+
+    // A failure leaves nothing that a retry could take for the copy.
+    expect(await execute({ op: "copy-aside", ...job, containerId, target: "/absent" })).toMatchObject({
+      type: "failed",
+    })
+    await expect(dataOf(0, "copy")).rejects.toThrow(/no such volume/i)
+    expect(await docker("ps", "--all", "--quiet", "--filter=name=copy")).toBe("")
   })
 
   it("hold one instant of two files that a container keeps writing to", async () => {

@@ -1,24 +1,27 @@
 import { once } from "node:events"
 import { PassThrough } from "node:stream"
 import type { VolumeArchives } from "../../engine/archives.ts"
-import type { VolumeCommand } from "../../engine/volumes.ts"
 import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
 import { copyError } from "../copier/programs.ts"
-
-type CopyAside = Extract<VolumeCommand, { readonly op: "copy-aside" }>
+import type { CopyAside, EngineCopier } from "./copy-by-engine.ts"
 
 /** As for `volume export`. As a rule nothing is paused, because the other services only read. */
 const pause_ms_max = 30_000
 
 /** An export that goes straight into a new volume, which has no files until it has all of them. */
-export async function copyAside(engine: EngineVolumes, archives: VolumeArchives, command: CopyAside): Promise<void> {
+export async function copyAside(
+  engine: EngineVolumes,
+  archives: VolumeArchives,
+  copier: EngineCopier,
+  command: CopyAside,
+): Promise<void> {
   const { name, volume, containerId, target } = command
-  const error = copyError((await engine.identify()).dataRoot)
-  if (error !== undefined) throw new Error(error)
+  await copier.removeIncomplete(name)
 
   // An earlier attempt of the job may have overwritten the original by now.
   const { found, isEmpty } = await engine.inspect(command)
   if (found !== "absent" && !isEmpty) return
+  if (copyError((await engine.identify()).dataRoot) !== undefined) return copier.copy(command)
 
   // Only the engine is sure to see a host folder or the volume of a driver.
   const isPlain = volume !== undefined && plainFolder(await engine.find(volume)) !== undefined

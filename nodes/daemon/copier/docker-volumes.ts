@@ -16,6 +16,7 @@ import {
 } from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import { copyAside } from "../archives/copy-aside.ts"
+import { EngineCopier } from "../archives/copy-by-engine.ts"
 import { DockerArchives } from "../archives/docker-archives.ts"
 import { installImport } from "../archives/install-import.ts"
 import { Pauses } from "../archives/pauses.ts"
@@ -150,7 +151,8 @@ export class DockerVolumes implements DaemonVolumes {
     }
 
     if (command.op === "copy-aside") {
-      const copied = this.#copies.then(() => copyAside(this.#engine, this.archives, command))
+      const copier = new EngineCopier(this.#options.address, this.#engine)
+      const copied = this.#copies.then(() => copyAside(this.#engine, this.archives, copier, command))
       this.#copies = Promise.allSettled([copied])
       await copied
       return emit({ type: "copied", name, id })
