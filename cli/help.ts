@@ -1,29 +1,41 @@
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 import { rootFlags } from "./global-options.ts"
+import { commandsByTask, commandsOfDocker } from "./root-help.ts"
 import { type CommandEntry, type Group, isGroup } from "./table.ts"
 
 /** Output of `drydock GROUP --help`. */
 export function groupHelp(group: Group, path: ReadonlyArray<string>): string {
   const command = path.join(" ")
-  const entries = Object.entries(group.commands)
   const isRoot = path.length === 1
   const sections = [
     `Usage:  ${command}${isRoot ? " [OPTIONS]" : ""} COMMAND`,
     group.summary,
-    ...commandList(
-      "Management Commands",
-      entries.filter(([, entry]) => isGroup(entry)),
-    ),
-    ...commandList(
-      "Commands",
-      entries.filter(([, entry]) => !isGroup(entry)),
-    ),
+    ...(isRoot ? rootLists(group) : groupLists(group)),
     ...(isRoot ? [`Global Options:\n${flagUsages(rootFlags)}`] : []),
     `Run '${command} COMMAND --help' for more information on a command.`,
     ...(isRoot ? [asCalled(rootExamples, path)] : []),
   ]
   return `${sections.join("\n\n")}\n`
+}
+
+function groupLists({ commands }: Group): ReadonlyArray<string> {
+  const entries = Object.entries(commands)
+  const groups = entries.filter(([, entry]) => isGroup(entry))
+  const others = entries.filter(([, entry]) => !isGroup(entry))
+  return [...commandList("Management Commands", groups), ...commandList("Commands", others)]
+}
+
+function rootLists({ commands }: Group): ReadonlyArray<string> {
+  const entriesOf = (names: ReadonlyArray<string>) =>
+    names.flatMap((name) => (commands[name] ? [[name, commands[name]] as const] : []))
+  const ofDocker = Object.entries(commandsOfDocker).map(
+    ([kind, names]) => `  ${`${kind}:`.padEnd(11)} ${names.join(" ")}`,
+  )
+  return [
+    ...Object.entries(commandsByTask).flatMap(([task, names]) => commandList(task, entriesOf(names))),
+    `As in docker:\n${ofDocker.join("\n")}`,
+  ]
 }
 
 const rootExamples = `Examples:

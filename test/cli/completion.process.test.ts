@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { root } from "../../cli/commands.ts"
 import { missingTmux, Tmux } from "../support/tmux.ts"
 import { node, service } from "./fixtures.ts"
 import { drydock } from "./helper.ts"
@@ -61,10 +62,7 @@ function holds(offered: Offer): void {
     const commands = await offered("")
     for (const name of ["completion", "watch", "sim", "stack", "events", "swarm", "inspect", "volume"])
       expect(commands).toContain(name)
-    const { stdout } = await drydock(["--help"])
-    const all = [...stdout.matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name = ""]) => name)
-    expect(all.length).toBeGreaterThanOrEqual(40)
-    expect(commands).toEqual(expect.arrayContaining(all.filter((name) => name !== "drydock")))
+    expect(commands).toEqual(expect.arrayContaining(Object.keys(root.commands)))
   })
 }
 

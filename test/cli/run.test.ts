@@ -77,6 +77,15 @@ describe("help", () => {
     expect(all.stdout).toContain("-H, --host string")
   })
 
+  it("begins with what a newcomer needs, and names every command once", async () => {
+    const lists = (await drydock(["--help"])).stdout.split("Global Options:")[0] ?? ""
+    const named = [...lists.matchAll(/^ {2}(?:\w+: +(.*)|([a-z-]+) )/gm)].flatMap(
+      ([, many, one]) => many?.split(" ") ?? one,
+    )
+    expect(named.slice(0, 6)).toEqual(["sim", "deploy", "watch", "why", "rehearse", "machine"])
+    expect(named.toSorted()).toEqual(Object.keys(root.commands).sort())
+  })
+
   it("prints the version from anywhere before the command", async () => {
     expect((await drydock(["-H", "x", "--version"])).stdout).toMatch(/^Drydock version \d+\.\d+\.\d+/)
   })

@@ -1,0 +1,19 @@
+// How `drydock --help` groups the commands. A test checks that each has exactly one place here.
+
+/** Listed with their summaries. */
+export const commandsByTask: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "Start here": ["sim", "deploy", "watch", "why", "rehearse", "machine"],
+  "Run a cluster": ["up", "down", "daemon", "migrate"],
+  "Understand and plan": ["history", "explain", "capacity", "rebalance"],
+  Test: ["chaos", "raft", "snapshot"],
+  "Set up the command line": ["completion", "install-plugins"],
+}
+
+/** Their readers know them, so the names are enough. */
+export const commandsOfDocker: Readonly<Record<string, ReadonlyArray<string>>> = {
+  swarm: ["stack", "service", "task", "node", "swarm", "secret", "config"],
+  objects: ["compose", "container", "image", "network", "volume", "system"],
+  containers: ["run", "exec", "logs", "ps", "cp", "stats", "start", "stop", "restart", "kill", "wait", "rm"],
+  images: ["build", "images", "pull", "push", "tag", "rmi"],
+  others: ["events", "info", "inspect", "version"],
+}
