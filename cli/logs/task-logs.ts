@@ -1,5 +1,6 @@
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import type { Task } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { FlagValues } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
@@ -20,6 +21,12 @@ export const serviceTarget = (name: string, { Mode, TaskTemplate }: ServiceSpec)
   path: at("services", name, "/logs"),
   tty: TaskTemplate.ContainerSpec?.TTY === true,
   digits: String(Mode?.Replicated?.Replicas ?? 1).length,
+})
+
+export const taskTarget = ({ ID, Spec, Slot }: Task): LogTarget => ({
+  path: at("tasks", ID, "/logs"),
+  tty: Spec.ContainerSpec?.TTY === true,
+  digits: String(Slot ?? 0).length,
 })
 
 /** Prints the logs of one target after the other or, with --follow, of all at once. */

@@ -1,10 +1,9 @@
 import * as api from "../../client/api/index.ts"
-import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { taskLogFlags } from "../logs/flags.ts"
-import { type LogTarget, printTaskLogs, serviceTarget } from "../logs/task-logs.ts"
+import { type LogTarget, printTaskLogs, serviceTarget, taskTarget } from "../logs/task-logs.ts"
 
 export const command = define({
   usage: "[OPTIONS] SERVICE|TASK",
@@ -30,12 +29,7 @@ async function find(cli: Cli, target: string): Promise<LogTarget> {
     if (!isNotFound(error)) throw error
   }
   try {
-    const task = await api.inspectTask(cli.engine, target)
-    return {
-      path: at("tasks", target, "/logs"),
-      tty: task.Spec.ContainerSpec?.TTY === true,
-      digits: String(task.Slot ?? 0).length,
-    }
+    return taskTarget(await api.inspectTask(cli.engine, target))
   } catch (error) {
     throw isNotFound(error) ? new CliError(`no such task or service: ${target}`) : error
   }
