@@ -22,7 +22,7 @@ export type {
 export type { Placeholder } from "./cluster/placeholders.ts"
 export type { RollbackOptions } from "./cluster/rollback-stack.ts"
 export type { TaskView } from "./cluster/simulation.ts"
-export { StackError, type StackFile } from "./cluster/stack.ts"
+export { StackError, type StackFile, type StackFiles } from "./cluster/stack.ts"
 export type { SavedRecording } from "./cluster/test-log.ts"
 export { defaultStart, type World, type WorldOptions } from "./cluster/world.ts"
 export { RequestRefused, StackRefused, TookTooLong } from "./deprecated.ts"

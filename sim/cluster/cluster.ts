@@ -46,7 +46,7 @@ import {
 import { type Placeholder, placeholdersOf } from "./placeholders.ts"
 import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
-import { removeStack, type StackFile } from "./stack.ts"
+import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
 import { warnOfGuesses, warnOfLeftData } from "./warnings.ts"
 
@@ -95,10 +95,13 @@ export class Cluster extends Simulation {
    * Deploys a compose file as `drydock stack deploy --detach` does: whole, or not at all. Give a path or the text
    * itself. Returns the warnings, such as "Ignoring unsupported options: restart".
    */
-  deploy(file: StackFile, stack: string, options: DeployOptions = {}): ReadonlyArray<string> {
-    if (typeof file !== "object") throw new TypeError("deploy takes { path } or { text }, not a string")
-    checkOptionNames("deploy's file", file, ["path", "text", "dir"])
-    if ("path" in file && "text" in file) throw new TypeError("deploy takes { path } or { text }, not both")
+  deploy(file: StackFiles, stack: string, options: DeployOptions = {}): ReadonlyArray<string> {
+    if (listOfFiles(file).length === 0) throw new TypeError("deploy takes at least one file")
+    for (const one of listOfFiles(file)) {
+      if (typeof one !== "object") throw new TypeError("deploy takes { path } or { text }, not a string")
+      checkOptionNames("deploy's file", one, ["path", "text", "dir"])
+      if ("path" in one && "text" in one) throw new TypeError("deploy takes { path } or { text }, not both")
+    }
     checkOptionNames("deploy", options, [
       "env",
       "readFile",

@@ -20,13 +20,14 @@ import {
   type ClusterRequest,
   convertLoaded,
   deploySpecs,
+  listOfFiles,
   loadStackFile,
   orThrow,
   type ReadOptions,
   readWhole,
   StackError,
-  type StackFile,
-  sourceOf,
+  type StackFiles,
+  sourcesOf,
 } from "./stack.ts"
 
 /** The options of `drydock stack deploy`. */
@@ -46,11 +47,11 @@ export interface DeployOptions extends ReadOptions {
 }
 
 /** Builds and uploads are asynchronous, so a file that needs them is refused with the line to write instead. */
-export function withProjectAdvice<A>(file: StackFile, stack: string, deploy: () => A): A {
+export function withProjectAdvice<A>(file: StackFiles, stack: string, deploy: () => A): A {
   try {
     return deploy()
   } catch (error) {
-    if (error instanceof Error && "path" in file && /\bbuild:/.test(sourceOf(file).source.text)) {
+    if (error instanceof Error && "path" in file && /\bbuild:/.test(sourcesOf(file).sources[0]?.text ?? "")) {
       const options = `{ path: ${JSON.stringify(file.path)}, name: ${JSON.stringify(stack)} }`
       error.message += `\n\nTo build and deploy it as 'drydock deploy' does:\n  import { deployProject } from "drydock/sim/project"\n  await deployProject(cluster, ${options})`
     }
@@ -60,7 +61,7 @@ export function withProjectAdvice<A>(file: StackFile, stack: string, deploy: () 
 
 /** Deploys as `drydock stack deploy --detach --resolve-image never` does. Returns the warnings that it prints. */
 export function deployStack(
-  file: StackFile,
+  file: StackFiles,
   stack: string,
   ask: ClusterRequest,
   options: DeployOptions = {},
@@ -103,8 +104,8 @@ function targetOf(stack: string, ask: ClusterRequest): StackTarget {
   return stackTarget(ask({ op: "node.list", filters: {} }), deployed)
 }
 
-function loadProjectFile(file: StackFile, options: DeployOptions): LoadedStack {
-  const { source, directory } = sourceOf(file)
+function loadProjectFile(file: StackFiles, options: DeployOptions): LoadedStack {
+  const { sources, directory } = sourcesOf(file)
   const { readFile = readWhole } = options
   const fail = (message: string): never => {
     throw new StackError(message)
@@ -116,7 +117,7 @@ function loadProjectFile(file: StackFile, options: DeployOptions): LoadedStack {
   const envFiles = options.envFiles ?? [resolve(directory, ".env")].filter((path) => Result.isSuccess(readFile(path)))
   const env = dotEnvOver(options.env ?? {}, envFiles.map(read), fail)
   const profiles = options.profiles ?? (env.COMPOSE_PROFILES ?? "").split(",").map((name) => name.trim())
-  const paths = ["text" in file ? "-" : resolve(file.path)]
-  const input = { files: [source], paths, directory, env, readFile, profiles, name: env.COMPOSE_PROJECT_NAME ?? "" }
+  const paths = listOfFiles(file).map((one) => ("text" in one ? "-" : resolve(one.path)))
+  const input = { files: sources, paths, directory, env, readFile, profiles, name: env.COMPOSE_PROJECT_NAME ?? "" }
   return stackOf(orThrow(loadProject({ ...input, allResources: true, forSwarm: true })))
 }

@@ -27,6 +27,11 @@ import { RequestError } from "./errors.ts"
  */
 export type StackFile = { readonly path: string } | { readonly text: string; readonly dir?: string }
 
+/** Each file overrides those before it. Relative paths start at the first. */
+export type StackFiles = StackFile | ReadonlyArray<StackFile>
+
+export const listOfFiles = (files: StackFiles): ReadonlyArray<StackFile> => [files].flat()
+
 export interface ReadOptions {
   /** For interpolation. Default: nothing is set. */
   readonly env?: Readonly<Record<string, string>>
@@ -59,17 +64,24 @@ export function readStack(
   return { specs: convertLoaded(loaded, stack, options), config, ignored: ignoredText(ignored), documents, loaded }
 }
 
-export function sourceOf(file: StackFile): { readonly source: SourceFile; readonly directory: string } {
-  if ("text" in file) return { source: { path: "-", text: file.text }, directory: resolve(file.dir ?? ".") }
-  return { source: { path: file.path, text: readFileSync(file.path, "utf8") }, directory: resolve(dirname(file.path)) }
+export function sourcesOf(files: StackFiles): {
+  readonly sources: ReadonlyArray<SourceFile>
+  readonly directory: string
+} {
+  const list = listOfFiles(files)
+  const [first = { text: "" }] = list
+  const sources = list.map((file) =>
+    "text" in file ? { path: "-", text: file.text } : { path: file.path, text: readFileSync(file.path, "utf8") },
+  )
+  return { sources, directory: resolve("text" in first ? (first.dir ?? ".") : dirname(first.path)) }
 }
 
 export const orThrow = <A>(result: Result.Result<A, ReadonlyArray<ComposeError>>): A =>
   Result.getOrThrowWith(result, (errors) => new StackError(renderErrors(errors, "deploy")))
 
-export function loadStackFile(file: StackFile, { env = {}, readFile = readWhole }: ReadOptions): LoadedStack {
-  const { source, directory } = sourceOf(file)
-  const input = { files: [source], workingDir: directory, env, readFile }
+export function loadStackFile(files: StackFiles, { env = {}, readFile = readWhole }: ReadOptions): LoadedStack {
+  const { sources, directory } = sourcesOf(files)
+  const input = { files: sources, workingDir: directory, env, readFile }
   return orThrow(Result.mapError(loadForDeploy(input), (errors) => withProjectHint(errors, input)))
 }
 

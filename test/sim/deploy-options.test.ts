@@ -49,3 +49,11 @@ it("deploy() does not take over a service outside the stack", () => {
 it.each([{ compat: "compose" }, { profiles: ["a"] }, { prune: "no" }])("deploy() refuses the options %j", (options) => {
   expect(() => started().deploy({ text: "services: {}" }, "shop", Object(options))).toThrow(TypeError)
 })
+
+it.each(["swarm", "spec"] as const)("a later file overrides an earlier one, by the rules of %s", (compat) => {
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 0 })
+  const base = { text: "services: { web: { image: nginx, deploy: { replicas: 1 } } }" }
+  cluster.deploy([base, { text: "services: { web: { deploy: { replicas: 3 } } }" }], "s", { compat })
+  expect(cluster.service("s_web").Spec.Mode).toEqual({ Replicated: { Replicas: 3 } })
+  expect(() => cluster.deploy([], "s")).toThrow("at least one file")
+})
