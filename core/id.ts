@@ -14,9 +14,6 @@ export function newId(random: Random): string {
   return String.fromCharCode(...codes)
 }
 
-/** An ID as the docker CLI shortens it. */
-export const shortId = (id: string): string => id.slice(0, 12)
-
 /** A new ID of a container, image or local network: 64 hexadecimal digits. */
 export function newHexId(random: Random): string {
   const codes: Array<number> = []

@@ -74,8 +74,8 @@ export interface Playable {
 }
 
 /**
- * A recording is a world that goes the same way again, and another release may go another way. What its users did is then done again. Rejects with a
- * CliError that says what to do if that is impossible.
+ * Replays a recording. The release that made it repeats the run exactly. Another release may decide differently, so it
+ * repeats only the users' actions. Rejects with a CliError that says what to do if neither is possible.
  */
 export async function playable(path: string, recording: Recording): Promise<Playable> {
   try {

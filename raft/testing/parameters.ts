@@ -136,5 +136,4 @@ export const assignment: Parameter<readonly [name: string, value: string]> = wor
   "of the form name=value",
 )
 
-export const members = many(member, 0)
 export const ids = many(id, 1)

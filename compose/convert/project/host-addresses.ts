@@ -27,14 +27,28 @@ export function bindPorts(spec: ServiceSpec, keys: ServiceKeys): Bound {
     return isKept ? addresses : []
   })
   if (HostAddresses.length === 0) return { spec }
-  const isBound = (port: PortConfig): boolean => HostAddresses.some((address) => isAddressOf(address, port))
-  const all = (spec.EndpointSpec?.Ports ?? []).map((port): PortConfig => {
-    return isBound(port) ? { ...port, PublishMode: "host" } : port
-  })
-  // A port with an IPv4 and an IPv6 address is one port of the service.
-  const Ports = [...new Map(all.map((port, at) => [isBound(port) ? JSON.stringify(port) : at, port])).values()]
+
+  const Ports = inHostMode(spec.EndpointSpec?.Ports ?? [], HostAddresses)
   const ordered = HostAddresses.some(({ PublishedPort }) => PublishedPort) ? stoppingFirst(spec, keys) : spec
   return { spec: { ...ordered, EndpointSpec: { ...spec.EndpointSpec, Ports } }, HostAddresses }
+}
+
+/** Publishes those ports in host mode that have one of the addresses. */
+function inHostMode(
+  ports: ReadonlyArray<PortConfig>,
+  addresses: ReadonlyArray<HostAddress>,
+): ReadonlyArray<PortConfig> {
+  const seen = new Set<string>()
+  return ports.flatMap((port) => {
+    if (!addresses.some((address) => isAddressOf(address, port))) return port
+
+    // A port with an IPv4 and an IPv6 address is one port of the service.
+    const bound: PortConfig = { ...port, PublishMode: "host" }
+    const key = JSON.stringify(bound)
+    if (seen.has(key)) return []
+    seen.add(key)
+    return bound
+  })
 }
 
 /** A replacement cannot start on its node while the old task holds the port. */

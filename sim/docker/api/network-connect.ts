@@ -12,39 +12,21 @@ import type { LocalEngine } from "./local-engine.ts"
 
 /** `docker network connect` and `disconnect` for the engine's own networks. */
 export const networkConnectRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
-  route("POST", "/networks/:name/connect", (call) => change(gateway, engine, call, true)),
-  route("POST", "/networks/:name/disconnect", (call) => change(gateway, engine, call, false)),
+  route("POST", "/networks/:name/connect", (call) => connect(gateway, engine, call)),
+  route("POST", "/networks/:name/disconnect", (call) => disconnect(gateway, engine, call)),
 ]
 
 const bridge: ContainerNetwork = { id: "bridge", name: "bridge", aliases: [], addresses: [] }
 
-const change = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call, joins: boolean) {
-  const wanted = call.param("name")
-  const { networks: local } = gateway.local()
-  const network = local.find(({ Name }) => Name === wanted) ?? local.find(({ Id }) => Id.startsWith(wanted))
-  if (network === undefined) return yield* Effect.fail(apiError(404, `network ${wanted} not found`))
-  const body = yield* engineBody(call)
-  const { Id, Name, Request, Settings } = yield* findContainer(engine, String(body.Container ?? ""))
-  if (Settings === undefined) return yield* Effect.fail(apiError(403, "the networks of a task are the swarm's"))
-  if (joins && (network.Name === "host" || network.Name === "none")) {
-    const text =
-      network.Name === "host"
-        ? "cannot connect container to host network - container must be created in host network mode"
-        : "container cannot be connected to multiple networks with one of the networks in private (none) mode"
-    return yield* Effect.fail(apiError(400, text))
-  }
-  const endpoint = objectAt(body, "EndpointConfig")
-  const wrong = joins ? endpointError(endpoint, network) : undefined
+const connect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+  const { network, container, endpoint, before, isConnected, setNetworks } = yield* readRequest(gateway, engine, call)
+  const wrong = exclusiveNetworks.get(network.Name) ?? endpointError(endpoint, network)
   if (wrong) return yield* Effect.fail(apiError(400, wrong))
-  const before = Request.networks ?? [bridge]
-  const isOn = before.some(({ name }) => name === network.Name)
-  if (joins && isOn) {
-    const text = `endpoint with name ${Name} already exists in network ${network.Name}`
+  if (isConnected) {
+    const text = `endpoint with name ${container.Name} already exists in network ${network.Name}`
     return yield* Effect.fail(apiError(403, text))
   }
-  if (!joins && !isOn) {
-    return yield* Effect.fail(apiError(500, `container ${Id} is not connected to network ${network.Name}`))
-  }
+
   const { IPv4Address } = objectAt(endpoint, "IPAMConfig")
   const added: ContainerNetwork = {
     id: network.Id,
@@ -52,12 +34,42 @@ const change = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     aliases: listAt(endpoint, "Aliases").map(String),
     addresses: typeof IPv4Address === "string" && IPv4Address !== "" ? [IPv4Address] : [],
   }
-  const networks = joins ? [...before, added] : before.filter(({ name }) => name !== network.Name)
-  yield* engine.request({
-    op: "networks",
-    containerId: Id,
-    networks,
-    settings: { ...Settings, Endpoints: { ...Settings.Endpoints, [network.Name]: endpoint } },
-  })
+  yield* setNetworks([...before, added])
   return nothing()
+})
+
+const disconnect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+  const { network, container, before, isConnected, setNetworks } = yield* readRequest(gateway, engine, call)
+  if (!isConnected)
+    return yield* Effect.fail(apiError(500, `container ${container.Id} is not connected to network ${network.Name}`))
+
+  yield* setNetworks(before.filter(({ name }) => name !== network.Name))
+  return nothing()
+})
+
+/** A container can only be created with these. */
+const exclusiveNetworks = new Map([
+  ["host", "cannot connect container to host network - container must be created in host network mode"],
+  ["none", "container cannot be connected to multiple networks with one of the networks in private (none) mode"],
+])
+
+/** Finds the network and the container that a request names. */
+const readRequest = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+  const wanted = call.param("name")
+  const { networks: local } = gateway.local()
+  const network = local.find(({ Name }) => Name === wanted) ?? local.find(({ Id }) => Id.startsWith(wanted))
+  if (network === undefined) return yield* Effect.fail(apiError(404, `network ${wanted} not found`))
+
+  const body = yield* engineBody(call)
+  const container = yield* findContainer(engine, String(body.Container ?? ""))
+  const { Id, Request, Settings } = container
+  if (Settings === undefined) return yield* Effect.fail(apiError(403, "the networks of a task are the swarm's"))
+
+  const endpoint = objectAt(body, "EndpointConfig")
+  const before = Request.networks ?? [bridge]
+  const isConnected = before.some(({ name }) => name === network.Name)
+  const settings = { ...Settings, Endpoints: { ...Settings.Endpoints, [network.Name]: endpoint } }
+  const setNetworks = (networks: ReadonlyArray<ContainerNetwork>) =>
+    engine.request({ op: "networks", containerId: Id, networks, settings })
+  return { network, container, endpoint, before, isConnected, setNetworks }
 })

@@ -54,7 +54,10 @@ export class SystemCalls {
     )
   }
 
-  /** As `InterpreterHost.systemCall`. */
+  /**
+   * As `InterpreterHost.systemCall`. Bytes are returned as they are. The first character of any other reply says what
+   * follows: `"` a text, `=` a value in JSON, and `!` an error's code and message.
+   */
   *execute(request: string, bytes: Uint8Array): Run<string | Uint8Array> {
     const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1")
     try {
