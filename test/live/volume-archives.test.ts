@@ -113,10 +113,12 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
       vi.stubEnv("PATH", path)
       return new Promise((resolve) => volumes.execute(command, resolve)).finally(() => vi.unstubAllEnvs())
     }
-    shell("mkdir -p hosted; tar -cf empty.tar hosted")
+    shell("mkdir -p hosted driven/part; tar -cf empty.tar hosted")
     const image = await docker("import", join(folder, "empty.tar"))
     const create = (...flags: ReadonlyArray<string>) => docker("create", "--pull=never", ...flags, image, "true")
-    const containerId = await create("-vout:/out", `-v${folder}/hosted:/hosted`)
+    await docker("volume", "create", "-otype=none", "-oo=bind", `-odevice=${folder}/driven`, "driven")
+    const part = "--mount=src=driven,dst=/part,volume-subpath=part"
+    const containerId = await create("-vout:/out", `-v${folder}/hosted:/hosted`, part)
     const job = { name: "copy", id: "task" }
 
     // What a daemon leaves if it dies while the engine copies.
@@ -126,6 +128,8 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
     for (const [source, mount] of [
       [await dataOf(0, "out"), { target: "/out", volume: "out" }],
       [join(folder, "hosted"), { target: "/hosted" }],
+      // The job mounts a part of it, and may mount others.
+      [join(folder, "driven"), { target: "/part", volume: "driven" }],
     ] as const) {
       for (const text of ["before", "after"]) {
         shell(`echo ${text} >dump; chown 70 dump`, source)

@@ -23,9 +23,10 @@ export async function copyAside(
   if (found !== "absent" && !isEmpty) return
   if (copyError((await engine.identify()).dataRoot) !== undefined) return copier.copy(command)
 
-  // Only the engine is sure to see a host folder or the volume of a driver.
-  const isPlain = volume !== undefined && plainFolder(await engine.find(volume)) !== undefined
-  await archives.stage(name, isPlain ? exported(archives, volume) : engine.readMount(containerId, target))
+  // Only the engine is sure to see a host folder, or all of a driver's volume.
+  if (volume === undefined) return archives.stage(name, engine.readMount(containerId, target))
+  const isPlain = plainFolder(await engine.find(volume)) !== undefined
+  return isPlain ? archives.stage(name, exported(archives, volume)) : copier.copy(command)
 }
 
 async function* exported(archives: VolumeArchives, name: string): AsyncGenerator<Uint8Array> {
