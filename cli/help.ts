@@ -1,7 +1,7 @@
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 import { rootFlags } from "./global-options.ts"
-import { commandsByTask, commandsOfDocker } from "./root-help.ts"
+import { areAllPlaced, commandsByTask, commandsOfDocker } from "./root-help.ts"
 import { type CommandEntry, type Group, isGroup } from "./table.ts"
 
 /** Output of `drydock GROUP --help`. */
@@ -11,7 +11,8 @@ export function groupHelp(group: Group, path: ReadonlyArray<string>): string {
   const sections = [
     `Usage:  ${command}${isRoot ? " [OPTIONS]" : ""} COMMAND`,
     group.summary,
-    ...(isRoot ? rootLists(group) : groupLists(group)),
+    // The web page's docker has further commands, and lists them as docker does.
+    ...(isRoot && areAllPlaced(Object.keys(group.commands)) ? rootLists(group) : groupLists(group)),
     ...(isRoot ? [`Global Options:\n${flagUsages(rootFlags)}`] : []),
     `Run '${command} COMMAND --help' for more information on a command.`,
     ...(isRoot ? [asCalled(rootExamples, path)] : []),

@@ -17,3 +17,9 @@ export const commandsOfDocker: Readonly<Record<string, ReadonlyArray<string>>> =
   images: ["build", "images", "pull", "push", "tag", "rmi"],
   others: ["events", "info", "inspect", "version"],
 }
+
+/** Whether these are exactly the commands above. */
+export function areAllPlaced(names: ReadonlyArray<string>): boolean {
+  const placed = [...Object.values(commandsByTask), ...Object.values(commandsOfDocker)].flat()
+  return names.length === placed.length && names.every((name) => placed.includes(name))
+}
