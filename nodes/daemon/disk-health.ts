@@ -103,8 +103,10 @@ export class DiskHealth {
     return { State: "slow", FlushMillis: this.#reported_ms }
   }
 
+  /** A disk can also hang on a busy host. Then the process has run long enough, and the write still had not ended. */
   #wasStalled({ stalled_ms: before_ms }: Pending, span_ms: Millis): boolean {
-    return this.#cpu.stalled_ms - before_ms >= span_ms / 2
+    const ran_ms = span_ms - (this.#cpu.stalled_ms - before_ms)
+    return ran_ms <= span_ms / 2 && ran_ms < stalled_ms
   }
 }
 

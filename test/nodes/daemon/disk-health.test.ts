@@ -52,10 +52,10 @@ describe("a disk", () => {
     expect(health.report()).toBeUndefined()
   })
 
-  it("is slow if a flush still does not end long after the process stood still", () => {
+  it("is slow if a flush does not end, also on a host that keeps the process waiting most of the time", () => {
     const { clock, cpu, health } = watched()
     health.watch("database", new Promise(() => {}))
-    cpu.stalled_ms = 3_000
+    cpu.stalled_ms = 8_000
     clock.now = 10_000
     expect(health.report()).toMatchObject({ State: "slow" })
   })
