@@ -81,8 +81,9 @@ describe.skipIf(noPromtool)("promtool", () => {
 
   it("the rules use only metrics that a manager has", async () => {
     const text = await scrape()
-    // This one has samples only while something is wrong.
-    const expected = (name: string) => (name === "drydock_service_without_data" ? `\n# TYPE ${name} ` : `\n${name}{`)
+    // These have samples only while something is wrong, or for a stack with a check.
+    const optional = ["drydock_service_without_data", "drydock_check_failing"]
+    const expected = (name: string) => (optional.includes(name) ? `\n# TYPE ${name} ` : `\n${name}{`)
     for (const [name] of readFileSync(rules, "utf8").matchAll(/drydock_\w+/g)) expect(text).toContain(expected(name))
   })
 })
