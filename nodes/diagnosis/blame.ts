@@ -1,27 +1,36 @@
+import { hooksOf } from "../../core/model/carried/hooks.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { Service } from "../../core/model/service.ts"
 import { specId, type Task } from "../../core/model/task.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
 import { knownErrorOf } from "./engine-errors.ts"
 import type { Suspect } from "./rollback.ts"
-import { incidentOf } from "./task-end.ts"
 
 /** "unknown": one engine has refused the task, and nothing shows whether another would. */
 export type Blame = Suspect | "host" | "unknown"
 
 /** What has made a task fail by itself. */
 export function blameFor(reader: Reader, service: Service, incident: Incident, task: Task | undefined): Blame {
-  const { Type, Detail = "" } = incident
-  if (Type !== "error" && Type !== "pull-failed") return "container"
-  const known = knownErrorOf(Detail)?.blames
-  if (Type === "pull-failed") return known === "host" ? known : "image"
+  const known = knownErrorOf(incident.Detail ?? "")?.blames
+  if (incident.Type === "pull-failed") return known === "host" ? known : "image"
+  if (incident.Type !== "error" || (task && !wasRefused(reader, task))) return "container"
   if (known !== undefined || task === undefined) return known ?? "unknown"
 
+  // If an engine has started the same spec, the spec is not at fault.
   const twins = reader.find("tasks", "spec", specId(service.ID, task.SpecVersion))
-  const isRefused = (twin: Task): boolean => incidentOf(reader, twin).Type === "error"
-  // An engine has started the same spec, so the spec is not at fault.
-  if (twins.some((twin) => twin.Status.State === "running" || (ranToItsEnd(twin) && !isRefused(twin)))) return "host"
-  return twins.some((twin) => twin.NodeID !== task.NodeID && isRefused(twin)) ? "container" : "unknown"
+  const runsElsewhere = twins.some(({ Status, NodeID }) => Status.State === "running" && NodeID !== task.NodeID)
+  if (runsElsewhere || (failedToStart(task) && twins.some(hasRun))) return "host"
+  return twins.some((twin) => twin.NodeID !== task.NodeID && wasRefused(reader, twin)) ? "container" : "unknown"
 }
 
-const ranToItsEnd = ({ Status }: Task): boolean => Status.State === "complete" || Status.State === "failed"
+/** In Docker's words. */
+const failedToStart = ({ Status }: Task): boolean => Status.Err?.startsWith("starting container failed") === true
+
+const hasRun = (task: Task): boolean =>
+  ["running", "complete", "failed"].includes(task.Status.State) && !failedToStart(task)
+
+/** By its engine. A task also ends with an error if a hook fails, or if somebody stops its container. */
+function wasRefused(reader: Reader, task: Task): boolean {
+  const hasOwnSteps = Boolean(hooksOf(specOf(reader, task)).PreStart?.length || task.CopyFirst)
+  return failedToStart(task) || (task.Status.State === "rejected" && !hasOwnSteps)
+}

@@ -46,8 +46,20 @@ describe("after an update that an engine refuses", () => {
 
   it("with an unknown error, the node is the problem if the same task has run there before", () => {
     const world = opened(on("node1"))
-    world.behaviours.set("app:1", { reject: "something new" })
+    world.behaviours.set("app:1", { reject: "starting container failed: something new" })
     expect(blamed(world.exit("app").after(1))).toMatchObject({ subjects: ["node1"], commands: [] })
+  })
+
+  it("a container that was stopped by hand is not taken for such a refusal", () => {
+    const world = opened(on("node1"))
+    const task = world.runningOf("app")[0] ?? expect.unreachable()
+    const Status = {
+      ...task.Status,
+      State: "failed",
+      Err: "the container was stopped by its engine or by hand",
+    } as const
+    world.commit((tx) => tx.update("tasks", { ...task, Status }))
+    expect(blamed(world.after(1)).subjects).toEqual(["shop_app"])
   })
 
   it("with an unknown error on two nodes, the update is the problem", () => {
