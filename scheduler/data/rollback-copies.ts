@@ -33,7 +33,7 @@ export function copiesBefore(
     if (IsVolume && copies.some((copy) => copy.Of === Of)) continue
 
     const base = (IsVolume ? Of : `${job.Name}${Target}`).replace(/[^\w.-]+/g, "-").replace(/^[_.-]+/, "")
-    // A stack that is deployed anew counts from 1 again, and a node takes a volume of this name for the finished copy.
+    // A stack that was removed counts from 1 again, and a node takes a volume of this name for the finished copy.
     const Name = `${base.slice(0, 200)}.rollback-${KeptWith.Release}-${newId(random).slice(0, 6)}`
     copies.push({ Name, Of, ...(IsVolume && { IsVolume }), Target, KeptWith })
   }

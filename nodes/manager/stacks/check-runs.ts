@@ -11,7 +11,7 @@ import { type NewTaskContext, stopTask } from "../../../scheduler/tasks.ts"
 import { getsNewTasks, skipRun } from "./migrations.ts"
 import { trialOf } from "./records.ts"
 
-/** What the leader has to do with a check: start it anew, begin to count its time, or have it wait again. */
+/** What the leader has to do with a check: start a new run, begin to count its time, or have it wait again. */
 export type CheckStep = "start" | "time" | "postpone"
 
 /** To stop a check or scale it to 0 switches it off. */
