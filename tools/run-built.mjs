@@ -25,14 +25,14 @@ export async function runBuilt(usage, [name = "", ...given], programs) {
     console.error(`Usage: ${usage}\n\n${rows.join("\n")}`)
     process.exit(name === "" || name === "--help" ? 0 : 2)
   }
-  const { file, through, node = [], args = [], needs = [], requires = [] } = programs[name]
+  const { file, through, args = [], requires = [] } = programs[name]
   const missing = requires.filter(({ isMet }) => !isMet()).map(({ what }) => `  ${what}`)
   if (missing.length > 0) {
     console.error(`"${name}" cannot run on this machine. It needs:\n${missing.join("\n")}`)
     process.exit(1)
   }
 
-  ensure("build", "optimized-sqlite", ...needs)
+  ensure("build", "optimized-sqlite")
   const paths = (through ? [through, file] : [file]).map((path) => `${root}dist/${path}`)
-  process.exitCode = await runNode([...node, ...paths, ...args, ...given])
+  process.exitCode = await runNode([...paths, ...args, ...given])
 }

@@ -299,7 +299,7 @@ function differenceOf(reader: Reader, was: Service, is: Service): string | undef
 }
 
 /** The next state that a healthy agent would report; undefined if there is none, or no agent. */
-export function nextStatus(reader: Reader, task: Task): TaskState | undefined {
+function nextStatus(reader: Reader, task: Task): TaskState | undefined {
   const { State } = task.Status
   if (task.NodeID === undefined || stateRank(State) < stateRank("assigned") || isTerminal(State)) return undefined
   const node = reader.get("nodes", task.NodeID)

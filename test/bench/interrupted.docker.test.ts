@@ -10,7 +10,7 @@ import { eventually } from "../../testbed/eventually.ts"
 const output = (command: string, ...args: Array<string>) => spawnSync(command, args, { encoding: "utf8" }).stdout
 
 describe.skipIf(missingDockerd())("a benchmark that gets SIGTERM while an engine starts", () => {
-  it.each(["compare", "compose"])("leaves no process, namespace or file behind (%s)", async (name) => {
+  it.each(["compare", "export"])("leaves no process, namespace or file behind (%s)", async (name) => {
     const folder = mkdtempSync(join(tmpdir(), "bench-"))
     const env = { ...process.env, TMPDIR: folder }
     const bench = spawn(process.execPath, [`dist/bench/live/${name}.js`], { env, stdio: "ignore" })
