@@ -1,10 +1,13 @@
 // How long a command takes as a whole process, beside the least a Node process can take (`node -e 0`) and beside the
 // docker CLI. The work: each command is run RUNS times (40, or --runs N), one after the other in turns, so that a busy
 // moment falls on all alike; what counts is the median. The server that `service ls` asks is a small one in a process
-// of its own.
+// of its own. With --before and the dist/cli/main.js of another build, that one takes turns too.
+
 import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { fileURLToPath } from "node:url"
+import { usualEnv } from "./live/environment.ts"
+import { readOptions } from "./live/options.ts"
 import { median, summary } from "./samples.ts"
 
 const services = JSON.stringify(
@@ -51,17 +54,23 @@ const portOf = (child: ChildProcess): Promise<string> =>
     child.once("error", reject)
   })
 
-const flag = process.argv.indexOf("--runs")
-const runs = Number(flag < 0 ? 40 : process.argv[flag + 1])
+const { runs, before } = readOptions(process.argv.slice(2), { runs: 40, before: "" })
 const main = process.env.DRYDOCK_MAIN ?? fileURLToPath(new URL("../cli/main.js", import.meta.url))
 if (!existsSync(main)) throw new Error(`${main} is not there: npm run build first`)
+
+/** With --help, a command loads its code and does nothing else. */
+const commandsOf = (build: string, program: string): ReadonlyArray<Subject> =>
+  ["--version", "service ls", "deploy --help"].map((command) => ({
+    name: `${build} ${command}`,
+    argv: [process.execPath, program, ...command.split(" ")],
+  }))
 
 const floor: Subject = { name: "node -e 0", argv: [process.execPath, "-e", "0"] }
 const hasDocker = spawnSync("docker", ["--version"]).status === 0
 const subjects: ReadonlyArray<Subject> = [
   floor,
-  { name: "drydock --version", argv: [process.execPath, main, "--version"] },
-  { name: "drydock service ls", argv: [process.execPath, main, "service", "ls"] },
+  ...commandsOf("drydock", main),
+  ...(before ? commandsOf("before:", before) : []),
   ...(hasDocker
     ? [
         { name: "docker --version", argv: ["docker", "--version"] as const },
@@ -72,7 +81,7 @@ const subjects: ReadonlyArray<Subject> = [
 
 const child = spawn(process.execPath, ["-e", server], { stdio: ["ignore", "pipe", "inherit"] })
 try {
-  const env = { ...process.env, DOCKER_HOST: `tcp://127.0.0.1:${await portOf(child)}` }
+  const env = { ...usualEnv, DOCKER_HOST: `tcp://127.0.0.1:${await portOf(child)}` }
   const times = new Map(subjects.map((subject) => [subject.name, [] as number[]] as const))
   for (let i = 0; i < runs; i++) {
     for (const subject of subjects) times.get(subject.name)?.push(measure(subject, env))
@@ -81,7 +90,7 @@ try {
   console.log(`whole processes, median of ${runs} runs each, ten services to list:`)
   for (const [name, all] of times) {
     const took = median(all)
-    console.log(`  ${name.padEnd(20)} ${summary(all).padStart(24)} ms  ${(took / least).toFixed(2)} x node -e 0`)
+    console.log(`  ${name.padEnd(22)} ${summary(all).padStart(24)} ms  ${(took / least).toFixed(2)} x node -e 0`)
   }
 } finally {
   child.kill()
