@@ -1,6 +1,6 @@
-import { execFileSync } from "node:child_process"
+import { execFileSync, spawnSync } from "node:child_process"
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
-import { constants, tmpdir } from "node:os"
+import { constants, release, tmpdir } from "node:os"
 import { join } from "node:path"
 
 /**
@@ -67,7 +67,16 @@ int main(int count, char **args) {
 }
 `
 
-/** The flushes of the processes that run through `wrapper`. It needs Linux 5.19 and a C compiler. */
+/** Why no flush can be delayed here; undefined if it can. With CI=true, that is an error. */
+export function missingSlowDisk(): string | undefined {
+  const isNewEnough = process.platform === "linux" && release().localeCompare("5.19", "en", { numeric: true }) >= 0
+  if (isNewEnough && spawnSync("cc", ["--version"]).status === 0) return undefined
+  const reason = "that needs Linux 5.19 and a C compiler"
+  if (process.env.CI) throw new Error(`flushes cannot be delayed: ${reason}`)
+  return reason
+}
+
+/** The flushes of the processes that run through `wrapper`. */
 export class SlowDisk {
   readonly #folder = mkdtempSync(join(tmpdir(), "drydock-flushes-"))
   readonly #control = join(this.#folder, "control")

@@ -5,6 +5,7 @@ import { type DiskReport, describeDisk, nodeName } from "../../core/model/node.t
 import type { ManagerOutput } from "./io.ts"
 import type { ManagerState } from "./manager-state.ts"
 import { diskRefuses } from "./request-deadlines.ts"
+import { tooBusy } from "./requests.ts"
 
 /** A manager repeats its report at this interval for as long as its disk is unwell. */
 const repeat_ms = 2_000
@@ -19,7 +20,7 @@ const request_flushes = 6
 const extra_ms_max = 30_000
 
 /** The errors that a disk may have caused. */
-const explained: ReadonlySet<ApiError> = new Set([noLeader, deadlineExceeded, diskRefuses])
+const explained: ReadonlySet<ApiError> = new Set([noLeader, deadlineExceeded, diskRefuses, tooBusy])
 
 /** The managers' disks that are unwell. Managers tell each other directly, because such disks may let nothing be committed. */
 export class DiskReports {

@@ -8,13 +8,14 @@ import { sizeOf } from "../../core/store/size.ts"
 import { Timers } from "../../core/timers.ts"
 import type { Outcome } from "../protocol/envelope.ts"
 import type { ManagerOutput } from "./io.ts"
+import { readerOf } from "./reads.ts"
 import { type PendingRequest, tooBusy } from "./requests.ts"
 
 /** How long a forwarded request waits for an answer before it is sent again. */
 const resend_ms = 2_000
 
-/** How long to wait after a leader could not take a request. */
-const busy_ms = 100
+/** How long to wait after a leader could not take a request. Large ones wait longer, or they would flood a leader whose queue is full. */
+const busy_ms = (bytes: number): Millis => Math.min(resend_ms, Math.max(100, Math.floor(bytes / 1_000)))
 
 interface Waiting {
   readonly number: number
@@ -87,6 +88,8 @@ export class RequestForwarder {
     const waiting: Waiting = { number, pending, bytes }
     this.#waiting.set(pending.id, waiting)
     this.#waitingBytes += bytes
+    // The writes before it may wait for a disk that hangs, which is when operators need their reads.
+    if (this.#leader !== undefined && readerOf(pending.request)) return [this.#send(now, waiting, this.#leader)]
     this.#unsent.set(pending.id, waiting)
     this.#unsentBytes += bytes
     return this.#sendMore(now)
@@ -96,7 +99,7 @@ export class RequestForwarder {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return []
     if (outcome.type === "answered") return [this.#answer(waiting, outcome.answer), ...this.#sendMore(now)]
-    if (from === this.#leader && !this.#unsent.has(id)) this.#resends.set(id, now + busy_ms)
+    if (from === this.#leader && !this.#unsent.has(id)) this.#resends.set(id, now + busy_ms(waiting.bytes))
     return []
   }
 

@@ -1,16 +1,13 @@
-import { spawnSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { answering, LiveCluster } from "../../../testbed/cluster.ts"
 import { NodeProcess } from "../../../testbed/node-process.ts"
-import { SlowDisk } from "../../../testbed/slow-disk.ts"
+import { missingSlowDisk, SlowDisk } from "../../../testbed/slow-disk.ts"
 import { eventually, hang_ms } from "../../support/eventually.ts"
 import { reserveNetwork } from "../../support/ports.ts"
 import { hasRequirement } from "../../support/requirement.ts"
-
-const canDelay = process.platform === "linux" && spawnSync("cc", ["--version"]).status === 0
 
 function newDisk(): SlowDisk {
   const disk = new SlowDisk()
@@ -42,7 +39,7 @@ const shows = (node: NodeProcess, path: string, text: string | RegExp) =>
 const elections = ({ managers }: LiveCluster): number =>
   managers.flatMap((manager) => manager.log().match(/role=candidate/g) ?? []).length
 
-describe.skipIf(!hasRequirement("Linux and a C compiler", canDelay))("real daemons", () => {
+describe.skipIf(!hasRequirement("Linux 5.19 and a C compiler", !missingSlowDisk()))("real daemons", () => {
   it("acknowledge nothing while all disks hang, keep their leader, answer reads, and name the disks", async () => {
     const { cluster, disks, node } = await start(3)
     const before = elections(cluster)
@@ -62,6 +59,28 @@ describe.skipIf(!hasRequirement("Linux and a C compiler", canDelay))("real daemo
     expect((await written).status).toBe(201)
     expect(elections(cluster)).toBe(before)
     await eventually("it has recovered", () => node(0).log().includes("the disk of manager1 is well again"))
+  })
+
+  it("refuse writes at once when 64 MiB of them wait for a disk, and name it", async () => {
+    const { node, disk } = await start(1)
+    disk(0).hang()
+    const first = write(node(0), "first")
+    await shows(node(0), "/drydock/status", /"FlushMillis":([5-9]\d{3}|\d{5})/)
+
+    // The largest config has 1.3 MiB in base 64, so 49 of them fit.
+    const Data = Buffer.alloc(1000 * 1024 - 1).toString("base64")
+    const answers = Array.from({ length: 50 }, (_, at) =>
+      node(0).call("POST", "/configs/create", { body: { Name: `large${at}`, Data }, timeout_ms: hang_ms }),
+    )
+    const refused = await Promise.race(answers)
+    expect(refused.status).toBe(503)
+    expect(refused.error).toContain("too many requests are waiting (the disk of manager1 is slow")
+    expect(await node(0).get("/configs")).toEqual([])
+
+    disk(0).delay(0)
+    await first
+    expect((await Promise.all(answers)).filter(({ status }) => status === 503)).toHaveLength(1)
+    await eventually("writes succeed again", async () => (await write(node(0), "after")).status === 201)
   })
 
   it("hand over from a leader whose disk hangs, which still serves its clients", async () => {

@@ -47,6 +47,18 @@ describe("large requests of a manager that does not lead", () => {
     expect(sent(forwarder.setLeader(5000, "other"))).toEqual(onTheWay)
   })
 
+  it("are not sent ten times a second to a leader whose queue is full", () => {
+    const { forwarder } = busy(1)
+    forwarder.receive(0, "leader", "process.1", { type: "undone" })
+    expect(sent(forwarder.wake(1_000))).toEqual([])
+    expect(sent(forwarder.wake(2_000))).toEqual(["process.1"])
+  })
+
+  it("do not hold up a read", () => {
+    const read = clientRequest(0, "process", { number: 99, request: { op: "node.list", filters: {} } })
+    expect(sent(busy(20).forwarder.forward(0, 99, read))).toEqual(["process.99"])
+  })
+
   it("are refused once too many bytes wait, and taken again after answers", () => {
     const { forwarder } = busy(Math.floor(limits.queuedRequestBytes / (config_bytes + 100)))
     const [refused] = forwarder.forward(0, 9999, config(9999))
