@@ -1,3 +1,4 @@
+import { statSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { type Folder, folder } from "../../../core/files/entry.ts"
 import { drydockVersion } from "../../../core/version.ts"
@@ -45,6 +46,8 @@ export class EngineFile {
 
   /** Undefined when there is none. */
   load(): DurableEngine | undefined {
+    // A power cut can leave the new name of a file without its content.
+    if (statSync(this.#path, { throwIfNoEntry: false })?.size === 0) return undefined
     const kept = readPrivateFile(
       this.#path,
       { format: engineFormat, schema: EngineRecord, migrations: engineMigrations },

@@ -118,3 +118,9 @@ it("a container whose secrets cannot be decrypted exits instead of running with 
   writeFileSync(path, backup)
   expect(afterRestart(path)?.State.Status).toBe("exited")
 })
+
+it("an engine starts empty if a power cut has left its file without content", () => {
+  const path = join(folder, "engine.json")
+  writeFileSync(path, "")
+  expect(new EngineFile(path, refused).load()).toBeUndefined()
+})
