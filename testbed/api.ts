@@ -1,4 +1,4 @@
-import { request } from "node:http"
+import { type Agent, request } from "node:http"
 
 export interface Answer {
   /** HTTP status; 0: there was no answer, and what was asked for may have happened, may yet happen, or never. */
@@ -9,18 +9,25 @@ export interface Answer {
   readonly body: unknown
 }
 
+export interface CallOptions {
+  readonly body?: unknown
+  readonly timeout_ms?: number
+  /** Default: a connection for this request alone. */
+  readonly agent?: Agent
+}
+
 /** Sends one request to an Engine API on a unix socket. Never fails: without an answer in time the status is 0. */
 export const call = (
   socketPath: string,
   method: "GET" | "POST" | "DELETE",
   path: string,
-  { body, timeout_ms = 5_000 }: { readonly body?: unknown; readonly timeout_ms?: number } = {},
+  { body, timeout_ms = 5_000, agent }: CallOptions = {},
 ): Promise<Answer> =>
   new Promise((resolve) => {
     const text = body === undefined ? undefined : JSON.stringify(body)
     const headers = text === undefined ? {} : { "Content-Type": "application/json" }
     const nothing = (error: unknown) => resolve({ status: 0, error: String(error), body: undefined })
-    const asked = request({ socketPath, method, path, headers, agent: false }, (response) => {
+    const asked = request({ socketPath, method, path, headers, agent: agent ?? false }, (response) => {
       const chunks: Array<Buffer> = []
       response.on("data", (chunk: Buffer) => chunks.push(chunk))
       response.on("error", nothing)

@@ -108,7 +108,7 @@ export class LiveCluster {
       AdvertiseAddr: node.address,
       ...this.#membership[this.nodes.indexOf(node)],
     })
-    await post(first, "/swarm/init", { ...listen(first), Spec: {} })
+    await post(first, "/swarm/init", { Spec: {}, ...listen(first) })
     const tokens = tokensOf(await first.get("/swarm")).JoinTokens
     for (const node of others) {
       const JoinToken = this.managers.includes(node) ? tokens.Manager : tokens.Worker

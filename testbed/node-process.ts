@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { type Answer, call } from "./api.ts"
+import { type Answer, type CallOptions, call } from "./api.ts"
 import { atExit } from "./clean-up.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { type Machine, within } from "./lan.ts"
@@ -93,7 +93,9 @@ export class NodeProcess {
     const [command, all] = machine
       ? within(machine.namespace, "setpriv", ["--pdeathsig", "KILL", first, ...rest])
       : ([first, rest] as const)
-    const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
+    const added = [this.#options.env, this.clock?.environment]
+    const LD_PRELOAD = added.flatMap((variables) => variables?.LD_PRELOAD ?? []).join(" ")
+    const env = Object.assign({}, process.env, ...added, LD_PRELOAD && { LD_PRELOAD })
     // Linux shares CPU time equally among sessions. Each dockerd and each container has its own, so a host's daemon needs one too.
     // Ctrl-C does not reach that session, so the kernel ends the daemon with its parent.
     const started = spawn(command, all, { env, detached: machine !== undefined, stdio: ["ignore", log, log] })
@@ -120,7 +122,9 @@ export class NodeProcess {
     if (!this.runs) return
     if (signal === "SIGSTOP") this.#paused = true
     if (signal === "SIGCONT") this.#paused = false
-    this.#process?.kill(signal)
+    // `kill` of the child would tell the watchdog that its next exit is expected.
+    if ((signal === "SIGSTOP" || signal === "SIGCONT") && this.pid !== undefined) process.kill(this.pid, signal)
+    else this.#process?.kill(signal)
   }
 
   /** Ends it, and waits until it has. The result is how long that took, in milliseconds. */
@@ -136,11 +140,7 @@ export class NodeProcess {
     return performance.now() - began
   }
 
-  call(
-    method: "GET" | "POST" | "DELETE",
-    path: string,
-    options: { readonly body?: unknown; readonly timeout_ms?: number } = {},
-  ): Promise<Answer> {
+  call(method: "GET" | "POST" | "DELETE", path: string, options: CallOptions = {}): Promise<Answer> {
     return call(this.socketPath, method, path, options)
   }
 

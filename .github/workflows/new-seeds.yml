@@ -28,6 +28,28 @@ jobs:
       # A failure prints the command that replays it.
       - run: npm run chaos -- ${{ matrix.suite }} --seed "$FIRST_SEED" --seeds 1000000 --minutes 30
 
+  daemons:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 80
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20.20.2
+          package-manager-cache: false
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq libfaketime
+      # Partitions need root.
+      - run: sudo env "PATH=$PATH" CI=true npm run chaos -- live --seed "$FIRST_SEED" --minutes 60 --workers 1 --writers 1
+      - if: failure()
+        run: sudo tar -czf histories.tar.gz /tmp/drydock-live-*
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: histories
+          path: histories.tar.gz
+
   releases:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

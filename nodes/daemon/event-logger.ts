@@ -6,6 +6,7 @@ import type { Log } from "./log.ts"
 /** Logs the events of node, manager and agent that matter when something goes wrong. */
 export class EventLogger {
   readonly #log: Log
+  #snapshotIndex = 0
 
   constructor(log: Log) {
     this.#log = log
@@ -24,6 +25,10 @@ export class EventLogger {
       if (role === "leader") this.#log.info("leads", { term })
       else if (leader !== 0) this.#log.info("follows", { term, leader })
       else this.#log.info("without a leader", { term, role })
+    } else if (output.type === "prepare") {
+      this.#savesSnapshot(output)
+    } else if (output.type === "save") {
+      if (output.snapshot) this.#savesSnapshot(output.snapshot)
     } else if (output.type === "applied") {
       for (const change of output.changes) {
         const { table, id } = change
@@ -31,6 +36,12 @@ export class EventLogger {
         this.#log.debug("applied", { index: output.index, table, id, how })
       }
     }
+  }
+
+  /** A large snapshot comes twice: it is written ahead of its save. */
+  #savesSnapshot({ index, data }: { readonly index: number; readonly data: Uint8Array }): void {
+    if (index !== this.#snapshotIndex) this.#log.info("saves a snapshot", { index, bytes: data.length })
+    this.#snapshotIndex = index
   }
 
   agent(output: AgentOutput): void {

@@ -10,6 +10,7 @@ import {
   type TaskView,
   tasksOf,
 } from "../views.ts"
+import { sharedPrefix } from "./history/clients.ts"
 import { agrees, allowed, type Content, type Entry, type Ledger, showContent } from "./ledger.ts"
 import { storeOf } from "./stored.ts"
 
@@ -78,7 +79,9 @@ async function lostWrites(
   const known = new Set(ledger.entries.map(({ name }) => name))
   return [
     ...ledger.entries.flatMap((entry) => lost(entry, found.get(entry.name))),
-    ...[...found.keys()].filter((name) => !known.has(name)).map((name) => `${name} was never asked for`),
+    ...[...found.keys()]
+      .filter((name) => !known.has(name) && !name.startsWith(sharedPrefix))
+      .map((name) => `${name} was never asked for`),
   ]
 }
 

@@ -45,7 +45,7 @@ export class Ledger {
       entry.open = []
     } else if (isRefusal(status, error)) {
       this.counts.refused++
-      const reason = `${status} ${error.replace(/[a-z0-9]{25}/g, "<id>").replace(/\bl?\d+-\d+\b/g, "<name>")}`
+      const reason = `${status} ${error.replace(/[a-z0-9]{25}/g, "<id>").replace(/\b\w+-w\d+-\d+\b/g, "<name>")}`
       this.refusals.set(reason, (this.refusals.get(reason) ?? 0) + 1)
     } else {
       this.counts.unknown++

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { plantedBugs } from "../../../bench/planted/bugs.ts"
+import { daemonBugs } from "../../../bench/planted/daemon-bugs.ts"
 import { orchestratorBugs } from "../../../bench/planted/orchestrator-bugs.ts"
 import { replayFile } from "../../../cli/watch/replay.ts"
 import { Random } from "../../../core/random.ts"
@@ -162,6 +163,7 @@ it("the recording of a drawn run replays to the same events", async () => {
 
 it.each([
   ["Raft", "raft", plantedBugs],
+  ["real daemons", ".", daemonBugs],
   ["the orchestrator", ".", orchestratorBugs],
 ])("every bug of the benchmark still fits the source of %s", (_, folder, bugs) => {
   const stale = bugs.filter(({ file, right }) => readFileSync(`${folder}/${file}`, "utf8").split(right).length !== 2)
