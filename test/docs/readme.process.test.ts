@@ -14,7 +14,7 @@ const blocks = (language: string, page = readme) =>
 const drydock = (args: string[], host: string) => node(["dist/cli/main.js", ...args], host)
 
 function node(args: string[], host = ""): Promise<string> {
-  const env = { ...process.env, DOCKER_HOST: host, NO_COLOR: "1" }
+  const env = { ...process.env, DOCKER_HOST: host, NO_COLOR: "1", FORCE_TTY: "" }
   return new Promise((resolve) => {
     execFile(process.execPath, args, { env }, (_, stdout, stderr) => resolve(stdout + stderr))
   })
@@ -73,18 +73,18 @@ describe("the README", () => {
 
   it("has a property of Raft that passes as it is pasted", async () => {
     expect(await node(["--input-type=module", "-e", blocks("js")[1] ?? ""])).toMatch(
-      /^passed, after [1-9]\d+ elections\n$/,
+      /^Passed .* and "no lost writes" in 20 runs, with [1-9]\d+ elections and [1-9]\d+ acknowledged writes\.\n$/,
     )
   })
 
-  it("has the lease of the guide to elections, and its report", () => {
-    expect(blocks("js")).toContain(blocks("js", elections)[0])
+  it("shows the beginning of the report in the guide to elections", () => {
     expect(blocks("text", elections)[1]).toContain(blocks("text").find((block) => block.startsWith("overlap")))
   })
 })
 
 describe("the guide to elections", () => {
-  const [lease = "", lock = ""] = blocks("js", elections)
+  const lease = blocks("js")[2] ?? ""
+  const [lock = ""] = blocks("js", elections)
   const [result, report] = blocks("text", elections)
   const run = (source: string) => node(["--input-type=module", "-e", source])
 

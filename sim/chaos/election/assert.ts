@@ -2,7 +2,7 @@ import type * as FastCheckModule from "fast-check"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import type { FastCheck } from "../property/arbitraries.ts"
 import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
-import { ChaosError, describeShrinking, Search } from "../property/search.ts"
+import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
 import { explainElection } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
@@ -18,6 +18,8 @@ export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed
 }
 
 export interface ElectionResult extends Pick<PropertyResult, "runs" | "reached"> {
+  /** What has passed, in one sentence. */
+  readonly summary: string
   /** How often a node took the lead, in all runs together. */
   readonly elections: number
   /** The steps of all schedules. */
@@ -28,7 +30,7 @@ export interface ElectionResult extends Pick<PropertyResult, "runs" | "reached">
   readonly runsWithLeaderInFault: number
 }
 
-type Counts = Omit<ElectionResult, "runs" | "reached">
+type Counts = Omit<ElectionResult, "summary" | "runs" | "reached">
 
 const noCounts: Counts = { elections: 0, steps: 0, skipped: 0, runsWithLeaderInFault: 0 }
 
@@ -38,6 +40,16 @@ const withRun = (counts: Counts, { steps }: ElectionSchedule, outcome: ElectionO
   skipped: counts.skipped + outcome.skipped,
   runsWithLeaderInFault: counts.runsWithLeaderInFault + Number(outcome.hasMetLeader),
 })
+
+function resultOf(
+  spec: ElectionSpec,
+  runs: number,
+  reached: ElectionResult["reached"],
+  counts: Counts,
+): ElectionResult {
+  const summary = describePass(spec.checks, runs, { fault: counts.steps - counts.skipped, election: counts.elections })
+  return { summary, runs, reached, ...counts }
+}
 
 /** The random faults of a few runs may all miss the leader. Such a search draws on, up to the default length. */
 const shortSearch_runs_max = 100
@@ -80,7 +92,7 @@ export async function assertElection<Message>(
 
   const search = new Search<ElectionOutcome>(
     spec.checks.filter((check) => typeof check !== "string"),
-    parameters,
+    askedRuns(fc, parameters),
   )
   let counts = noCounts
   let waitsLong = true
@@ -90,7 +102,7 @@ export async function assertElection<Message>(
     try {
       // Shrinking does not wait for a failure that comes much later than the known one.
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
-      const outcome = await runElection(spec, schedule, { trace, until_ms, waitsLong })
+      const outcome = await runElection(spec, schedule, { trace, until_ms, waitsLong, onEvent: search.showProgress })
       counts = withRun(counts, schedule, outcome)
       // Nodes that never elect anyone would make every run as long as this one.
       if (schedule.origin === "leader") waitsLong = counts.elections > 0 || outcome.failure !== undefined
@@ -115,7 +127,7 @@ export async function assertElection<Message>(
     const next = await fc.check(property, { seed, path: String(numRuns), numRuns: 1, ignoreEqualValues: true })
     details = { ...next, numRuns: numRuns + 1 }
   }
-  search.throwIfAborted()
+  search.end()
   const [schedule] = details.counterexample ?? []
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
@@ -134,7 +146,7 @@ export async function assertElection<Message>(
       `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,
     )
   }
-  return { runs: details.numRuns, reached, ...counts }
+  return resultOf(spec, details.numRuns, reached, counts)
 }
 
 async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: boolean): Promise<ElectionResult> {
@@ -143,11 +155,7 @@ async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: 
   const { failure, reached, elections } = outcome
   if (failure) throw createError(explainElection(failure, outcome, schedule, "what happened", trace), schedule, outcome)
   requireElections(elections.length)
-  return {
-    runs: 1,
-    reached: Object.fromEntries(reached.map((name) => [name, 1])),
-    ...withRun(noCounts, schedule, outcome),
-  }
+  return resultOf(spec, 1, Object.fromEntries(reached.map((name) => [name, 1])), withRun(noCounts, schedule, outcome))
 }
 
 function requireElections(count: number): void {

@@ -1,6 +1,8 @@
 import type { Millis } from "../../../core/instant.ts"
+import { foldRepeats } from "../fold-repeats.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
+import { keyEvents } from "./key-events.ts"
 import type { Phase } from "./observer.ts"
 import type { ElectionOutcome } from "./run.ts"
 import { type ElectionSchedule, healthyLatency_ms } from "./steps.ts"
@@ -102,7 +104,7 @@ function listHints(
   return hints
 }
 
-/** What is wrong, what happened, who led when, and the line that repeats it. */
+/** What is wrong, the events that caused it, all that happened, who led when, and the line that repeats it. */
 export function explainElection(
   failure: Failure,
   outcome: ElectionOutcome,
@@ -112,11 +114,13 @@ export function explainElection(
 ): string {
   const { log, phases, stalled } = outcome
   const requests = isTraced ? stalled : chooseRequests(outcome, failure.at_ms)
+  const events = keyEvents(failure, outcome).map((line) => `  ${line}`)
   return [
     `${failure.kind}: ${failure.what}`,
+    ...events,
     "",
     `${heading}:`,
-    ...(isTraced ? log : shorten(log)).map((line) => `  ${line}`),
+    ...(isTraced ? log : shorten(foldRepeats(log))).map((line) => `  ${line}`),
     `  ${offset(failure.at_ms)} the check fails`,
     "",
     `who led until ${offset(failure.at_ms)} (# leads, x down, ~ frozen):`,

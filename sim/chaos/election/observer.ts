@@ -4,6 +4,7 @@ import { CheckMisuse } from "../property/check.ts"
 import { type Grant, toldAt } from "./fencing.ts"
 import type { NodeProcess } from "./process.ts"
 import type { ElectionRun, NodeStatus, NodeView } from "./spec.ts"
+import type { Win } from "./votes.ts"
 import type { ElectionWorld } from "./world.ts"
 
 export type NodeEvent = "elected" | "new-term" | "sender"
@@ -20,6 +21,8 @@ export class Observer implements ElectionRun {
   nodes: ReadonlyArray<NodeView> = []
   leaders: ReadonlyArray<string> = []
   readonly elections: Array<ElectionRun["elections"][number]> = []
+  /** The elections, with what led to each. */
+  readonly wins: Array<Win> = []
   /** The elections that had a term. */
   readonly grants: Array<Grant> = []
   /** Since when a node has reported its present term without leading, as a candidate does. */
@@ -71,11 +74,16 @@ export class Observer implements ElectionRun {
     }
     const { leads, term } = process.status
     if (before && (term ?? 0) > (before.term ?? 0)) this.#notify("new-term", id)
-    if (before && term !== before.term) this.#candidacies.set(process, this.now)
+    const isNewTerm = before !== undefined && term !== before.term
+    if (isNewTerm) this.#candidacies.set(process, this.now)
+    if (isNewTerm && !leads) process.inbox.length = 0
 
     if (leads && (!before?.leads || term !== before.term)) {
       this.changedAt = this.now
       this.elections.push({ at_ms: this.now, leader: id, term })
+      const candidacy_ms = isNewTerm ? undefined : this.#candidacies.get(process)
+      const inbox = process.inbox.splice(0)
+      this.wins.push({ at_ms: this.now, leader: id, term, pid: process.pid, candidacy_ms, inbox })
       if (term !== undefined) {
         const issuedBy_ms = toldAt(term, process.storeNews) ?? this.#candidacies.get(process) ?? this.now
         this.grants.push({ leader: id, token: term, at_ms: this.now, issuedBy_ms })

@@ -13,6 +13,7 @@ import type { StoreNews } from "./fencing.ts"
 import type { Segment, Transmit } from "./socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
+import { inbox_max, type Received } from "./votes.ts"
 
 /** What survives a crash. */
 export interface Host {
@@ -35,6 +36,8 @@ export interface Envelope {
   readonly request?: number | undefined
   readonly replyTo?: number | undefined
   readonly sentAt?: Millis
+  /** Of the sender. */
+  readonly pid?: number | undefined
   readonly exchange?: Exchange | undefined
   /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
   readonly arrive?: () => void
@@ -80,6 +83,8 @@ export class NodeProcess implements ZoneClock {
   readonly disconnectListeners: Array<(id: string) => unknown> = []
   /** What it has got from the store since it last took the lead, and the message before that. */
   readonly storeNews: Array<StoreNews> = []
+  /** The last messages that it has read in its present term, for the report of a failure. */
+  readonly inbox: Array<Received> = []
   /** What `start` returned. */
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
@@ -257,11 +262,14 @@ export class NodeProcess implements ZoneClock {
     for (const { fire } of held) this.world.timeline.after(0, fire)
   }
 
-  receive(from: string, { json, request, replyTo, sentAt, exchange }: Envelope): void {
+  receive(from: string, { json, request, replyTo, sentAt, pid, exchange }: Envelope): void {
     const { traffic } = this.world
     this.#enter(0, () => {
       if (exchange) traffic.noteRead(exchange, replyTo === undefined ? "request" : "reply")
       if (from === "store" && sentAt !== undefined) this.storeNews.push({ sentAt, text: json ?? "" })
+      this.inbox.push({ from, pid, sentAt: sentAt ?? this.world.now, json: String(json) })
+      if (this.inbox.length > inbox_max) this.inbox.shift()
+
       if (replyTo !== undefined) {
         this.#replies.get(replyTo)?.(parse(json))
         this.#replies.delete(replyTo)

@@ -15,7 +15,7 @@ import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
 import { ElectionWorld } from "./world.ts"
 
-export interface ElectionOutcome extends Pick<Observer, "phases" | "elections"> {
+export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" | "wins"> {
   readonly failure: Failure | undefined
   readonly cause: unknown
   readonly reached: ReadonlyArray<string>
@@ -41,7 +41,7 @@ function startLimit(spec: ElectionSpec, waitsLong: boolean): Millis {
 export async function runElection(
   spec: ElectionSpec,
   schedule: ElectionSchedule,
-  { trace = false, until_ms = Number.POSITIVE_INFINITY, waitsLong = true } = {},
+  { trace = false, until_ms = Number.POSITIVE_INFINITY, waitsLong = true, onEvent = (): void => {} } = {},
 ): Promise<ElectionOutcome> {
   install()
   catchNodeErrors()
@@ -50,7 +50,7 @@ export async function runElection(
 
   const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
-  return new Runner(spec, world).run(schedule, startLimit(spec, waitsLong))
+  return new Runner(spec, world, onEvent).run(schedule, startLimit(spec, waitsLong))
 }
 
 class Runner {
@@ -58,6 +58,7 @@ class Runner {
   readonly #world: ElectionWorld
   readonly #observer: Observer
   readonly #checks: EventChecks
+  readonly #onEvent: () => void
   /** Steps that wait for an event. */
   #armed: Array<ElectionStep> = []
   /** Steps whose event has come, and that wait for their `after_ms`. */
@@ -65,7 +66,8 @@ class Runner {
   #skipped = 0
   #hasMetLeader = false
 
-  constructor(spec: ElectionSpec, world: ElectionWorld) {
+  constructor(spec: ElectionSpec, world: ElectionWorld, onEvent: () => void) {
+    this.#onEvent = onEvent
     this.#spec = spec
     this.#world = world
     this.#observer = new Observer(world, (event, id) => this.#trigger(event, id))
@@ -106,13 +108,14 @@ class Runner {
     }
     const { failure, cause, log } = world
     if (cause instanceof CheckMisuse) throw cause
-    const { phases, elections } = this.#observer
+    const { phases, elections, wins } = this.#observer
     return {
       failure,
       cause,
       log,
       phases,
       elections,
+      wins,
       reached: [...this.#checks.reached],
       skipped: this.#skipped,
       hasMetLeader,
@@ -209,6 +212,7 @@ class Runner {
         world.isDirty = false
         this.#observer.look()
         this.#checks.check()
+        this.#onEvent()
         this.#hasMetLeader ||= world.active.size > 0 && this.#observer.leaders.length > 0
       }
       return world.failure !== undefined

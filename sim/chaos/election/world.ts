@@ -183,7 +183,7 @@ export class ElectionWorld implements Surroundings {
       this.threw(from.id, error)
       throw error
     }
-    this.post(from.id, to, { ...envelope, sentAt: this.now })
+    this.post(from.id, to, { ...envelope, sentAt: this.now, pid: from.process?.pid })
     this.onSend(from)
     const mayBounce = isAnswer && from.id !== "store" && this.#bounces < bounces_max && this.#find("bounce")
     if (!mayBounce || !from.random.chance(0.7)) return

@@ -1,7 +1,7 @@
-import type * as FastCheckModule from "fast-check"
 import type { Arbitrary } from "fast-check"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { savesFailures } from "../../session/save-file.ts"
+import { foldRepeats } from "../fold-repeats.ts"
 import type { Failure } from "../suite.ts"
 import type { FastCheck } from "./arbitraries.ts"
 import { type Check, checkList } from "./check.ts"
@@ -10,7 +10,7 @@ import { addCoverage, type Coverage } from "./coverage.ts"
 import { type RunOf, type RunOptions, type RunResult, runSchedule, type Verdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
 import { keepMembers } from "./schedule-arbitrary.ts"
-import { ChaosError, describeShrinking, Search } from "./search.ts"
+import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "./search.ts"
 import { type ChaosRun, offset } from "./target.ts"
 
 export interface PropertyOptions extends Pick<RunOptions, "setup" | "strict" | "maxEvents"> {
@@ -26,6 +26,8 @@ export interface PropertyResult {
   readonly reached: Readonly<Record<string, number>>
   /** What the runs reached. `assertProperty` always reports it. */
   readonly coverage?: Coverage
+  /** What has passed, in one sentence. `assertProperty` always reports it. */
+  readonly summary?: string
 }
 
 /** A run of a cluster costs several of a Raft group, and a property should fit a test runner's default timeout. */
@@ -49,15 +51,19 @@ export function assertProperty<S extends Schedule>(
   const covered: Array<Coverage> = []
   const fitsAnyMembers = setup === undefined && checks.every((check) => check.fitsAnyMembers)
   const drawn = fitsAnyMembers ? schedules : keepMembers(fc, schedules)
-  const numRuns = options.numRuns ?? (fc as typeof FastCheckModule).readConfigureGlobal()?.numRuns
-  const isOptional = ({ target }: S): boolean =>
-    numRuns === undefined && target === "cluster" && covered.length >= clusterRuns
-  const result = searchSchedules(fc, drawn, checks, { ...parameters, isOptional }, (schedule) => {
+  const numRuns = askedRuns(fc, options)
+  const enoughRuns = ({ target }: S): number | undefined =>
+    numRuns === undefined && target === "cluster" ? clusterRuns : undefined
+  const result = searchSchedules(fc, drawn, checks, { ...parameters, enoughRuns }, (schedule) => {
     const outcome = runSchedule(schedule, checks, { setup, strict, maxEvents })
     covered.push(outcome.run.coverage)
     return outcome
   })
-  return { ...result, runs: covered.length, coverage: covered.reduce(addCoverage) }
+
+  const runs = covered.length
+  const coverage = covered.reduce(addCoverage)
+  const counts = { election: coverage.elections, "acknowledged write": coverage.acknowledgedWrites }
+  return { summary: describePass(checks, runs, counts), ...result, runs, coverage }
 }
 
 /** Runs one schedule, such as that of a ChaosError, and throws ChaosError if a check fails. `sometimes` checks need not be reached. */
@@ -83,8 +89,8 @@ interface Explainable extends Verdict {
 }
 
 interface SearchOptions<S> extends Pick<PropertyOptions, "numRuns" | "seed"> {
-  /** Whether to skip this run if the property would pass without it. */
-  readonly isOptional?: (schedule: S) => boolean
+  /** After how many runs to skip this one, if the property would pass without it. */
+  readonly enoughRuns?: (schedule: S) => number | undefined
 }
 
 /** Runs many schedules through `play`, which applies the checks. Shrinks one that fails, and throws ChaosError. */
@@ -92,13 +98,15 @@ export function searchSchedules<S extends Steps>(
   fc: FastCheck,
   schedules: Arbitrary<S>,
   checks: ReadonlyArray<Pick<Check, "name" | "spansRuns">>,
-  { isOptional, ...parameters }: SearchOptions<S>,
+  { enoughRuns, ...parameters }: SearchOptions<S>,
   play: (schedule: S) => Explainable,
   usersCode = "a check or the setup",
 ): PropertyResult {
-  const search = new Search<Explainable>(checks, parameters)
+  const search = new Search<Explainable>(checks, askedRuns(fc, parameters))
   const passes = (schedule: S): boolean => {
-    if (search.wouldPass && isOptional?.(schedule)) return true
+    const enough = enoughRuns?.(schedule)
+    if (enough !== undefined && search.mayStopAfter(enough)) return true
+    search.showProgress()
     try {
       return search.isAborted || search.record(play(schedule))
     } catch (error) {
@@ -106,7 +114,7 @@ export function searchSchedules<S extends Steps>(
     }
   }
   const details = fc.check(fc.property(schedules, passes), parameters)
-  search.throwIfAborted()
+  search.end()
   const [schedule] = details.counterexample ?? []
   if (schedule === undefined || search.failed === undefined)
     return { runs: details.numRuns, reached: search.conclude(details) }
@@ -127,7 +135,7 @@ function explain(failure: Failure, { steps, run }: Explainable, heading: string)
     what,
     "",
     `${heading}:`,
-    ...[...steps, `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
+    ...[...foldRepeats(steps), `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
   ]
   if (run instanceof ClusterTarget && savesFailures()) {
     lines.push("", run.cluster.recordingHint())

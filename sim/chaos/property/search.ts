@@ -1,8 +1,13 @@
+import type * as FastCheckModule from "fast-check"
+import { counted } from "../../../core/counted.ts"
+import type { Millis } from "../../../core/instant.ts"
 import { integer } from "../../actions/fields.ts"
 import type { Failure } from "../suite.ts"
+import type { FastCheck } from "./arbitraries.ts"
 import { type Check, CheckMisuse } from "./check.ts"
 import type { Verdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
+import { StatusLine } from "./status-line.ts"
 
 /** A check did not hold. The message has what is wrong, the shrunk schedule in words, and how to see it again. */
 export class ChaosError<S = Schedule> extends Error {
@@ -17,18 +22,37 @@ export class ChaosError<S = Schedule> extends Error {
   }
 }
 
+/** The number of runs that the user has asked for, in the options or in fast-check's global settings. */
+export function askedRuns(fc: FastCheck, { numRuns }: { readonly numRuns?: number }): number | undefined {
+  if (numRuns !== undefined) integer(1).check(numRuns, "numRuns", {})
+  return numRuns ?? (fc as typeof FastCheckModule).readConfigureGlobal?.()?.numRuns
+}
+
+/** That of fast-check. */
+const defaultRuns = 100
+
+const describeSpan = (span: Millis): string =>
+  span < 120_000 ? `${Math.round(span / 1_000)} s` : `${Math.round(span / 60_000)} min`
+
 /** What the runs of one property have found so far. */
 export class Search<Outcome extends Verdict> {
   /** The last run that failed, which is the smallest. */
   failed: (Outcome & { readonly failure: Failure }) | undefined
   readonly #reached: Map<string, number>
   #misuse: unknown
+  /** How many runs the search will probably make. */
+  #expectedRuns: number
+  readonly #status: StatusLine
+  #runs = 0
+  #passed = 0
 
   constructor(
     checks: ReadonlyArray<Pick<Check, "name" | "spansRuns">>,
-    { numRuns = 1 }: { readonly numRuns?: number },
+    numRuns = defaultRuns,
+    status = new StatusLine(),
   ) {
-    integer(1).check(numRuns, "numRuns", {})
+    this.#expectedRuns = numRuns
+    this.#status = status
     const cases = checks.filter((check) => check.spansRuns).map(({ name }) => name)
     const twice = cases.find((name, i) => cases.indexOf(name) !== i)
     if (twice !== undefined) throw new TypeError(`two sometimes checks have the name "${twice}"`)
@@ -40,14 +64,17 @@ export class Search<Outcome extends Verdict> {
     return this.#misuse !== undefined
   }
 
-  /** Whether no run has failed, and every `sometimes` was reached. */
-  get wouldPass(): boolean {
-    return this.failed === undefined && [...this.#reached.values()].every((runs) => runs > 0)
+  /** Whether so many runs have passed, none has failed, and every `sometimes` was reached. Progress then counts towards that number. */
+  mayStopAfter(enough: number): boolean {
+    this.#expectedRuns = enough
+    return this.#passed >= enough && this.failed === undefined && [...this.#reached.values()].every((runs) => runs > 0)
   }
 
   /** Counts a run, and returns whether fast-check is to take it as passed. */
   record(outcome: Outcome): boolean {
     const { failure, reached } = outcome
+    this.#runs++
+    if (failure === undefined && this.failed === undefined) this.#passed++
     for (const name of reached) this.#reached.set(name, (this.#reached.get(name) ?? 0) + 1)
     // Shrinking keeps to the check that failed first.
     if (failure === undefined || failure.kind !== (this.failed?.failure ?? failure).kind) return true
@@ -60,7 +87,24 @@ export class Search<Outcome extends Verdict> {
     return true
   }
 
-  throwIfAborted(): void {
+  /** Call it before or during each run. */
+  readonly showProgress = (): void => this.#status.update((elapsed_ms) => `drydock: ${this.#describe(elapsed_ms)}`)
+
+  #describe(elapsed_ms: Millis): string {
+    const run = this.#passed + 1
+    const elapsed = describeSpan(elapsed_ms)
+    if (this.failed)
+      return `run ${run} fails "${this.failed.failure.kind}"; shrinking, attempt ${this.#runs - this.#passed} (${elapsed})`
+
+    if (run > this.#expectedRuns) return `run ${run}, no failure so far (${elapsed})`
+    const left_ms = (elapsed_ms / this.#passed) * (this.#expectedRuns - this.#passed)
+    const left = Number.isFinite(left_ms) ? `, about ${describeSpan(left_ms)} left` : ""
+    return `run ${run} of ${this.#expectedRuns}, no failure so far (${elapsed}${left})`
+  }
+
+  /** Call it after the last run. Throws if the search was aborted. */
+  end(): void {
+    this.#status.clear()
     if (this.#misuse instanceof CheckMisuse) throw new TypeError(this.#misuse.message)
     if (this.isAborted) throw this.#misuse
   }
@@ -75,6 +119,18 @@ export class Search<Outcome extends Verdict> {
       `none of ${numRuns} runs reached ${missed.join(", ")}, so the property does not test it: ${advice}`,
     )
   }
+}
+
+/** 'Passed "term" and "recovery" in 100 runs, with 642 faults and 436 elections.' */
+export function describePass(
+  checks: ReadonlyArray<string | Pick<Check, "name">>,
+  runs: number,
+  counts: Readonly<Record<string, number>>,
+): string {
+  const list = new Intl.ListFormat("en-GB")
+  const names = checks.map((check) => `"${typeof check === "string" ? check : check.name}"`)
+  const reached = Object.entries(counts).map(([noun, count]) => counted(count, noun))
+  return `Passed ${list.format(names) || "without checks"} in ${counted(runs, "run")}, with ${list.format(reached)}.`
 }
 
 /** "shrunk to 1 step (run 4 of fast-check's seed 1)" */

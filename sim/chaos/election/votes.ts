@@ -1,0 +1,40 @@
+import type { Millis } from "../../../core/instant.ts"
+
+/** A message that a node has read. */
+export interface Received {
+  readonly from: string
+  /** Of the sender's process. It is new at each boot. */
+  readonly pid: number | undefined
+  readonly sentAt: Millis
+  readonly json: string
+}
+
+/** A node takes the lead. */
+export interface Win {
+  readonly leader: string
+  readonly pid: number
+  readonly term: number | undefined
+  readonly at_ms: Millis
+  /** When it entered that term, if it did so before it led. */
+  readonly candidacy_ms: Millis | undefined
+  /** The last messages that it has read in that term. */
+  readonly inbox: ReadonlyArray<Received>
+}
+
+/** Enough for a few messages from every node. */
+export const inbox_max = 64
+
+/** A message without its terms, names of nodes and IDs of requests. */
+const shapeOf = ({ json }: Received): string => json.replace(/[\w-]+/g, (word) => (/\d/.test(word) ? "#" : word))
+
+/**
+ * The message after which the node led, and each sender's last one of the same shape, with its copies. The protocol is
+ * unknown, so a report quotes these messages, and no verdict depends on them.
+ */
+export function votesFor({ inbox }: Pick<Win, "inbox">): ReadonlyArray<Received> {
+  const deciding = inbox.at(-1)
+  if (deciding === undefined) return []
+  const alike = inbox.filter((message) => shapeOf(message) === shapeOf(deciding))
+  const lastOf = new Map(alike.map((message) => [message.from, message]))
+  return alike.filter(({ from, json }) => lastOf.get(from)?.json === json)
+}
