@@ -111,6 +111,24 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
     right: "      startFirst: this.#rollout.startFirst,",
     wrong: "startFirst: false,",
   },
+  {
+    name: "a task stays on a node that has lost its label",
+    file: "scheduler/orchestrator/enforcer.ts",
+    right: "reject(tx, task, hasRoom ?",
+    wrong: "if (!hasRoom) reject(tx, task, hasRoom ?",
+  },
+  {
+    name: "a job stops one completion short",
+    file: "scheduler/orchestrator/jobs.ts",
+    right: "slot >= totalCompletions",
+    wrong: "slot + 1 >= totalCompletions",
+  },
+  {
+    name: "max_attempts allows one restart too many",
+    file: "scheduler/orchestrator/restart-policy.ts",
+    right: "policy) < maxAttempts",
+    wrong: "policy) <= maxAttempts",
+  },
   // Manager
   {
     name: "the leader ignores the timers of its loops",

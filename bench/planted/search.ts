@@ -43,6 +43,9 @@ const operations = chaos.clusterSchedules(fc, {
     "remove",
     "deploy",
     "rollback-stack",
+    "create",
+    "maintenance",
+    "replace-node",
   ],
 })
 const shop: chaos.RunOptions = {

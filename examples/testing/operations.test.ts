@@ -5,7 +5,8 @@ import { expect, it } from "vitest"
 it("runs the shop's replicas, whatever hosts and operators do", () => {
   const hosts = ["crash", "partition", "link", "transfer", "drain", "pause"] as const
   const services = ["scale", "update", "rollback", "kill", "remove", "deploy", "rollback-stack"] as const
-  const schedules = clusterSchedules(fc, { workers: 2, faults: [...hosts, ...services] })
+  const routines = ["create", "maintenance", "replace-node"] as const
+  const schedules = clusterSchedules(fc, { workers: 2, faults: [...hosts, ...services, ...routines] })
   const { coverage } = assertProperty(fc, schedules, [invariants(), linearizable()], {
     strict: true,
     setup(cluster) {
@@ -14,4 +15,4 @@ it("runs the shop's replicas, whatever hosts and operators do", () => {
     },
   })
   expect(coverage.failovers).toBeGreaterThan(0)
-}, 300_000)
+}, 600_000)

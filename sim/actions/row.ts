@@ -14,6 +14,9 @@ export const faultKinds = [
   "partial-partition",
 ] as const
 
+/** Each of these is a sequence of steps. */
+export const routineKinds = ["create", "maintenance", "replace-node"] as const
+
 /** These change what the user has deployed, so a cluster's schedules have them only if `faults` lists them. */
 export const operatorKinds = [
   "drain",
@@ -25,6 +28,7 @@ export const operatorKinds = [
   "remove",
   "deploy",
   "rollback-stack",
+  ...routineKinds,
 ] as const
 
 /**

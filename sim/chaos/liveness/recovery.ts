@@ -1,6 +1,6 @@
 // The final checks for a user's stack. It is not mended first, and may have reasons of its own never to come to rest.
 import { nanosToMillis, seconds } from "../../../core/instant.ts"
-import { replicasOf } from "../../../core/model/defaults.ts"
+import { jobSizeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
 import { specOf } from "../../../core/store/reader.ts"
@@ -41,6 +41,7 @@ export function checkRecovery(
     const found = isMembershipSettled(cluster)
       ? (missingReplica(scene) ??
         unfinishedWork(world, scene) ??
+        stalledJob(scene) ??
         leftover(world, scene) ??
         unfinishedRelease(world, scene, requests))
       : `a node has not come back: ${describeMembership(cluster)}`
@@ -87,6 +88,21 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
     }
     const problem = unfinishedChange(world, scene, service, tasks.filter(isWanted))
     if (problem) return `${service.Spec.Name} ${problem}`
+  }
+  return undefined
+}
+
+/** A job whose tasks have all succeeded goes on until it has its completions. */
+function stalledJob(scene: Scene): string | undefined {
+  // A job's tasks are meant to end, so that is no excuse here.
+  for (const { ID, Spec, JobStatus } of judgedServices({ ...scene, restless: new Set() })) {
+    if (!Spec.Mode?.ReplicatedJob) continue
+    const tasks = scene.store.find("tasks", "service", ID)
+    const current = tasks.filter(({ JobIteration }) => JobIteration?.Index === JobStatus?.JobIteration.Index)
+    const isIdle = current.length > 0 && current.every(({ Status }) => Status.State === "complete")
+    const { totalCompletions } = jobSizeOf(Spec)
+    if (isIdle && current.length < totalCompletions)
+      return `the job ${Spec.Name} has stopped after ${current.length} of ${totalCompletions} completions`
   }
   return undefined
 }
@@ -154,7 +170,8 @@ function unfinishedChange(
 
   // A global service is not updated on a paused node.
   const isOld = (task: Task): boolean =>
-    (specOf(store, task)?.ForceUpdate ?? 0) !== (Spec.TaskTemplate.ForceUpdate ?? 0)
+    (specOf(store, task)?.ForceUpdate ?? 0) !== (Spec.TaskTemplate.ForceUpdate ?? 0) ||
+    specOf(store, task)?.ContainerSpec?.Image !== Spec.TaskTemplate.ContainerSpec?.Image
   return Spec.Mode?.Replicated && wanted.some(isOld)
     ? "has tasks from before its last update"
     : mixedVersions(world, scene, service)

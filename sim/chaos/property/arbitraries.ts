@@ -14,7 +14,7 @@ export type { FaultKind }
 export interface ScheduleOptions {
   /** The kinds of faults to draw. Default: all but those that change what you have deployed, such as drain and deploy. */
   readonly faults?: ReadonlyArray<FaultKind>
-  /** Default: 12 for a cluster, and 30 for a Raft group. */
+  /** Default: 12 for a cluster (30 with `create`, `maintenance` or `replace-node`), and 30 for a Raft group. */
   readonly maxSteps?: number
 }
 

@@ -2,9 +2,10 @@ import type { Arbitrary } from "fast-check"
 import type { Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { defaultTiming } from "../../../raft/index.ts"
-import { faultKinds, operatorKinds } from "../../actions/row.ts"
+import { faultKinds, operatorKinds, routineKinds } from "../../actions/row.ts"
 import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
+import { drawRoutines, withoutOrphans } from "../routines/draw.ts"
 import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import { withLostAnswers } from "./lost-answers.ts"
@@ -40,7 +41,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   )
   return drafts.map(({ settings, steps }) => ({
     ...settings,
-    steps: steps.map(({ action, ...timing }): ClusterStep => {
+    steps: withoutOrphans(steps).map(({ action, ...timing }): ClusterStep => {
       // An `activate` has to reach the host that was drained, so no event chooses the host of these.
       if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }
       // An event may pick any manager. A user's filter that spares some host must not take the step for harmless.
@@ -49,6 +50,9 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
     }),
   }))
 }
+
+/** The default of `maxSteps` if routines follow the single steps. */
+const stepsWithRoutines = 30
 
 const named = (role: string, length: number): Array<string> => Array.from({ length }, (_, i) => `${role}${i + 1}`)
 
@@ -103,5 +107,12 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
 
-  return { settings, steps: withLostAnswers(random, steps, source, managers, maxSteps) }
+  const single = withLostAnswers(random, steps, source, managers, maxSteps)
+  // What becomes of a release is judged only if no later request has come.
+  if (isOfReleases || !routineKinds.some((kind) => options.faults?.includes(kind))) return { settings, steps: single }
+
+  // They are drawn last, so that listing them changes nothing else that a seed draws.
+  const limit = options.maxSteps ?? stepsWithRoutines
+  const routines = drawRoutines(random, source, { hosts, workers: named("worker", workers) }, limit - single.length)
+  return { settings, steps: [...single, ...routines] }
 }
