@@ -58,9 +58,9 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
 async function withGroupOptions(root: Group, words: ReadonlyArray<string>): Promise<ReadonlyArray<string>> {
   const [first = "", ...rest] = words
   const group = root.commands[first]
-  if (group === undefined || !isGroup(group) || group.options === undefined) return words
+  if (group === undefined || !isGroup(group)) return words
   if (/^(--version|-v)$/.test(rest[0] ?? "") && group.commands.version) return [first, "version", ...rest.slice(1)]
-  const parsed = parseArgs(rest, { ...globals, ...(await group.options()) }, false)
+  const parsed = parseArgs(rest, { ...globals, ...(await group.options?.()) }, false)
   if (Result.isFailure(parsed) || parsed.success.args.length === 0) return words
   const { flags, changed, args } = parsed.success
   const [subcommand = "", ...after] = args

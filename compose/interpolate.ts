@@ -62,6 +62,8 @@ const interpolateMapping = (state: State, node: MappingNode, path: ReadonlyArray
 }
 
 const interpolateNode = (state: State, node: Node, path: ReadonlyArray<string>): Node => {
+  // Compose drops such a value unread.
+  if (state.dialect === "spec" && node.tag === "!reset") return node
   switch (node.kind) {
     case "mapping":
       return interpolateMapping(state, node, path)

@@ -10,6 +10,12 @@ import { chooseEndpoint } from "../../client/endpoint.ts"
 import { httpEngine } from "../../client/http.ts"
 import { drydock } from "./helper.ts"
 
+it("a command runs if -H stands between its words", async () => {
+  const { exitCode, stderr } = await drydock(["service", "-H", "unix:///nonexistent.sock", "rm"])
+  expect(stderr).toContain("'drydock service rm' requires at least 1 argument")
+  expect(exitCode).toBe(1)
+})
+
 describe("a command line that makes no sense", () => {
   it.each([
     [["foo"], 1, "drydock: unknown command: drydock foo\n\nRun 'drydock --help' for more information\n"],

@@ -111,6 +111,10 @@ describe("several files", () => {
     expect([...(service?.environment ?? [])]).toEqual([["B", "2"]])
   })
 
+  it("may reset a boolean with null", () => {
+    expect(webOf([web("init: true"), web("init: !reset null")])).toEqual(webOf(web()))
+  })
+
   it("may be several documents in one", () => {
     expect(webOf(`${web("user: a")}---\n${web("user: b")}`)?.user).toBe("b")
   })

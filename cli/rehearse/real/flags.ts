@@ -13,7 +13,7 @@ export const realFlags = {
 
 export type RealFlags = FlagValues<typeof realFlags>
 
-const simulatedFlags = "as baseline fix like managers offline record registry seed seeds workers".split(" ")
+const simulatedFlags = "as baseline fix like managers no-tests offline record registry seed seeds workers".split(" ")
 
 /** Throws CliError for a flag that this kind of rehearsal would ignore. */
 export function checkKindOfFlags(isReal: boolean, given: ReadonlySet<string>): void {
