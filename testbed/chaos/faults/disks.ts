@@ -49,7 +49,7 @@ export function diskFaults(diskOf: (node: NodeProcess) => Disk): ReadonlyArray<F
   /** Waits until a manager begins to save a snapshot. Returns false if it does not. */
   function nextSnapshot(node: NodeProcess, { logs, wait }: Scene): Promise<boolean> {
     const before = logs.snapshotsOf(node)
-    return wait(10_000, () => logs.snapshotsOf(node) > before)
+    return wait(30_000, () => logs.snapshotsOf(node) > before)
   }
 
   async function killInSnapshot(saver: NodeProcess, victim: NodeProcess, scene: Scene): Promise<void> {

@@ -20,7 +20,7 @@ export interface Scene {
 
 export interface Fault {
   readonly name: string
-  /** How often it is drawn, compared with the others. Default: 1. */
+  /** How often it is drawn in each round. Default: 1. */
   readonly weight?: number
   /** It is aimed at a manager, and may hit the others too, so no other fault runs beside it. */
   readonly isAlone?: boolean

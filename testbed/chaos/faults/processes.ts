@@ -33,8 +33,8 @@ export const processFaults: ReadonlyArray<Fault> = [
 ]
 
 export const clockFaults: ReadonlyArray<Fault> = [
-  { name: "clock forward", weight: 0.5, play: (scene) => stepClock(scene, 1) },
-  { name: "clock back", weight: 0.5, play: (scene) => stepClock(scene, -1) },
+  { name: "clock forward", play: (scene) => stepClock(scene, 1) },
+  { name: "clock back", play: (scene) => stepClock(scene, -1) },
 ]
 
 async function stepClock({ node, length_ms, random, wait }: Scene, direction: 1 | -1): Promise<void> {

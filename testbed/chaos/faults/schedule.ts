@@ -21,6 +21,7 @@ export class FaultSchedule {
   readonly counts = new Map<string, number>()
   readonly #options: ScheduleOptions
   readonly #running = new Map<NodeProcess, Promise<void>>()
+  #deck: Array<Fault> = []
 
   constructor(options: ScheduleOptions) {
     this.#options = options
@@ -28,10 +29,10 @@ export class FaultSchedule {
 
   /** Resolves after the signal, when everything is repaired. */
   async run(): Promise<void> {
-    const { cluster, faults, signal } = this.#options
+    const { cluster, signal } = this.#options
     for (let number = 1; !signal.aborted; number++) {
       const random = this.#options.random.fork(`fault ${number}`)
-      const fault = draw(faults, random)
+      const fault = this.#draw(random)
       const others_max = !fault.isAlone && random.chance(0.4) && cluster.nodes.length > 1 ? 1 : 0
       while (this.#running.size > others_max) await Promise.race(this.#running.values())
       await this.#wait(random.range(100, 1_500))
@@ -39,6 +40,15 @@ export class FaultSchedule {
       if (fault.isAlone) await Promise.all(this.#running.values())
     }
     await Promise.all(this.#running.values())
+  }
+
+  /** Draws as from a deck of cards, so that a run of a few minutes has every kind. */
+  #draw(random: Random): Fault {
+    if (this.#deck.length === 0)
+      this.#deck = this.#options.faults.flatMap((fault) => Array<Fault>(fault.weight ?? 1).fill(fault))
+    const [fault] = this.#deck.splice(random.int(this.#deck.length), 1)
+    if (!fault) throw new Error("there are no faults to draw")
+    return fault
   }
 
   #begin({ name, isAlone, play }: Fault, random: Random): void {
@@ -67,13 +77,4 @@ export class FaultSchedule {
     while (performance.now() < end && !isOver() && !this.#options.signal.aborted) await pause(10)
     return isOver()
   }
-}
-
-function draw(faults: ReadonlyArray<Fault>, random: Random): Fault {
-  let left = random.next() * faults.reduce((sum, { weight = 1 }) => sum + weight, 0)
-  for (const fault of faults) {
-    left -= fault.weight ?? 1
-    if (left < 0) return fault
-  }
-  throw new Error("there are no faults to draw")
 }
