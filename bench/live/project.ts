@@ -22,6 +22,7 @@ import { usualEnv } from "./environment.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 import { copyPrograms } from "./real-programs.ts"
+import { descendantsCpu } from "./tree-cpu.ts"
 
 const { rounds, megabytes, stores, managers, builder } = readOptions(process.argv.slice(2), {
   rounds: 5,
@@ -59,6 +60,7 @@ const dockerfile = 'FROM base\nCOPY index.html /site/\nCMD ["httpd", "-f", "-p",
 
 const titles = {
   first: "the first deploy, until it is healthy",
+  firstCpu: "the first deploy, CPU of all hosts",
   healthy: "a changed line, until it is healthy",
   ended: "a changed line, until the commands end",
   unchanged: "no change, until the commands end",
@@ -128,12 +130,14 @@ async function timeDeploys(
   for (let round = 0; round <= rounds; round++) {
     edit(`page ${round}`)
     const bytesBefore = link?.bytes() ?? 0
+    const cpuBefore = descendantsCpu()
     const old = await healthy()
     const findNew = async () => (await healthy()).find((id) => !old.includes(id))
     const isNew = async () => (await findNew()) !== undefined
     const untilHealthy = () => eventually("a new container is healthy", isNew, { every_ms: 50, timeout_ms: 900_000 })
     if (round === 0) await Promise.all([time(titles.first, untilHealthy), deploy()])
     else await Promise.all([time(titles.healthy, untilHealthy), time(titles.ended, deploy)])
+    if (round === 0) record(titles.firstCpu, descendantsCpu() - cpuBefore)
     if (link && round > 0) record(titles.link, (link.bytes() - bytesBefore) / 1_000)
 
     const page = await node?.docker("exec", (await findNew()) ?? "", "cat", "/site/index.html")

@@ -16,6 +16,8 @@ export interface SenderOptions {
 /** Node has four threads for zlib. */
 const parallel_max = 4
 const sample_bytes = 4_096
+/** A second compression often takes a few percent off a gzip file, which is not worth its time. */
+const packedShare_max = 0.9
 
 /** Compresses chunks and uploads them, a few at a time. */
 export class ChunkSender {
@@ -75,9 +77,9 @@ export class ChunkSender {
   }
 }
 
-/** Data that is compressed already is the slowest to deflate, and gains nothing. Samples from all over the chunk tell. */
+/** Data that is compressed already is the slowest to deflate, and gains little. Samples from all over the chunk tell. */
 function isCompressible(content: Uint8Array): boolean {
   const starts = Array.from({ length: 8 }, (_, at) => (at * limits.chunkBytes) / 8)
   const sample = Buffer.concat(starts.map((start) => content.subarray(start, start + sample_bytes)))
-  return gzipSync(sample, { level: 1 }).length < sample.length
+  return gzipSync(sample, { level: 1 }).length < sample.length * packedShare_max
 }

@@ -1,6 +1,7 @@
 import { limits } from "../../core/limits.ts"
 import type { ImagePart, ShippedLayer } from "../../core/model/shipped-image.ts"
 import { createHash } from "../../core/platform/crypto.ts"
+import { gunzipStream } from "../../core/platform/zlib.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { type Bytes, joined, tarEntries } from "./tar-stream.ts"
 
@@ -55,14 +56,27 @@ export async function describePart(source: Bytes, onChunk: OnChunk): Promise<Ima
 /** Reads the uncompressed tar archive of a layer once. */
 export async function describeLayer(source: Bytes, onChunk: OnChunk): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
-  async function* chunked(): AsyncGenerator<Uint8Array> {
-    for await (const bytes of source) {
-      await chunker.add(bytes)
-      yield bytes
-    }
-  }
-  const Fingerprint = await layerFingerprint(chunked())
+  const Fingerprint = await layerFingerprint(observed(source, (bytes) => chunker.add(bytes)))
   return { ...(await chunker.end()), Fingerprint }
+}
+
+/**
+ * Cuts a layer's gzip file into chunks as it is. The diff ID comes from its content, not from its manifest: an engine
+ * that already has a layer accepts any file for it.
+ */
+export async function describeCompressedLayer(source: Bytes, onChunk: OnChunk): Promise<ShippedLayer> {
+  const chunker = new Chunker(onChunk)
+  const diffId = createHash("sha256")
+  const archive = gunzipStream(observed(source, (bytes) => chunker.add(bytes)))
+  const Fingerprint = await layerFingerprint(observed(archive, (bytes) => diffId.update(bytes)))
+  return { ...(await chunker.end()), Fingerprint, DiffID: `sha256:${diffId.digest("hex")}` }
+}
+
+async function* observed(source: Bytes, observe: (bytes: Uint8Array) => unknown): AsyncGenerator<Uint8Array> {
+  for await (const bytes of source) {
+    await observe(bytes)
+    yield bytes
+  }
 }
 
 async function layerFingerprint(archive: Bytes): Promise<string> {

@@ -1,7 +1,6 @@
 // Reads an image without the layers that the cluster has. `docker save` would export them all.
 import { isDeepStrictEqual } from "node:util"
 import type { ShippedLayer } from "../../core/model/shipped-image.ts"
-import { gunzipStream } from "../../core/platform/zlib.ts"
 import { type Expected, reportUnless } from "../../core/unexpected.ts"
 import { blobPath } from "../../nodes/shipping/load-archive.ts"
 import * as api from "../api/index.ts"
@@ -9,7 +8,7 @@ import type { Engine } from "../engine-client.ts"
 import { ContentStore } from "./content-store.ts"
 import type { ImageConfig } from "./describe.ts"
 import { readPushedLayers } from "./pushed-layers.ts"
-import type { LayerSink } from "./source.ts"
+import type { LayerSink, SourceLayer } from "./source.ts"
 import { unzstdStream } from "./zstd.ts"
 
 export interface EngineImage {
@@ -66,14 +65,14 @@ async function fromContainerd(from: EngineImage, sink: LayerSink, signal: AbortS
   for (const [index, { digest, size, mediaType }] of found?.layers.entries() ?? []) {
     if (!sink.lacks(image.RootFS?.Layers?.[index] ?? "")) continue
     if (!/(tar|gzip|zstd)$/.test(mediaType)) return undefined
-    await sink.add(uncompressed(store.read(digest), mediaType), blobPath({ Digest: digest, Size: size }))
+    await sink.add(sourceLayer(store.read(digest), mediaType, blobPath({ Digest: digest, Size: size })))
   }
   return found?.config
 }
 
-function uncompressed(blob: AsyncIterable<Uint8Array>, mediaType: string): AsyncIterable<Uint8Array> {
-  if (mediaType.endsWith("zstd")) return unzstdStream(blob)
-  return mediaType.endsWith("gzip") ? gunzipStream(blob) : blob
+function sourceLayer(blob: AsyncIterable<Uint8Array>, mediaType: string, savedAs: string): SourceLayer {
+  if (mediaType.endsWith("gzip")) return { type: "gzip", content: blob, savedAs }
+  return { type: "layer", content: mediaType.endsWith("zstd") ? unzstdStream(blob) : blob, savedAs }
 }
 
 interface Descriptor {

@@ -24,7 +24,7 @@ export async function readPushedLayers(
   const requests: Array<Promise<void>> = []
   const isComplete = (): boolean => !RootFS?.Layers?.some(sink.lacks)
   const receive = async (upload: IncomingMessage): Promise<void> => {
-    await sink.add(gunzipStream(upload))
+    await sink.add({ type: "layer", content: gunzipStream(upload) })
     if (isComplete()) ended.abort()
   }
   const respond = registryFor(repository, receive)

@@ -1,6 +1,6 @@
 import type { FileListing } from "../../core/model/file-times.ts"
 import type { Platform } from "../../core/model/node.ts"
-import { shippedPrefix } from "../../core/model/shipped-image.ts"
+import { isCompressed, shippedPrefix } from "../../core/model/shipped-image.ts"
 import type { KnownImages } from "../../nodes/protocol/shipping.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import type * as api from "../api/index.ts"
@@ -28,10 +28,10 @@ export interface ShipOptions extends UploadOptions {
 }
 
 export interface Shipped {
-  /** drydock.invalid/STACK/NAME:CONFIG_DIGEST */
+  /** drydock.invalid/STACK/NAME:DIGEST */
   readonly image: string
   readonly platform: ImagePlatform
-  /** Before compression. In a dry run, what would be sent. */
+  /** Before the compression of chunks. In a dry run, what would be sent. */
   readonly bytesSent: number
   /** The cluster has kept an image that differs at most in its times, and `image` is that one. */
   readonly isUnchanged: boolean
@@ -79,7 +79,7 @@ async function ship(
   const sender = new ChunkSender(options)
 
   // In the classic image store, an image's ID is the digest of its config, which covers all layers.
-  const same = known.Images.find(({ Config }) => Config.Digest === inspected?.Id)
+  const same = known.Images.find(({ Config, Layers }) => Config.Digest === inspected?.Id && !Layers.some(isCompressed))
   if (inspected && same) return uploadImage(knownImage(source, same, imagePlatform(inspected)), known, sender, options)
 
   // Project files are in memory already.
@@ -91,7 +91,13 @@ async function ship(
   const readNew =
     origin && ((sink: LayerSink) => readNewLayers({ ...origin, known: known.Layers, isLocal, signal }, sink))
   try {
-    const reading = readImage(source, repository, known.Layers, { spool, readNew, onRead, onSpooled })
+    const reading = readImage(source, repository, known.Layers, {
+      compressed: known.Compressed,
+      spool,
+      readNew,
+      onRead,
+      onSpooled,
+    })
     const local = await reading.finally(() => early?.stop())
     const image = { ...local.image, ...(options.listing && { Files: options.listing }) }
     return await uploadImage({ ...local, image }, known, sender, options)

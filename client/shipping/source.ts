@@ -6,19 +6,25 @@ import type { ImageConfig } from "./describe.ts"
 import { type Bytes, joined, prepended, tarEntries } from "./tar-stream.ts"
 import { isZstd, unzstdStream } from "./zstd.ts"
 
-export type SourcePart =
-  /** `savedAs`: a path that is derived from its content. A layer need not be read. */
+/** `savedAs`: a path that is derived from its content. A layer need not be read. */
+export type SourceLayer =
   | { readonly type: "layer"; readonly content: Bytes; readonly savedAs?: string }
-  | { readonly type: "config"; readonly content: Bytes }
+  /** A file of the engine's store, which is the same at each reading. Not zstd, which some engines cannot load. */
+  | { readonly type: "gzip"; readonly content: AsyncIterable<Uint8Array>; readonly savedAs: string }
 
-/** Reads an image from its beginning: uncompressed layers in any order, and then the config. */
+export type SourcePart = SourceLayer | { readonly type: "config"; readonly content: Bytes }
+
+export const plainContent = (part: SourcePart): Bytes =>
+  part.type === "gzip" ? gunzipStream(part.content) : part.content
+
+/** Reads an image from its beginning: layers in any order, and then the config. */
 export type ImageSource = () => AsyncIterable<SourcePart> | Iterable<SourcePart>
 
 /** Collects an image's layers. */
 export interface LayerSink {
   readonly lacks: (diffId: string) => boolean
-  /** Reads an uncompressed layer, and computes its diff ID. Several may be read at once. */
-  readonly add: (content: Bytes, savedAs?: string) => Promise<void>
+  /** Reads a layer unless its path is known, and computes its diff ID. Several may be read at once. */
+  readonly add: (layer: SourceLayer) => Promise<void>
 }
 
 export interface ImagePlatform {
@@ -62,10 +68,11 @@ export async function* savedImage(
       if (type !== "0") continue
       const start = await joined(read(block))
       const content = prepended(start, read())
-      const magic = start.toString("hex", 0, 4)
+      const isGzip = start.toString("hex", 0, 3) === "1f8b08"
       const path = name.startsWith("blobs/") && { savedAs: name }
       if (isZstd(start)) yield { type: "layer", content: unzstdStream(content), ...path }
-      else if (magic.startsWith("1f8b08")) yield { type: "layer", content: gunzipStream(content), ...path }
+      else if (isGzip && path) yield { type: "gzip", content, ...path }
+      else if (isGzip) yield { type: "layer", content: gunzipStream(content), ...path }
       else if (size === 0 || start.includes(0)) yield { type: "layer", content, ...path }
       else if (size <= json_bytes_max) texts.set(name, await joined(content))
     }

@@ -12,9 +12,9 @@ export const isShipped = (image: string): boolean => image.startsWith(shippedPre
 /** Whether a record is drydock.invalid/STACK/NAME/batch:HASH, which only keeps chunks during an upload. */
 export const isBatch = ({ ID }: ImageRecord): boolean => ID.split("/")[3]?.startsWith("batch:") === true
 
-/** An image's config, or the tar archive of a layer. */
+/** An image's config, or the archive of a layer. */
 export interface ImagePart {
-  /** "sha256:..." of the uncompressed bytes. For a layer, that is its diff ID. */
+  /** "sha256:..." of its bytes. For a plain tar archive, that is the layer's diff ID. */
   readonly Digest: string
   readonly Size: number
   /** The SHA-256 of each `limits.chunkBytes` of it, in hexadecimal. Chunks are stored and sent gzipped. */
@@ -26,10 +26,19 @@ export interface ShippedLayer extends ImagePart {
   readonly Fingerprint: string
   /** Its path in the archive of `docker save`, by which the next upload recognises it without reading it. */
   readonly SavedAs?: string
+  /** Only if the archive is the gzip file of the engine that built it: the digest of the tar archive in that. */
+  readonly DiffID?: string
 }
 
+/** In `Node.Features`: the node loads layers that have a `DiffID`, and reads format 5 of the store. */
+export const compressedLayersFeature = "compressed-layers"
+
+export const isCompressed = ({ DiffID }: ShippedLayer): boolean => DiffID !== undefined
+
+export const diffIdOf = ({ DiffID, Digest }: ShippedLayer): string => DiffID ?? Digest
+
 export interface ShippedImage {
-  /** drydock.invalid/STACK/NAME:CONFIG_DIGEST */
+  /** drydock.invalid/STACK/NAME:TAG, with the tag of nodes/shipping/image-tag.ts */
   readonly Name: string
   /** A hash of its settings and of its layers' fingerprints. */
   readonly Fingerprint: string

@@ -1,4 +1,5 @@
 import type { Node } from "../model/node.ts"
+import { compressedLayersFeature } from "../model/shipped-image.ts"
 import { releasesFeature } from "../model/stack.ts"
 import { volumesFeature } from "../model/volume.ts"
 import type { Reader } from "./reader.ts"
@@ -40,3 +41,13 @@ export function keepsReleases(reader: Reader): boolean {
 }
 
 export const readsFourthFormat = ({ Features = [] }: Node): boolean => Features.includes(releasesFeature)
+
+/** The format in which shipped images may have compressed layers. A cluster gets it with the first such image. */
+export const fifthFormat = { format: 5, release: "0.8.0" } as const
+
+export function hasFifthFormat(reader: Reader): boolean {
+  for (const cluster of reader.all("clusters")) return (cluster.StoreFormat ?? 1) >= fifthFormat.format
+  return false
+}
+
+export const readsFifthFormat = ({ Features = [] }: Node): boolean => Features.includes(compressedLayersFeature)

@@ -9,9 +9,10 @@ export interface StoredChange {
 /**
  * The newest format of change sets, in log entries and snapshots. What managers of the release before cannot read needs
  * a new number here, a migration below, and an example in test/releases/. Formats 2 to 4 only add tables. The control
- * loops fill that of format 3 from the tasks, once a cluster has switched to it.
+ * loops fill that of format 3 from the tasks, once a cluster has switched to it. Format 5 adds a kind of layer,
+ * and the layers of format 4 keep their meaning.
  */
-export const storeFormat = 4
+export const storeFormat = 5
 
 /** Migrations by format number. Each converts a change to the next format. */
 const migrations: Readonly<Record<number, (change: StoredChange) => StoredChange>> = {

@@ -3,6 +3,7 @@ import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { keepFeature } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import { rollbackCopiesFeature } from "../../core/model/rollback-copy.ts"
+import { compressedLayersFeature } from "../../core/model/shipped-image.ts"
 import { releasesFeature } from "../../core/model/stack.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { hostnamesFeature, prefetchFeature } from "../../core/model/task.ts"
@@ -267,6 +268,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
           archivesFeature,
           hostnamesFeature,
           rollbackCopiesFeature,
+          compressedLayersFeature,
         ],
       }),
     }

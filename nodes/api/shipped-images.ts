@@ -3,9 +3,10 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import { always, int64, listOf, pointer, struct, text } from "../../core/go/json/types.ts"
 import { limits } from "../../core/limits.ts"
 import { digest_chars } from "../../core/model/file-times.ts"
-import { type ImagePart, isChunkHash, isShipped, type ShippedImage } from "../../core/model/shipped-image.ts"
+import { diffIdOf, type ImagePart, isChunkHash, isShipped, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
 import type { KnownImages } from "../protocol/shipping.ts"
+import { imageTag } from "../shipping/image-tag.ts"
 import type { Gateway, Uploads } from "./backend.ts"
 import { ask, noManager } from "./control-request.ts"
 import { json, nothing } from "./reply.ts"
@@ -18,7 +19,7 @@ const Image = struct("ShippedImage", {
   Name: always(text),
   Fingerprint: always(text),
   Config: always(struct("ImagePart", part)),
-  Layers: always(listOf(struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text }))),
+  Layers: always(listOf(struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text, DiffID: text }))),
   Files: pointer(struct("FileListing", { Digests: always(text), Times: always(listOf(Run)) })),
 })
 const Search = struct("ImageSearch", { Repository: always(text), Layers: hashes })
@@ -71,17 +72,17 @@ export function uploadsOf({ uploads, local }: Gateway): Effect.Effect<Uploads, A
 function imageError({ Name, Config, Layers, Files }: ShippedImage): string | undefined {
   if (Files && (Files.Digests.length % digest_chars !== 0 || Files.Digests.length > limits.listedFiles * digest_chars))
     return `the listing must have ${digest_chars} characters for each of at most ${limits.listedFiles} files`
-  if (![Config, ...Layers].every(isValidPart))
+  if (![Config, ...Layers].every(isValidPart) || !Layers.map(diffIdOf).every(isDigest))
     return "the config or a layer has an invalid digest, size or list of chunks"
-  if (!isShipped(Name) || Name.includes("@") || !Name.endsWith(Config.Digest.slice("sha256".length)))
-    return "the name of a shipped image must be drydock.invalid/STACK/NAME:CONFIG_DIGEST"
+  const tag = imageTag({ Config, Layers })
+  if (!isShipped(Name) || Name.includes("@") || !Name.endsWith(`:${tag}`))
+    return `the name of a shipped image must be drydock.invalid/STACK/NAME:${tag}`
   if (Layers.some(({ Size }) => Size >= limits.layerBytes))
     return `a layer must be smaller than ${limits.layerBytes / 2 ** 30} GiB`
   return imageReferenceError(Name)
 }
 
+const isDigest = (digest: string): boolean => /^sha256:[0-9a-f]{64}$/.test(digest)
+
 const isValidPart = ({ Digest, Size, Chunks }: ImagePart): boolean =>
-  /^sha256:[0-9a-f]{64}$/.test(Digest) &&
-  Size >= 0 &&
-  Chunks.length === Math.ceil(Size / limits.chunkBytes) &&
-  Chunks.every(isChunkHash)
+  isDigest(Digest) && Size >= 0 && Chunks.length === Math.ceil(Size / limits.chunkBytes) && Chunks.every(isChunkHash)

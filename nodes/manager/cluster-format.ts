@@ -3,10 +3,13 @@ import { keepFeature } from "../../core/model/kept-volumes.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
 import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {
+  fifthFormat,
   fourthFormat,
+  hasFifthFormat,
   hasSecondFormat,
   hasThirdFormat,
   keepsReleases,
+  readsFifthFormat,
   readsFourthFormat,
   readsSecondFormat,
   readsThirdFormat,
@@ -83,6 +86,19 @@ export function keepError(reader: Reader): ApiError | undefined {
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
+/** An older node would hand them to its engine as plain archives. Any node may get a task, also one that is down now. */
+export function compressedLayersError(reader: Reader): ApiError | undefined {
+  const nodes = new Set([...managersOf(reader), ...[...reader.all("nodes")].filter(hasRegistered)])
+  const older = [...nodes].filter((node) => !readsFifthFormat(node))
+  return older.length > 0 ? upgradeError("compressed layers", older.map(nodeName)) : undefined
+}
+
+/** Not part of `raiseFormat`: a cluster without compressed layers can go on taking managers of earlier releases. */
+export function raiseToFifthFormat(tx: Transaction): void {
+  if (hasFifthFormat(tx)) return
+  for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, StoreFormat: fifthFormat.format })
+}
+
 /** Whether the leader decides the outcomes of releases. That came with the same version as kept volumes. */
 export function supervisesReleases(reader: Reader): boolean {
   const election = reader.find("history", "group", "election").at(-1)?.Event
@@ -136,12 +152,17 @@ export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiE
   const release = releaseOf(node)
   const isPromotion = node.Spec.Role !== "manager" && spec.Role === "manager"
   if (!isPromotion || release === undefined || !hasSecondFormat(reader)) return undefined
+  if (hasFifthFormat(reader) && !readsFifthFormat(node)) return tooOldError(node, fifthFormat)
   const lacksReleases = keepsReleases(reader) && !readsFourthFormat(node)
   if (readsSecondFormat(release) && !lacksReleases) {
     const isEarlier = hasThirdFormat(reader) && !readsThirdFormat(node)
     const early = `${nodeName(node)} runs an early build of Drydock ${release}, which cannot read this swarm's store`
     return isEarlier ? apiError(400, `${early}: upgrade it first`) : undefined
   }
-  const needed = `managers of this swarm need ${(lacksReleases ? fourthFormat : secondFormat).release} or later`
-  return apiError(400, `${nodeName(node)} runs Drydock ${release}, and ${needed}: upgrade it first`)
+  return tooOldError(node, lacksReleases ? fourthFormat : secondFormat)
+}
+
+function tooOldError(node: Node, format: { readonly release: string }): ApiError {
+  const needed = `managers of this swarm need ${format.release} or later`
+  return apiError(400, `${nodeName(node)} runs Drydock ${releaseOf(node)}, and ${needed}: upgrade it first`)
 }

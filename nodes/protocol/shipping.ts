@@ -36,7 +36,10 @@ export interface Fetched {
 export interface KnownImages {
   /** Those of one repository. The ones that services use come first, then the newest. */
   readonly Images: ReadonlyArray<ShippedImage>
+  /** Plain archives with the requested diff IDs. */
   readonly Layers: ReadonlyArray<ShippedLayer>
+  /** Compressed ones, which clients before 0.8.0 must not see. Absent unless every node can load such layers. */
+  readonly Compressed?: ReadonlyArray<ShippedLayer>
 }
 
 /** Asks a manager to ship an image of its own engine, as drydock.invalid/STACK/NAME. */

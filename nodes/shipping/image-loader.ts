@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import type { ImagePart, ShippedImage } from "../../core/model/shipped-image.ts"
+import { diffIdOf, type ImagePart, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { fileHeader, padding } from "../../core/tar/tar.ts"
 import { type Chunk, Fetcher, fetchWindow, type Sources } from "./fetcher.ts"
 import type { Done, EngineImages, ImageLoad, ShippingContext } from "./host.ts"
@@ -92,7 +92,7 @@ export class ImageLoader {
   /** With how many of the image's layers some image of the engine begins. */
   *#sharedLayers({ Name, Layers }: ShippedImage): Routine<number> {
     const present = yield* call<ReadonlyArray<ReadonlyArray<string>>>((done) => this.#images.layers(Name, done))
-    const differences = present.map((diffIds) => Layers.findIndex(({ Digest }, at) => Digest !== diffIds[at]))
+    const differences = present.map((diffIds) => Layers.findIndex((layer, at) => diffIdOf(layer) !== diffIds[at]))
     return differences.includes(-1) ? Layers.length : Math.max(0, ...differences)
   }
 

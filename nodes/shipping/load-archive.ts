@@ -1,5 +1,5 @@
 import { file } from "../../core/files/entry.ts"
-import type { ImagePart, ShippedImage } from "../../core/model/shipped-image.ts"
+import { type ImagePart, isCompressed, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { pack } from "../../core/tar/tar.ts"
 import { hashOf } from "./chunk-store.ts"
 
@@ -17,14 +17,15 @@ const descriptor = (type: string, { Digest, Size }: Blob) => ({
 
 /**
  * What follows the config and the layers in an archive for `docker load`. The classic image store reads manifest.json.
- * Containerd's accepts omitted layers only with an OCI index.
+ * Containerd's accepts omitted layers only with an OCI index. Both check what they unpack against the config's diff IDs,
+ * and ignore the archive of a layer that they have.
  */
 export function archiveEnd({ Name, Config, Layers }: ShippedImage): Uint8Array {
   const manifest = JSON.stringify({
     schemaVersion: 2,
     mediaType: mediaType("manifest.v1+json"),
     config: descriptor("config.v1+json", Config),
-    layers: Layers.map((layer) => descriptor("layer.v1.tar", layer)),
+    layers: Layers.map((layer) => descriptor(isCompressed(layer) ? "layer.v1.tar+gzip" : "layer.v1.tar", layer)),
   })
   const blob = { Digest: `sha256:${hashOf(manifest)}`, Size: manifest.length }
   const named = { ...descriptor("manifest.v1+json", blob), annotations: { "io.containerd.image.name": Name } }

@@ -1,4 +1,5 @@
 import { describeNeed } from "../../core/model/carried/needs.ts"
+import { fifthFormat } from "../../core/store/cluster-format.ts"
 import { type Constraint, nodeMatches } from "../placement/constraint.ts"
 import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"
@@ -55,6 +56,8 @@ export function detailOf(filter: string, request: Request, info: NodeInfo): stri
     case "permission":
     case "hardware":
       return `needs ${unmetIn(filter, request.needs, node).map(describeNeed).join(", ")}`
+    case "layers":
+      return `needs Drydock ${fifthFormat.release}`
     case "host port":
       return `${request.hostPorts.filter((port) => info.hasHostPort(port)).join(", ")} in use`
     case "max replicas":

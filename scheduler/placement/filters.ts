@@ -1,4 +1,5 @@
 import type { Platform } from "../../core/model/node.ts"
+import { readsFifthFormat } from "../../core/store/cluster-format.ts"
 import { nodeMatches } from "./constraint.ts"
 import { groupOf, type NeedGroup, unmetIn } from "./needs.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -71,6 +72,15 @@ const needFilter = (name: NeedGroup, explain: Filter["explain"]): Filter => ({
   explain,
 })
 
+/** For a node that has joined, or was downgraded, after the image was shipped. */
+const layers: Filter = {
+  name: "layers",
+  varies: false,
+  applies: (request) => request.hasCompressedLayers,
+  check: (_, { node }) => node !== undefined && readsFifthFormat(node),
+  explain: (count) => `Drydock is too old for its image on ${nodes(count)}`,
+}
+
 const hostPort: Filter = {
   name: "host port",
   varies: true,
@@ -109,6 +119,7 @@ export const filters: ReadonlyArray<Filter> = [
     (count) => `access to the host is not allowed on ${nodes(count)}, see 'drydock daemon --allow'`,
   ),
   needFilter("hardware", (count) => `missing device, runtime or address on ${nodes(count)}`),
+  layers,
   hostPort,
   maxReplicas,
   volumes,

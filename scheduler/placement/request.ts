@@ -2,6 +2,7 @@ import { type Need, needsOf } from "../../core/model/carried/needs.ts"
 import { isClusterVolume, useOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
+import { isCompressed, shippedImagesOf } from "../../core/model/shipped-image.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { policyOf } from "../../core/store/policy.ts"
@@ -29,6 +30,8 @@ export interface Request {
   readonly platforms: ReadonlyArray<Platform>
   /** What its container keys and hooks need of a node. */
   readonly needs: ReadonlyArray<Need>
+  /** Whether one of its shipped images has layers that nodes before 0.8.0 cannot load. */
+  readonly hasCompressedLayers: boolean
   readonly hostPorts: ReadonlyArray<string>
   /** At most so many tasks of the service on a node; 0 for no limit. */
   readonly maxReplicas: number
@@ -76,6 +79,9 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     constraints: spec ? constraintsOf(spec) : none,
     platforms: placement?.Platforms ?? none,
     needs: needsOf(spec),
+    hasCompressedLayers: shippedImagesOf(spec).some((name) =>
+      reader.get("images", name)?.Image.Layers.some(isCompressed),
+    ),
     hostPorts: hostPortsOf(endpoint),
     maxReplicas: placement?.MaxReplicas ?? 0,
     volumes: mounts?.flatMap((mount) => (isClusterVolume(mount) ? (mount.Source ?? "") : [])) ?? none,

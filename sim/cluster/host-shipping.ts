@@ -107,10 +107,20 @@ function loadRequest(archive: Uint8Array): Answer<EngineRequest> {
   const [manifest]: [{ Config: string; RepoTags: Array<string>; Layers: Array<string> }] = JSON.parse(
     String(files.get("manifest.json")),
   )
-  return Result.succeed({
+  const archives = Result.try({
+    try: () => manifest.Layers.map((path) => decompressed(files.get(path))),
+    catch: (error) => apiError(500, String(error)),
+  })
+  return Result.map(archives, (layers) => ({
     op: "load-image",
     description: String(files.get(manifest.Config)),
-    layers: manifest.Layers.map((path) => files.get(path)?.toString("base64") ?? null),
+    layers: layers.map((archive) => archive?.toString("base64") ?? null),
     references: manifest.RepoTags,
-  })
+  }))
 }
+
+/** A simulated engine has its layers in memory. */
+const layer_bytes_max = 2 ** 28
+
+const decompressed = (archive: Buffer | undefined): Buffer | undefined =>
+  archive?.toString("hex", 0, 3) === "1f8b08" ? gunzipSync(archive, { maxOutputLength: layer_bytes_max }) : archive

@@ -5,17 +5,22 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { connect, createServer } from "node:net"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { gzipSync } from "node:zlib"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
+import { findShippedImages } from "../../client/api/shipping.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { ConnectionError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
+import { describeCompressedLayer } from "../../client/shipping/describe.ts"
 import { importImage } from "../../client/shipping/import.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
 import { type Shipped, shipImage } from "../../client/shipping/ship.ts"
 import { filesImage } from "../../client/shipping/source.ts"
+import { joined } from "../../client/shipping/tar-stream.ts"
 import { file } from "../../core/files/entry.ts"
-import { type ImagePart, isChunkHash } from "../../core/model/shipped-image.ts"
+import { repositoryOf } from "../../core/image-name.ts"
+import { type ImagePart, isChunkHash, isCompressed } from "../../core/model/shipped-image.ts"
 import { filePieces, pack } from "../../core/tar/tar.ts"
 import {
   EngineLoad,
@@ -24,6 +29,7 @@ import {
   shippedNames,
   similarLayers,
 } from "../../nodes/daemon/shipping/engine-images.ts"
+import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
 import { startCountingProxy } from "../../testbed/counting-proxy.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
@@ -80,6 +86,13 @@ describe.skipIf(missingDockerd() !== undefined)(
       return JSON.parse(await engine.inNamespace(process.execPath, ...args))
     }
 
+    async function isTopCompressed({ image }: Shipped): Promise<boolean | undefined> {
+      const { Images } = await findShippedImages(manager(), { body: { Repository: repositoryOf(image), Layers: [] } })
+      return Images.find(({ Name }) => Name === image)
+        ?.Layers.map(isCompressed)
+        .at(-1)
+    }
+
     /** Runs the image on both nodes, reads the page in its containers, and removes them. */
     async function pagesOf({ image: Image }: Pick<Shipped, "image">): Promise<ReadonlyArray<string>> {
       const Name = `web${++services}`
@@ -102,6 +115,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       expect(await ship(store, "one")).toMatchObject({ image: first.image, bytesSent: 0, exports: 0 })
       const second = await ship(store, "two")
       expect(second.exports).toBe(0)
+      expect(await isTopCompressed(second)).toBe(store === "containerd")
       expect(await ship(store, "two", { flags: [] })).toMatchObject({ isUnchanged: true, exports: 0 })
       expect(second.bytesSent).toBeLessThan(10_000)
       expect(await pagesOf(second)).toEqual(["two", "two"])
@@ -125,6 +139,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       await docker("save", "-o", join(folder, "saved"), "web")
       expect(readFileSync(join(folder, "saved")).includes("tar+zstd")).toBe(true)
       expect(shipped.exports).toBe(hasGrpc ? 0 : 1)
+      expect(await isTopCompressed(shipped)).toBe(false)
       expect(await pagesOf(shipped)).toEqual([page, page])
     })
 
@@ -244,7 +259,8 @@ describe.skipIf(missingDockerd() !== undefined)(
       expect(await ship(store, large())).toMatchObject({ exports: store === "classic" ? 1 : 0 })
       const exported = await ship(store, large(), { hasGrpc: false })
       expect(exported.exports).toBe(1)
-      expect(exported.bytesSent).toBeGreaterThan(12e6)
+      expect(exported.bytesSent).toBeGreaterThan(store === "classic" ? 12e6 : 6e6)
+      expect(await isTopCompressed(exported)).toBe(store === "containerd")
     })
 
     it.each(stores)("in the %s store, a load may omit only layers that the engine has", async (store) => {
@@ -269,6 +285,42 @@ describe.skipIf(missingDockerd() !== undefined)(
       await load("drydock.invalid/shop/files:again", image.Config)
       await engine.docker("rm", await engine.docker("create", "--pull", "never", "drydock.invalid/shop/files:again"))
     })
+
+    it.each(stores)(
+      "the %s store refuses a gzip file with other content, or ignores it if it has the layer",
+      async (store) => {
+        const engine = engineWith(store)
+        const tarOf = (page: string) => pack([["page", file(page)]])
+        const parts = filesImage(tarOf("right"), { OS: "linux", Architecture: process.arch.replace("x64", "amd64") })
+        const { image } = await readImage(() => parts, "drydock.invalid/shop/claimed", [])
+        const config = await joined(parts[1]?.content ?? [])
+
+        /** Returns the page in a container. */
+        const loadWith = async (page: string): Promise<string> => {
+          const Name = `drydock.invalid/shop/claimed:${page}`
+          const blob = gzipSync(tarOf(page))
+          const layer = {
+            ...(await describeCompressedLayer([blob], () => {})),
+            DiffID: `sha256:${hashOf(tarOf("right"))}`,
+          }
+          const loading = new EngineLoad(engine, Name)
+          await loading.write(
+            Buffer.concat([...filePieces(blobPath(image.Config), [config]), ...filePieces(blobPath(layer), [blob])]),
+          )
+          await loading.write(archiveEnd({ ...image, Name, Layers: [layer] }))
+          await loading.end()
+
+          const container = await engine.docker("create", "--pull", "never", Name)
+          await engine.docker("cp", `${container}:/page`, join(engine.folder, "page"))
+          await engine.docker("rm", container)
+          return readFileSync(join(engine.folder, "page"), "utf8")
+        }
+        await expect(loadWith("wrong")).rejects.toThrow(/diff ?id/i)
+        expect(await layersOf(engine, "drydock.invalid/shop/claimed:wrong")).toBeUndefined()
+        expect(await loadWith("right")).toBe("right")
+        expect(await loadWith("wrong")).toBe("right")
+      },
+    )
 
     it("removing an old image spares containers, other names, and the layers that newer images share", async () => {
       const [old, next] = [await ship("classic", "old"), await ship("classic", "next")]
@@ -366,7 +418,8 @@ describe.skipIf(missingDockerd() !== undefined)(
     })
 
     it("autolock encrypts the manager's chunks, and nodes still get the image", async () => {
-      const shipped = await ship("classic", "locked")
+      const shipped = await ship("containerd", "locked")
+      expect(await isTopCompressed(shipped)).toBe(true)
       const folder = join(fleet.cluster.nodes[0]?.dataDir ?? "", "shipped")
       const gzipped = () =>
         readdirSync(folder).filter((name) => isChunkHash(name) && readFileSync(join(folder, name))[0] === 0x1f)

@@ -31,8 +31,7 @@ export async function layersOf(engine: UnixAddress, image: string): Promise<Read
 
 /** The diff IDs of the image itself if the engine has built it, or else of its latest versions, or of the newest images. */
 export async function similarLayers(engine: UnixAddress, image: string): Promise<ReadonlyArray<ReadonlyArray<string>>> {
-  // In the classic store, an image's ID is the digest of its config, and so is a shipped image's tag. A build in
-  // containerd's store would not help: its archives are compressed, and a load needs the plain ones (see `layersOf`).
+  // In the classic store, an image's ID is the digest of its config, and so is the tag of what it has built.
   const built = await layersOf(engine, `sha256:${image.slice(image.lastIndexOf(":") + 1)}`)
   if (built) return [built]
 

@@ -5,26 +5,32 @@ import { limits } from "../../../core/limits.ts"
 import { type Node, type NodeSpec, nodeName } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {
+  diffIdOf,
   type ImageRecord,
   isBatch,
+  isCompressed,
   type ShippedImage,
   type ShippedLayer,
   shippedImagesOf,
 } from "../../../core/model/shipped-image.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { KnownImages, Replication } from "../../protocol/shipping.ts"
+import { compressedLayersError, raiseToFifthFormat } from "../cluster-format.ts"
 import type { ControlContext } from "./context.ts"
 import type { ControlRequest } from "./request.ts"
 
 type Request<Op> = Extract<ControlRequest, { readonly op: Op }>
 
 export function* findImages(reader: Reader, request: Request<"image.find">): Work<Answer<KnownImages>> {
+  const takesCompressed = compressedLayersError(reader) === undefined
   const wanted = new Set(request.layers)
   const layers = new Map<string, ShippedLayer>()
   const records: Array<ImageRecord> = []
   yield* each([...reader.all("images")], (record) => {
-    if (record.ID.startsWith(`${request.repository}:`)) records.push(record)
-    for (const layer of record.Image.Layers) if (wanted.has(layer.Digest)) layers.set(layer.Digest, layer)
+    // If an older node has joined since, the next deploy ships an image that it can load.
+    const isUsable = takesCompressed || !record.Image.Layers.some(isCompressed)
+    if (isUsable && record.ID.startsWith(`${request.repository}:`)) records.push(record)
+    for (const layer of record.Image.Layers) if (wanted.has(diffIdOf(layer))) layers.set(layer.Digest, layer)
   })
   const used = new Set<string>()
   yield* scan([...reader.all("services")], ({ Spec }) => {
@@ -32,11 +38,22 @@ export function* findImages(reader: Reader, request: Request<"image.find">): Wor
   })
   records.sort((a, b) => Number(used.has(b.ID)) - Number(used.has(a.ID)) || b.KeptUntil - a.KeptUntil)
   const Images = records.slice(0, 2 * limits.releases).map(({ Image: { Files: _, ...image } }) => image)
-  return Result.succeed({ Images, Layers: [...layers.values()] })
+  const found = [...layers.values()]
+  return Result.succeed({
+    Images,
+    Layers: found.filter((layer) => !isCompressed(layer)),
+    ...(takesCompressed && { Compressed: found.filter(isCompressed) }),
+  })
 }
 
 /** Begins or prolongs an upload. Managers check their disks for the image, and those that had a problem try again. */
 export function announceImage({ tx }: ControlContext, Image: ShippedImage): Answer<null> {
+  if (Image.Layers.some(isCompressed)) {
+    const error = compressedLayersError(tx)
+    if (error) return Result.fail(error)
+    raiseToFifthFormat(tx)
+  }
+
   const KeptUntil = tx.steadyTime + limits.uploadKept_ms
   const record = tx.get("images", Image.Name)
   if (record) tx.update("images", { ...record, KeptUntil, Problems: [] })

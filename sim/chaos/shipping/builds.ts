@@ -1,9 +1,16 @@
 import { file } from "../../../core/files/entry.ts"
 import { limits } from "../../../core/limits.ts"
-import { type ImagePart, type ShippedImage, shippedPrefix } from "../../../core/model/shipped-image.ts"
+import {
+  diffIdOf,
+  type ImagePart,
+  type ShippedImage,
+  type ShippedLayer,
+  shippedPrefix,
+} from "../../../core/model/shipped-image.ts"
 import { gzipSync } from "../../../core/platform/zlib.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
+import { imageTag } from "../../../nodes/shipping/image-tag.ts"
 import { catalogueLayers } from "../../docker/engine/catalogue-image.ts"
 import { archiveOf } from "../../docker/files/layer-archive.ts"
 
@@ -15,7 +22,10 @@ export interface Build {
 
 const base = "nginx:alpine"
 
-/** All versions share their base, and every third has the same libraries, so clean-up has to tell chunks apart. */
+/**
+ * All versions share their base, and every third has the same libraries, so clean-up has to tell chunks apart. Even
+ * versions have compressed layers on that plain base, so the same libraries also come in both forms.
+ */
 export function buildVersion(version: number): Build {
   const chunks = new Map<string, Buffer>()
   const addPart = (bytes: Buffer): ImagePart => {
@@ -28,18 +38,25 @@ export function buildVersion(version: number): Build {
     }
     return { Digest: `sha256:${hashOf(bytes)}`, Size: bytes.length, Chunks }
   }
-  const archives = [
-    ...catalogueLayers(base).map(({ files }) => archiveOf(files)),
-    pack([["libraries", file(String(version % 3))]]),
-    pack([["version", file(String(version))]]),
+  const addPlain = (tar: Buffer): ShippedLayer => ({ ...addPart(tar), Fingerprint: hashOf(tar) })
+  const addCompressed = (tar: Buffer): ShippedLayer => ({
+    ...addPart(gzipSync(tar)),
+    Fingerprint: hashOf(tar),
+    DiffID: `sha256:${hashOf(tar)}`,
+  })
+  const addOwn = version % 2 === 0 ? addCompressed : addPlain
+
+  const Layers = [
+    ...catalogueLayers(base).map(({ files }) => addPlain(archiveOf(files))),
+    addOwn(pack([["libraries", file(String(version % 3))]])),
+    addOwn(pack([["version", file(String(version))]])),
   ]
-  const Layers = archives.map(addPart).map((part) => ({ ...part, Fingerprint: part.Digest }))
   const config = {
     config: { Cmd: ["nginx", "-g", "daemon off;"] },
-    rootfs: { type: "layers", diff_ids: Layers.map(({ Digest }) => Digest) },
+    rootfs: { type: "layers", diff_ids: Layers.map(diffIdOf) },
     "drydock.base": base,
   }
   const Config = addPart(Buffer.from(JSON.stringify(config)))
-  const Name = `${shippedPrefix}shop/web:${Config.Digest.slice("sha256:".length)}`
+  const Name = `${shippedPrefix}shop/web:${imageTag({ Config, Layers })}`
   return { image: { Name, Fingerprint: Config.Digest, Config, Layers }, chunks }
 }

@@ -1,10 +1,12 @@
 import { randomBytes } from "node:crypto"
+import { gzipSync } from "node:zlib"
 import fc from "fast-check"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { describeLayer } from "../../../client/shipping/describe.ts"
+import { describeCompressedLayer, describeLayer } from "../../../client/shipping/describe.ts"
 import { readImage } from "../../../client/shipping/local-image.ts"
 import { filesImage } from "../../../client/shipping/source.ts"
 import { Spool } from "../../../client/shipping/spool.ts"
+import { prepended } from "../../../client/shipping/tar-stream.ts"
 import { file, symlink } from "../../../core/files/entry.ts"
 import { filePieces, pack } from "../../../core/tar/tar.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
@@ -62,4 +64,41 @@ it.each([
   await read(wanted, (_, content) => void got.push(hashOf(content)))
   expect(got.sort()).toEqual(wanted.sort())
   expect(source).toHaveBeenCalledTimes(reads)
+})
+
+const blob = gzipSync(plain)
+
+function savedWith(bytes: Buffer) {
+  const layer = { type: "gzip", content: prepended(bytes, []), savedAs: `blobs/sha256/${hashOf(blob)}` } as const
+  return () => filesImage(plain, { OS: "linux", Architecture: "amd64" }).with(0, layer)
+}
+
+it.each([
+  ["as it is", [], blob],
+  ["unpacked to a cluster that takes no compressed layers", undefined, plain],
+])("a gzip file is shipped %s", async (_, compressed, shipped) => {
+  const { image } = await readImage(savedWith(blob), "a", [], { compressed })
+  expect(image.Layers).toMatchObject([{ Chunks: [hashOf(shipped)], Fingerprint: (await layerOf(plain)).Fingerprint }])
+})
+
+it("a gzip file that does not match its digest is refused", async () => {
+  const source = savedWith(gzipSync(plain, { level: 0 }))
+  await expect(readImage(source, "a", [], { compressed: [] })).rejects.toThrow("does not match its digest")
+})
+
+it("a large gzip file is read no faster than its chunks are taken", async () => {
+  const member = gzipSync(Buffer.concat(filePieces("part", [randomBytes(2 ** 20)])), { level: 0 })
+  let waiting_bytes = 0
+  function* members(): Generator<Buffer> {
+    for (let count = 0; count < 12; count++) {
+      expect(waiting_bytes).toBeLessThan(3 * 2 ** 20)
+      waiting_bytes += member.length
+      yield member
+    }
+  }
+  const { Size } = await describeCompressedLayer(members(), async (_, content) => {
+    await new Promise(setImmediate)
+    waiting_bytes -= content.length
+  })
+  expect(Size).toBe(12 * member.length)
 })

@@ -1,13 +1,17 @@
+import { gzipSync } from "node:zlib"
 import { onTestFinished } from "vitest"
 import type { Engine } from "../../../client/engine-client.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../../client/shipping/ship.ts"
+import { joined, tarEntries } from "../../../client/shipping/tar-stream.ts"
 import { progressOf } from "../../../client/stream.ts"
 import { file } from "../../../core/files/entry.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { ShippedImage } from "../../../core/model/shipped-image.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
-import { pack } from "../../../core/tar/tar.ts"
+import { filePieces, pack } from "../../../core/tar/tar.ts"
 import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.ts"
+import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 import { AsyncCluster } from "../../../sim/async/index.ts"
 import type { Host } from "../../../sim/cluster/host.ts"
 
@@ -61,6 +65,25 @@ export class Shipper {
 
   ship(more: Partial<ShipOptions> = {}): Promise<Shipped> {
     return this.cluster.call(() => shipImage(this.client("laptop"), "web", this.#options(more)))
+  }
+
+  /** Ships "web" as containerd's store saves it, with the gzip file that `compress` makes of each layer. */
+  shipCompressed(more: Partial<ShipOptions> = {}, compress: (tar: Buffer) => Buffer = gzipSync): Promise<Shipped> {
+    const laptop = this.client("laptop")
+    const stream: Engine["stream"] = async function* (path, options) {
+      for await (const { name, read } of tarEntries(laptop.stream(path, options))) {
+        const content = await joined(read())
+        const blob = content.includes(0) && compress(content)
+        yield* blob ? filePieces(`blobs/sha256/${hashOf(blob)}`, [blob]) : filePieces(name, [content])
+      }
+    }
+    return this.cluster.call(() => shipImage({ ...laptop, stream }, "web", this.#options(more)))
+  }
+
+  recorded({ image }: Pick<Shipped, "image">): ShippedImage {
+    const record = this.cluster.world.bestStore()?.get("images", image)
+    if (record === undefined) throw new Error(`there is no record of ${image}`)
+    return record.Image
   }
 
   shipFiles(text: string, more: Partial<ShipOptions> = {}, time = 0): Promise<Shipped> {

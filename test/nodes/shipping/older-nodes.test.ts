@@ -1,0 +1,65 @@
+import * as Result from "effect/Result"
+import { expect, it } from "vitest"
+import { complete } from "../../../core/files/work.ts"
+import { compressedLayersFeature, diffIdOf, isCompressed } from "../../../core/model/shipped-image.ts"
+import { hasFifthFormat } from "../../../core/store/cluster-format.ts"
+import { promotionError } from "../../../nodes/manager/cluster-format.ts"
+import { findImages } from "../../../nodes/manager/controlapi/images.ts"
+import type { Envelope } from "../../../nodes/protocol/envelope.ts"
+import { dialectOf, releaseLabel } from "../../../nodes/transport/releases/dialect.ts"
+import { buildVersion } from "../../../sim/chaos/shipping/builds.ts"
+import { StackWorld } from "../manager/stacks/stack-world.ts"
+
+const { image } = buildVersion(0)
+const search = { op: "image.find", repository: "drydock.invalid/shop/web", layers: image.Layers.map(diffIdOf) } as const
+const find = ({ store }: StackWorld) => Result.getOrThrow(complete(findImages(store, search)))
+
+const upgrade = (world: StackWorld, name: string): void =>
+  world.changeNode(name, (node) => ({ ...node, Features: [...(node.Features ?? []), compressedLayersFeature] }))
+
+function withCompressedImage(): StackWorld {
+  const world = new StackWorld(["new"])
+  upgrade(world, "new")
+  return world.request({ op: "image.announce", image })
+}
+
+it("a cluster takes only plain layers while it has an older node, even one that is down", () => {
+  const world = new StackWorld(["new", "old"])
+  upgrade(world, "new")
+  world.down("old")
+  expect(find(world).Compressed).toBeUndefined()
+  expect(() => world.request({ op: "image.announce", image })).toThrow("upgrade or remove old")
+
+  upgrade(world, "old")
+  expect(find(world).Compressed).toEqual([])
+  world.request({ op: "image.announce", image: buildVersion(1).image })
+  expect(hasFifthFormat(world.store)).toBe(false)
+})
+
+it("older clients are offered only plain layers", () => {
+  const { Layers, Compressed } = find(withCompressedImage())
+  expect(Layers).toEqual(image.Layers.filter((layer) => !isCompressed(layer)))
+  expect(Compressed).toHaveLength(2)
+})
+
+it("the first compressed layer gives the store format 5, which no older manager gets", () => {
+  const world = withCompressedImage()
+  const snapshot = { kind: "raft", message: { type: "snapshot", offset: 0, data: world.store.encode() } }
+  expect(dialectOf("0.7.0", 4)?.send(snapshot as Envelope)).toMatch(/need a later release/)
+
+  const old = world.node("old", { engineLabels: { [releaseLabel]: "0.7.0" } })
+  expect(promotionError(world.store, old, { ...old.Spec, Role: "manager" })?.message).toContain("need 0.8.0")
+})
+
+it("an older node that joins later gets no task with such an image until it is upgraded, and no deploy reuses that", () => {
+  const world = withCompressedImage()
+  expect(find(world).Images).toEqual([image])
+  world.join("old")
+  expect(find(world).Images).toEqual([])
+
+  const id = world.create("web", { Mode: { Global: {} }, TaskTemplate: { ContainerSpec: { Image: image.Name } } })
+  expect(world.after(10).running(id)).toMatchObject([{ NodeID: "new" }])
+  expect(JSON.stringify(world.tasks(id))).toContain("Drydock is too old for its image")
+  upgrade(world, "old")
+  expect(world.after(10).running(id)).toHaveLength(2)
+})
