@@ -77,9 +77,12 @@ const crashRepeatedly: Routine = (props) => {
   return [create(drawServer(props, { RestartPolicy })), exit(), exit(), exit()]
 }
 
+/** A container fails its health check once, and then a new version fails it for good. */
 const turnUnhealthy: Routine = (props) => {
   const Healthcheck = { Test: ["CMD", "true"], Interval: second, Retries: 1 }
-  return [create(withContainer(drawServer(props), { Healthcheck })), { do: "unhealthy", service: props.service }]
+  const spec = withContainer(drawServer(props), { Healthcheck })
+  const sick = withContainer(spec, { Healthcheck: { ...Healthcheck, Test: ["CMD", "false"] } })
+  return [create(spec), { do: "unhealthy", service: props.service }, update(sick)]
 }
 
 /** The service waits for a label, and follows it to another node. */
