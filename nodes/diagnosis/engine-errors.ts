@@ -48,12 +48,12 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
     (host) => `check the volume's driver_opts, and that ${host} reaches its server`,
   ],
   [
-    /toomanyrequests/,
+    /toomanyrequests|429 Too Many Requests|pull rate limit/,
     "image",
     (_, spec) => `log in to the registry and run ${commandWithLogin(spec)}, or wait until its rate limit ends`,
   ],
   [
-    /access denied|unauthorized|no basic auth/,
+    /access denied|unauthorized|401 Unauthorized|no basic auth|error from registry: .*(denied|authentication required)/,
     "image",
     (_, spec) => `check the image's name. If it is private, log in and run ${commandWithLogin(spec)}`,
   ],
