@@ -72,7 +72,7 @@ describe.skipIf(cannot !== undefined)("two hosts behind proxies, and a registry 
       await expect(pullImage(cli, image), name).resolves.toBeUndefined()
     }
     const stranger = { ...quiet, engine, env: { DOCKER_CONFIG: login("length1", "wrong") } } as unknown as Cli
-    await expect(pullImage(stranger, image)).rejects.toThrow(/unauthorized|no basic auth/)
+    await expect(pullImage(stranger, image)).rejects.toThrow(/unauthorized|no basic auth/i)
     expect(askedOfProxy(worker?.namespace ?? "").some((line) => line.includes(`${registry}/v2/team/app`))).toBe(true)
     await worker?.docker("rmi", image)
 

@@ -13,6 +13,8 @@ interface Call {
   readonly status: number
   /** What the answer has, and may have more of. */
   readonly body?: unknown
+  /** What differs from Docker 29 on. */
+  readonly since29?: Partial<Call>
 }
 
 const create = (body: unknown, status: number, message?: string): Call => ({
@@ -33,37 +35,50 @@ const busybox = expect.arrayContaining([
 ])
 
 const conversations: Readonly<Record<string, ReadonlyArray<Call>>> = {
-  "members of a container's body may be written in any case, and a command as one text; a map's keys are the client's":
-    [
-      {
-        call: [
-          "POST",
-          "/containers/create?name=folded",
-          {
-            image: "busybox",
-            cmd: "date",
-            labels: { image: "a", Cmd: "b" },
-            HOSTCONFIG: {
-              networkmode: "none",
-              restartpolicy: { name: "always" },
-              portbindings: { "80/tcp": [{ hostport: "0" }] },
-            },
+  "members of a container's body may be written in any case; a map's keys are the client's": [
+    {
+      call: [
+        "POST",
+        "/containers/create?name=folded",
+        {
+          image: "busybox",
+          cmd: ["date"],
+          labels: { image: "a", Cmd: "b" },
+          HOSTCONFIG: {
+            networkmode: "none",
+            restartpolicy: { name: "always" },
+            portbindings: { "80/tcp": [{ hostport: "0" }] },
           },
-        ],
-        status: 201,
-      },
-      {
-        call: ["GET", "/containers/folded/json"],
-        status: 200,
-        body: {
-          Config: { Image: "busybox", Cmd: ["date"], Labels: { image: "a", Cmd: "b" } },
-          HostConfig: { NetworkMode: "none", RestartPolicy: { Name: "always" } },
         },
+      ],
+      status: 201,
+    },
+    {
+      call: ["GET", "/containers/folded/json"],
+      status: 200,
+      body: {
+        Config: { Image: "busybox", Cmd: ["date"], Labels: { image: "a", Cmd: "b" } },
+        HostConfig: { NetworkMode: "none", RestartPolicy: { Name: "always" } },
       },
-      { call: ["DELETE", "/containers/folded"], status: 204 },
-    ],
+    },
+    { call: ["DELETE", "/containers/folded"], status: 204 },
+  ],
+  "a command may be one text before Docker 29": [
+    {
+      call: ["POST", "/containers/create?name=text", { image: "busybox", cmd: "date" }],
+      status: 201,
+      since29: { status: 400 },
+    },
+    {
+      call: ["GET", "/containers/text/json"],
+      status: 200,
+      body: { Config: { Cmd: ["date"] } },
+      since29: { status: 404, body: { message: "No such container: text" } },
+    },
+    { call: ["DELETE", "/containers/text"], status: 204, since29: { status: 404 } },
+  ],
   "numbers and truths of a query are checked": [
-    { call: ["GET", "/containers/json?limit=x"], status: 500 },
+    { call: ["GET", "/containers/json?limit=x"], status: 500, since29: { status: 400 } },
     { call: ["GET", filtered("/networks", { dangling: ["maybe"] })], status: 400 },
   ],
   "a local network is what it was asked to be": [
@@ -100,7 +115,8 @@ const conversations: Readonly<Record<string, ReadonlyArray<Call>>> = {
           Options: { x: "y" },
           Config: [
             { Subnet: "172.29.60.0/24", Gateway: "172.29.60.9", IPRange: "172.29.60.128/25" },
-            { Subnet: "fd00:abcd::/64" },
+            // Docker 29 also shows the gateway that it chose.
+            expect.toBeOneOf([{ Subnet: "fd00:abcd::/64" }, { Subnet: "fd00:abcd::/64", Gateway: "fd00:abcd::1" }]),
           ],
         },
       },
@@ -139,11 +155,14 @@ const conversations: Readonly<Record<string, ReadonlyArray<Call>>> = {
     remove("twice"),
   ],
   "addresses that cannot be are refused": [
-    create(
-      { Name: "bad", IPAM: { Config: [{ Subnet: "172.29.62.0" }] } },
-      400,
-      "invalid network config:\ninvalid subnet 172.29.62.0: invalid CIDR block notation",
-    ),
+    {
+      ...create(
+        { Name: "bad", IPAM: { Config: [{ Subnet: "172.29.62.0" }] } },
+        400,
+        "invalid network config:\ninvalid subnet 172.29.62.0: invalid CIDR block notation",
+      ),
+      since29: { body: { message: `invalid JSON: netip.ParsePrefix("172.29.62.0"): no '/'` } },
+    },
     create(
       { Name: "bad", IPAM: { Config: [{ Subnet: "172.29.62.0/24", Gateway: "1.2.3.4" }] } },
       400,
@@ -264,13 +283,25 @@ const byHand: Readonly<Record<string, ReadonlyArray<Call>>> = {
         [{}, { Binds: ["some:/data"], Tmpfs: { "/data": "" } }, /^Duplicate mount point: \/data$/],
         [{}, { VolumesFrom: ["hand-7:bad"] }, /^invalid mode: bad$/],
         [{}, { NanoCpus: -1 }, /^range of CPUs is from 0\.01 to/],
-        [at("bridge", "172.17.0.9"), {}, /on user defined networks only/],
-        [at("given", "172.18.0.9"), { NetworkMode: "given" }, /networks with user configured subnets$/],
-        [at("chosen", "1.2.3.4"), { NetworkMode: "chosen" }, /ip-range contain the IP address 1\.2\.3\.4$/],
+        [at("bridge", "172.17.0.9"), {}, /on user[ -]defined networks only/],
+        [
+          at("chosen", "1.2.3.4"),
+          { NetworkMode: "chosen" },
+          /(ip-range contain the|no configured subnet contains) IP address 1\.2\.3\.4$/,
+        ],
       ] as const
     ).map(([config, HostConfig, why]) =>
       post("/containers/create", 400, says(why), { Image: "busybox:1.36", ...config, HostConfig }),
     ),
+    {
+      ...post("/containers/create?name=fixed", 400, says(/networks with user configured subnets$/), {
+        Image: "busybox:1.36",
+        ...at("given", "172.18.0.9"),
+        HostConfig: { NetworkMode: "given" },
+      }),
+      since29: { status: 201, body: { Warnings: [] } },
+    },
+    { ...gone("fixed"), status: 404, since29: { status: 204 } },
     gone("hand-7"),
     remove("chosen"),
     remove("given"),
@@ -344,7 +375,10 @@ const byHand: Readonly<Record<string, ReadonlyArray<Call>>> = {
 export function apiContract(name: string, ask: Ask): void {
   describe(`the engine's API, as ${name} answers it`, () => {
     test.each(Object.entries({ ...conversations, ...byHand }))("%s", async (_, calls) => {
-      for (const { call, status, body } of calls) {
+      const { Version } = Object((await ask("GET", "/version")).body)
+      const isSince29 = Number.parseInt(Version, 10) >= 29
+      for (const step of calls) {
+        const { call, status, body } = { ...step, ...(isSince29 && step.since29) }
         const answer = await ask(...call)
         expect({ call, status: answer.status, text: answer.text }).toMatchObject({ call, status })
         if (Array.isArray(body)) expect(answer.body).toEqual(body)

@@ -210,8 +210,12 @@ export function engineContract(name: string, options: ContractOptions): void {
     })
 
     test("no container starts with a name of its own that Linux does not take", async () => {
-      const containerId = await create({ ...request(["sleep", "1d"]), hostname: "a".repeat(70) })
-      expect(await failure({ op: "start", containerId })).toContain("sethostname: invalid argument")
+      // Docker 29 already refuses to create it.
+      const error = await create({ ...request(["sleep", "1d"]), hostname: "a".repeat(70) }).then(
+        (containerId) => failure({ op: "start", containerId }),
+        String,
+      )
+      expect(error).toMatch(/sethostname: invalid argument|hostname .* is too long \(maximum 64 bytes\)/)
     })
 
     test("a command that is not there cannot be started", async () => {

@@ -12,6 +12,23 @@ if (!hasBuildx) process.stderr.write("skipped: builds by BuildKit: docker has no
 
 const folder = fileURLToPath(new URL("./transcripts/", import.meta.url))
 
+/** Docker 29's words, and the recorded ones of Docker 28.5. */
+const rewordings: ReadonlyArray<readonly [RegExp | string, string]> = [
+  ["invalid containerPort", "Invalid containerPort"],
+  [/container (\w+ is already paused)/, "Container $1"],
+  [
+    "&{Test:[CMD-SHELL true] Interval:5s Timeout:0s StartPeriod:0s StartInterval:0s Retries:0}",
+    "&{[CMD-SHELL true] 5s 0s 0s 0s 0}",
+  ],
+  [
+    "{Test:[CMD-SHELL true] Interval:5s Timeout:0s StartPeriod:0s StartInterval:0s Retries:3}",
+    `&{["CMD-SHELL" "true"] "5s" "0s" "0s" "0s" '\\x03'}`,
+  ],
+]
+
+const normalize = (output: string): string =>
+  rewordings.reduce((text, [newer, recorded]) => text.replace(newer, recorded), withoutChance(output))
+
 /**
  * What the docker command line prints, command by command, must be the same with every engine. The transcripts are those of a real one: with
  * DRYDOCK_RECORD=1 it writes them anew.
@@ -40,9 +57,7 @@ export function transcriptContract(name: string, host: () => string, records = f
         if (records) writeFileSync(join(folder, file), printTranscript(seen))
         else
           for (const [at, { command, output }] of given.entries())
-            expect
-              .soft(`$ ${command}\n${withoutChance(seen[at]?.output ?? "")}`)
-              .toBe(`$ ${command}\n${withoutChance(output)}`)
+            expect.soft(`$ ${command}\n${normalize(seen[at]?.output ?? "")}`).toBe(`$ ${command}\n${normalize(output)}`)
       } finally {
         shell.close()
         rmSync(work, { recursive: true, force: true })

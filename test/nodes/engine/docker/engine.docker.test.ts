@@ -275,12 +275,15 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
       // Padded, as the docker CLI writes it.
       const auth = base64(JSON.stringify({ username: "u", password: "p" }))
       const command = { op: "pull", image: "127.0.0.1:5000/app", auth } as const
+      // How many requests one pull makes depends on the engine's image store.
+      await real.bench.ask(command)
+      const ofOnePull = readFileSync(seen, "utf8")
+      expect(ofOnePull.split("\n")).toContain(`/v2/app/manifests/latest Basic ${base64("u:p")}`)
+
       const answers = await Promise.all([real.bench.ask(command), real.bench.ask(command), real.bench.ask(command)])
       for (const answer of answers)
-        expect(answer).toMatchObject({ type: "failed", error: expect.stringContaining("unauthorized") })
-      const asked = readFileSync(seen, "utf8").trim().split("\n")
-      expect(asked).toContain(`/v2/app/manifests/latest Basic ${base64("u:p")}`)
-      expect(asked.filter((line) => line.startsWith("/v2/ ")).length).toBe(1)
+        expect(answer).toMatchObject({ type: "failed", error: expect.stringMatching(/unauthorized/i) })
+      expect(readFileSync(seen, "utf8")).toBe(ofOnePull.repeat(2))
     } finally {
       registry.kill("SIGKILL")
     }

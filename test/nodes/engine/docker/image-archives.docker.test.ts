@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
 import { type Dockerd, missingDockerd, startDockerd } from "../../../support/dockerd.ts"
 import { type ServedSimulation, serveSimulation } from "../../../support/served-simulation.ts"
@@ -39,8 +39,10 @@ describe.skipIf(missingDockerd() !== undefined)("images go between simulated and
     expect(await shell.type("docker -H $SIMULATED save own:1 memcached:alpine | docker -H $REAL load")).toBe(
       "Loaded image: own:1\nLoaded image: memcached:alpine",
     )
-    const ids = "images -q --no-trunc own:1"
-    expect(await shell.type(`docker -H $REAL ${ids}`)).toBe(await shell.type(`docker -H $SIMULATED ${ids}`))
+    // The ID is the digest of the config. containerd's store lists that of the manifest instead.
+    const id = await shell.type("docker -H $SIMULATED images -q --no-trunc own:1")
+    const [saved] = JSON.parse(await shell.type("docker -H $REAL save own:1 | tar -xO manifest.json"))
+    expect(`sha256:${basename(saved.Config, ".json")}`).toBe(id)
     // Its programs are none; its files are there.
     const made = "docker -H $REAL create --name own own:1 > /dev/null; docker -H $REAL cp own:/made - | tar -xO"
     expect(await shell.type(made)).toBe("made")

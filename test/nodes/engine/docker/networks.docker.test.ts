@@ -144,7 +144,9 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
     const containerId = await real.bench.create(container)
     expect(real.bench.engine.addressOf(taskId)).toBeUndefined()
     await real.bench.ask({ op: "start", containerId })
-    expect(real.bench.engine.addressOf(taskId)).toBe((await inspect(containerId)).NetworkSettings.IPAddress)
+    expect(real.bench.engine.addressOf(taskId)).toBe(
+      (await inspect(containerId)).NetworkSettings.Networks.bridge.IPAddress,
+    )
     await real.bench.ask({ op: "stop", containerId, grace_ms: 0 })
     expect(real.bench.engine.addressOf(taskId)).toBeUndefined()
   })

@@ -5,7 +5,8 @@ import { transcriptContract } from "../transcripts.ts"
 describe.skipIf(missingDockerd() !== undefined)("with a real engine", () => {
   let dockerd: Dockerd
   beforeAll(async () => {
-    dockerd = await startDockerd()
+    // The transcripts have the sizes and layers of this store. Docker 29 would choose that of containerd.
+    dockerd = await startDockerd({ flags: ["--storage-driver", "overlay2"] })
   })
   afterAll(() => dockerd.stop())
 
