@@ -98,9 +98,12 @@ describe.skipIf(cannot !== undefined)("two hosts behind proxies, and a registry 
     const env = { ...process.env, DOCKER_HOST: `unix://${fleet.cluster.nodes[0]?.socketPath}`, DOCKER_CONFIG }
     drydock(0, "length9", "tag", "busybox", image)
     expect(drydock(0, "length9", "push", image)).toMatch(/^latest: digest: sha256:/m)
+    // With containerd's store, the engine repeats this line for as long as the registry takes.
+    const withoutWaiting = (output: string): string => output.replace(/^\w+: Waiting\n/gm, "")
     for (const options of [[], ["--quiet"], ["--all-tags"]]) {
       const args = ["push", ...options, image]
-      expect(drydock(0, "length9", ...args)).toBe(spawnSync("docker", args, { env, encoding: "utf8" }).stdout)
+      const { stdout } = spawnSync("docker", args, { env, encoding: "utf8" })
+      expect(withoutWaiting(drydock(0, "length9", ...args))).toBe(withoutWaiting(stdout))
     }
   })
 
