@@ -43,10 +43,12 @@ export function networkDetails(view: NetworkView, { ID, Spec }: Network, verbose
   }
 }
 
-/** Renders a network from the node's own records. Undefined if the node is not on a network with that name or ID. */
+/** Renders a network from the node's own records. Undefined if the node is not on a network with that name, ID or unique ID prefix. */
 export function joinedNetwork(view: NetworkView, nodeId: string, name: string, verbose: boolean): object | undefined {
   const networks = view.networks.flatMap((id) => view.network(id) ?? [])
-  const network = networks.find(({ ID }) => ID === name) ?? networks.find(({ Spec }) => Spec.Name === name)
+  const exact = networks.find(({ ID }) => ID === name) ?? networks.find(({ Spec }) => Spec.Name === name)
+  const byPrefix = networks.filter(({ ID }) => ID.startsWith(name))
+  const network = exact ?? (byPrefix.length === 1 ? byPrefix[0] : undefined)
   const own = network && view.peer(network.ID, nodeId)
   if (!network || !own) return undefined
   const Addresses = [own.address, ...(own.address6 ? [own.address6] : [])]

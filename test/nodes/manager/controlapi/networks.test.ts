@@ -217,15 +217,15 @@ const meta = { Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
 
 test("a worker shows the networks that it is on, with containers that are no tasks under a service without a name", () => {
   const view = new NetworkView()
-  const network = { ID: "n", ...meta, Spec: { Name: "front" }, Allocation: { IPAM: {}, VNI: 4097 } }
-  const place = { networkId: "n", nodeId: "w1" }
+  const network = { ID: "n123", ...meta, Spec: { Name: "front" }, Allocation: { IPAM: {}, VNI: 4097 } }
+  const place = { networkId: "n123", nodeId: "w1" }
   view.apply({
     leave: [],
     drop: [],
     put: [
-      { kind: "network", networkId: "n", network },
+      { kind: "network", networkId: "n123", network },
       { kind: "peer", ...place, address: "10.0.1.9/24", address6: "fd00::9/64", dataPathAddr: "10.77.0.11" },
-      { kind: "service", networkId: "n", serviceId: "s", names: ["idle"] },
+      { kind: "service", networkId: "n123", serviceId: "s", names: ["idle"] },
       {
         kind: "endpoint",
         ...place,
@@ -238,12 +238,13 @@ test("a worker shows the networks that it is on, with containers that are no tas
     ],
   })
   expect(joinedNetwork(view, "w1", "front", true)).toMatchObject({
-    Id: "n",
+    Id: "n123",
     Containers: { "lb-front": { Name: "front-endpoint", IPv4Address: "10.0.1.9/24", IPv6Address: "fd00::9/64" } },
     Labels: {},
     Peers: [{ Name: "w1", IP: "10.77.0.11" }],
     Services: { "": { VIP: "", LocalLBIndex: 0, Tasks: [{ Name: "c", EndpointIP: "10.0.1.3" }] } },
   })
   expect(joinedNetwork(view, "w1", "front", false)).not.toHaveProperty("Services")
+  expect(joinedNetwork(view, "w1", "n1", false)).toMatchObject({ Id: "n123" })
   expect(joinedNetwork(view, "w1", "back", true)).toBeUndefined()
 })
