@@ -17,6 +17,9 @@ const resend_ms = 2_000
 /** How long to wait after a leader could not take a request. Large ones wait longer, or they would flood a leader whose queue is full. */
 const busy_ms = (bytes: number): Millis => Math.min(resend_ms, Math.max(100, Math.floor(bytes / 1_000)))
 
+/** The share by which reads may exceed the limits of the queue. */
+const readReserve = 0.01
+
 interface Waiting {
   readonly number: number
   readonly pending: PendingRequest
@@ -82,14 +85,18 @@ export class RequestForwarder {
 
   forward(now: Instant, number: number, pending: PendingRequest): ReadonlyArray<ManagerOutput> {
     const bytes = sizeOf(pending.request)
-    const isFull = this.#waiting.size >= limits.queuedRequests || this.#waitingBytes + bytes > limits.queuedRequestBytes
+    // The writes before a read may wait for a disk that hangs, which is when operators need their reads.
+    const isRead = readerOf(pending.request) !== undefined
+    const share = isRead ? 1 + readReserve : 1
+    const isFull =
+      this.#waiting.size >= share * limits.queuedRequests ||
+      this.#waitingBytes + bytes > share * limits.queuedRequestBytes
     const error = this.#hasNoLeader(now) ? noLeader : isFull && this.#waiting.size > 0 ? tooBusy : undefined
     if (error !== undefined) return [{ type: "reply", number, answer: Result.fail(error) }]
     const waiting: Waiting = { number, pending, bytes }
     this.#waiting.set(pending.id, waiting)
     this.#waitingBytes += bytes
-    // The writes before it may wait for a disk that hangs, which is when operators need their reads.
-    if (this.#leader !== undefined && readerOf(pending.request)) return [this.#send(now, waiting, this.#leader)]
+    if (this.#leader !== undefined && isRead) return [this.#send(now, waiting, this.#leader)]
     this.#unsent.set(pending.id, waiting)
     this.#unsentBytes += bytes
     return this.#sendMore(now)

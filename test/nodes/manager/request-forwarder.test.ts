@@ -7,10 +7,10 @@ import { clientRequest } from "../../../nodes/manager/requests.ts"
 
 const config_bytes = 1024 * 1024
 
-const config = (number: number) =>
+const config = (number: number, bytes = config_bytes) =>
   clientRequest(0, "process", {
     number,
-    request: { op: "config.create", spec: { Name: `c${number}`, Labels: {}, Data: "A".repeat(config_bytes) } },
+    request: { op: "config.create", spec: { Name: `c${number}`, Labels: {}, Data: "A".repeat(bytes) } },
   })
 
 const sent = (outputs: ReadonlyArray<ManagerOutput>): ReadonlyArray<string> =>
@@ -24,6 +24,16 @@ function busy(count: number): { readonly forwarder: RequestForwarder; readonly o
   for (let number = 1; number <= count; number++) expect(forwarder.forward(0, number, config(number))).toEqual([])
   return { forwarder, onTheWay: sent(forwarder.setLeader(0, "leader")) }
 }
+
+it("a queue that is full of writes still takes a read", () => {
+  const { forwarder } = busy(0)
+  const write = (number: number) => forwarder.forward(0, number, config(number, 4))
+  for (let number = 1; number <= limits.queuedRequests; number++) write(number)
+  expect(write(20_000)).toMatchObject([{ answer: { failure: { status: 503 } } }])
+
+  const read = clientRequest(0, "process", { number: 20_001, request: { op: "node.list", filters: {} } })
+  expect(sent(forwarder.forward(0, 20_001, read))).toEqual(["process.20001"])
+})
 
 describe("large requests of a manager that does not lead", () => {
   it("are sent as far as they fit on the way, and each answer lets the next ones go", () => {
