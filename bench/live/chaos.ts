@@ -9,6 +9,7 @@ import { linkFaults } from "../../testbed/chaos/faults/links.ts"
 import { clockFaults, processFaults } from "../../testbed/chaos/faults/processes.ts"
 import { roleChange } from "../../testbed/chaos/faults/roles.ts"
 import { play } from "../../testbed/chaos/play.ts"
+import { atExit } from "../../testbed/clean-up.ts"
 import { type HostPlace, LiveCluster, nodeName } from "../../testbed/cluster.ts"
 import { type Dockerd, startDockerd } from "../../testbed/dockerd.ts"
 import { missingFakeClock } from "../../testbed/fake-clock.ts"
@@ -47,9 +48,12 @@ const disks = new Map<string, Disk>()
 const lastActions: Array<() => void> = []
 let dockerd: Dockerd | undefined
 let cluster: LiveCluster | undefined
+/** After an interruption the faults go on for a moment, and would report the stopped daemons as findings. */
+let hasVerdict = false
 
 /** Prints the time as the histories have it. The file also gets the wall clock, as in the daemons' logs. */
 function log(text: string): void {
+  if (hasVerdict) return
   const line = `${(performance.now() / 1_000).toFixed(1).padStart(7)}  ${text}`
   console.log(line)
   if (cluster) appendFileSync(join(cluster.folder, "log"), `${new Date().toISOString()} ${line}\n`)
@@ -80,6 +84,8 @@ function chooseFaults(): ReadonlyArray<Fault> {
 async function run(): Promise<boolean> {
   const { seed, managers, workers, minutes } = options
   log(`seed ${seed}: ${managers} managers, ${workers} workers, ${minutes} minutes, engine ${options.engine}`)
+  if (!["sim:", "sim", "docker"].includes(options.engine)) throw new Error("--engine takes sim: or docker")
+  if (managers < 1 || options.rate < 1) throw new Error("--managers and --rate must be at least 1")
   const faults = chooseFaults()
   const setups = setupsNamed(options.setups)
   const program = options.plant && plantInCopy(options.plant)
@@ -116,15 +122,19 @@ async function end(isWell: boolean): Promise<void> {
   const given = process.argv.slice(2).map((word) => (/^[\w.:,=-]+$/.test(word) ? word : `'${word}'`))
   const args = given.includes("--seed") ? given : ["--seed", options.seed, ...given]
   log(isWell ? "all is well" : `FAILED: npm run chaos -- live ${args.join(" ")}`)
+  hasVerdict = true
 
   await cluster?.end({ keep: !isWell })
   await dockerd?.stop()
   lan?.remove()
+}
+
+atExit(() => {
   for (const { flushes, cache } of disks.values()) {
     flushes.remove()
     cache.remove()
   }
-}
+})
 
 const isWell = await run().catch((error) => {
   log(`broken off: ${error instanceof Error ? error.stack : error}`)
