@@ -90,8 +90,8 @@ export class SharedObject {
   #resultOf(request: Request, { status, error, body }: Answer): string | undefined {
     if (status === 404) return absent
     if (status === 409 || error.includes("update out of sequence")) return "conflict"
-    if (status === 0 || status >= 500) return undefined
-    // No request here is invalid, so no order will explain this.
+    if (status === 0 || (status >= 500 && error !== "internal error")) return undefined
+    // No request here is invalid or may hit a bug, so no order will explain this.
     if (status >= 300) return `${status} ${error}`
     if (request.type !== "read") return "ok"
 
