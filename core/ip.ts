@@ -41,6 +41,12 @@ export function ipv6At(network: Cidr, offset: number): string {
   return ipaddr.fromByteArray([...bytes]).toString()
 }
 
+/** The addresses that no host gets: the network's own, and IPv4's broadcast address. */
+export const reservedAddresses = (cidr: Cidr): ReadonlyArray<Address> => [
+  firstAddress(cidr),
+  ...(cidr.address.kind() === "ipv4" ? [ipaddr.IPv4.broadcastAddressFromCIDR(formatMasked(cidr))] : []),
+]
+
 export const isMasked = (cidr: Cidr): boolean => String(firstAddress(cidr)) === String(cidr.address)
 
 export const formatMasked = (cidr: Cidr): string => `${firstAddress(cidr)}/${cidr.prefix}`

@@ -1,4 +1,4 @@
-import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
+import { contains, parseAddress, parseCidr, reservedAddresses, withoutPrefix } from "../../../core/ip.ts"
 import type { Driver } from "../../../core/model/common.ts"
 import type { Ipam, Network } from "../../../core/model/network.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
@@ -96,12 +96,13 @@ function attachedIpam(ipam: Ipam | undefined, fallback: string): object {
 /** `Status` of an inspected network, from API 1.52 on. A subnet's own address, its gateway and IPv4's broadcast address count as used. */
 export function renderNetworkStatus(ipam: Ipam | undefined, addresses: ReadonlyArray<string>): object {
   const used = [...new Set(addresses)].flatMap((one) => parseAddress(withoutPrefix(one)) ?? [])
-  const subnets = (ipam?.Config ?? []).flatMap(({ Subnet = "", IPRange }) => {
+  const subnets = (ipam?.Config ?? []).flatMap(({ Subnet = "", IPRange, Gateway = "" }) => {
     const [subnet, range] = [parseCidr(Subnet), parseCidr(IPRange || Subnet)]
     if (!subnet || !range) return []
     const [bits, reserved] = Subnet.includes(":") ? [128, 2] : [32, 3]
-    const free =
-      2 ** (bits - range.prefix) - used.filter((one) => contains(range, one)).length - (IPRange ? 0 : reserved)
+    // Without a given gateway, the first free address of the range is taken.
+    const taken = [...used, ...reservedAddresses(subnet), parseAddress(Gateway) ?? range.address]
+    const free = 2 ** (bits - range.prefix) - taken.filter((one) => contains(range, one)).length
     const IPsInUse = reserved + used.filter((one) => contains(subnet, one)).length
     return [[Subnet, { IPsInUse, DynamicIPsAvailable: Math.min(free, Number.MAX_SAFE_INTEGER) }]]
   })

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { renderNetworkStatus } from "../../../nodes/manager/controlapi/render-network.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 
 describe("simulated hosts of Docker 29", () => {
@@ -91,5 +92,13 @@ describe("simulated hosts of Docker 29", () => {
 
   it("refuse a MAC address for the whole container", async () => {
     expect((await post("/containers/create", { Image: "nginx", MacAddress: "02:00:00:00:00:01" })).status).toBe(400)
+  })
+})
+
+it("a subnet's own address and its gateway are not available in a range that has them", () => {
+  const Config = [{ Subnet: "192.168.0.0/24", IPRange: "192.168.0.0/25", Gateway: "192.168.0.1" }]
+  const used = [2, 3, 4, 5].map((host) => `192.168.0.${host}/24`)
+  expect(renderNetworkStatus({ Config }, used)).toEqual({
+    IPAM: { Subnets: { "192.168.0.0/24": { IPsInUse: 7, DynamicIPsAvailable: 122 } } },
   })
 })
