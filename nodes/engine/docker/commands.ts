@@ -47,8 +47,6 @@ export class Commands {
   readonly #pulls: Pulls
   readonly #projectFiles: ProjectFiles
   readonly #places = new Map<string, Place>()
-  /** Names of containers that are being created: their files are not leftovers. */
-  readonly #creating = new Set<string>()
   readonly #processes = new Processes()
   #swept = false
   /** The engine makes a container with its place on one network, and takes the others later: before version 1.44 of its API. */
@@ -206,11 +204,7 @@ export class Commands {
       // On a name conflict, the files belong to the existing container.
       Effect.tapError((failed) => (failed.status === 409 ? Effect.void : files.remove(request.name))),
     )
-    return Effect.acquireUseRelease(
-      Effect.sync(() => this.#creating.add(request.name)),
-      () => Effect.andThen(cleared, make),
-      () => Effect.sync(() => this.#creating.delete(request.name)),
-    )
+    return files.whileCreating(request.name, Effect.andThen(cleared, make))
   }
 
   #discard(containerId: string): Effect.Effect<void> {
@@ -394,13 +388,11 @@ export class Commands {
   /** Removes the networks and files that no container needs any more. What fails now is tried after the next removal. */
   get #sweep(): Effect.Effect<void> {
     const { docker, networks, files } = this.#options
+    const list = docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query: { all: true } })
+    const names = Effect.map(list, (containers) => containers.map(({ Labels, Names }) => givenName(Labels, Names[0])))
     return networks.sweep.pipe(
       Effect.andThen(this.#projectFiles.sweep),
-      Effect.andThen(docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query: { all: true } })),
-      Effect.tap((containers) => {
-        const names = containers.map(({ Labels, Names }) => givenName(Labels, Names[0]))
-        return files.keepOnly(new Set([...names, ...this.#creating]))
-      }),
+      Effect.andThen(files.sweep(names)),
       orReport("cannot remove what tasks have left"),
     )
   }

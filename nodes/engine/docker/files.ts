@@ -25,6 +25,9 @@ export class TaskFiles {
   /** Set while the tmpfs is being mounted: a second mount would hide the files on the first. */
   #mounting: Promise<void> | undefined
   #hasWarned = false
+  readonly #creating = new Set<string>()
+  /** The folders that each running sweep keeps. */
+  readonly #sweeps = new Set<Set<string>>()
 
   constructor(folder: string, warn: (message: string) => void) {
     this.#folder = folder
@@ -78,9 +81,28 @@ export class TaskFiles {
     )
   }
 
-  /** Removes the files of all containers but these. */
-  keepOnly(containerNames: ReadonlySet<string>): Effect.Effect<void> {
-    const kept = new Set([...containerNames].map(folderName))
+  /** Keeps a container's files from every sweep that overlaps its creation, and whose list may therefore lack it. */
+  whileCreating<A, E>(containerName: string, create: Effect.Effect<A, E>): Effect.Effect<A, E> {
+    const name = folderName(containerName)
+    return Effect.suspend(() => {
+      for (const kept of [this.#creating, ...this.#sweeps]) kept.add(name)
+      return create
+    }).pipe(Effect.ensuring(Effect.sync(() => this.#creating.delete(name))))
+  }
+
+  /** Removes the files of the containers that are gone. `list` gets the names of all that exist. */
+  sweep<E>(list: Effect.Effect<ReadonlyArray<string>, E>): Effect.Effect<void, E> {
+    return Effect.suspend(() => {
+      const kept = new Set(this.#creating)
+      this.#sweeps.add(kept)
+      return Effect.flatMap(list, (names) => {
+        for (const name of names) kept.add(folderName(name))
+        return this.#keepOnly(kept)
+      }).pipe(Effect.ensuring(Effect.sync(() => this.#sweeps.delete(kept))))
+    })
+  }
+
+  #keepOnly(kept: ReadonlySet<string>): Effect.Effect<void> {
     return Effect.promise(async () => {
       for (const name of (await readdir(this.#folder).catch(reporting("cannot list secrets and configs", "ENOENT"))) ??
         [])
