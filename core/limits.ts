@@ -25,8 +25,10 @@ export const limits = {
   drainHandover_ms: 300_000,
   /** Requests that wait for the leader's next cycle. Further ones are refused. */
   queuedRequests: 10_000,
-  /** Bytes of queued requests, which stay in memory for as long as a disk hangs. A single request may be larger. */
-  queuedRequestBytes: 64 * 1024 * 1024,
+  /** Bytes of queued requests: as many as the whole store may have. A single request may be larger. */
+  queuedRequestBytes: 512 * 1024 * 1024,
+  /** The same while a manager's disk is slow, failing or full. Then they may stay in memory for long. */
+  stalledRequestBytes: 64 * 1024 * 1024,
   /** An answer to another manager's request, as sizeOf() counts it: a link takes 72 MiB. */
   forwardedAnswerBytes: 64 * 1024 * 1024,
   /** Requests on their way to the leader, in bytes: more would only fill queues, and be sent again before they arrive. */

@@ -162,9 +162,9 @@ export class Leader {
   }
 
   /** Queues a request for the next cycle. False when the queue is full. */
-  submit(pending: PendingRequest): boolean {
+  submit(pending: PendingRequest, bytes_max: number): boolean {
     if (this.#requestIds.has(pending.id)) return true
-    if (!this.#queue.add(pending)) return false
+    if (!this.#queue.add(pending, bytes_max)) return false
     this.#requestIds.add(pending.id)
     return true
   }

@@ -83,14 +83,17 @@ export class RequestForwarder {
     return taken.map(({ pending }) => pending)
   }
 
-  forward(now: Instant, number: number, pending: PendingRequest): ReadonlyArray<ManagerOutput> {
+  forward(
+    now: Instant,
+    number: number,
+    pending: PendingRequest,
+    bytes_max = limits.queuedRequestBytes,
+  ): ReadonlyArray<ManagerOutput> {
     const bytes = sizeOf(pending.request)
     // The writes before a read may wait for a disk that hangs, which is when operators need their reads.
     const isRead = readerOf(pending.request) !== undefined
     const share = isRead ? 1 + readReserve : 1
-    const isFull =
-      this.#waiting.size >= share * limits.queuedRequests ||
-      this.#waitingBytes + bytes > share * limits.queuedRequestBytes
+    const isFull = this.#waiting.size >= share * limits.queuedRequests || this.#waitingBytes + bytes > share * bytes_max
     const error = this.#hasNoLeader(now) ? noLeader : isFull && this.#waiting.size > 0 ? tooBusy : undefined
     if (error !== undefined) return [{ type: "reply", number, answer: Result.fail(error) }]
     const waiting: Waiting = { number, pending, bytes }

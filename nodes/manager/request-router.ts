@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { earliest, type Instant } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
 import type { DiskReport } from "../../core/model/node.ts"
 import { formatError } from "./cluster-format.ts"
 import { groupOf } from "./consensus-group.ts"
@@ -51,11 +52,13 @@ export class RequestRouter {
   /** Starts a read locally, queues a request if this manager leads, or forwards it to the leader. */
   submit(pending: PendingRequest): void {
     const state = this.#state
-    if (this.#startRead(pending) || state.leader?.submit(pending)) return
+    const mayStall = readerOf(pending.request) === undefined && this.disks.at(state.now).size > 0
+    const bytes_max = mayStall ? limits.stalledRequestBytes : limits.queuedRequestBytes
+    if (this.#startRead(pending) || state.leader?.submit(pending, bytes_max)) return
     if (pending.origin.type === "manager")
       state.output(forwardedOutcome(pending, pending.origin.nodeId, { type: "undone" }))
     else if (state.leader) state.output(replyTo(pending, Result.fail(tooBusy)))
-    else state.emit(this.forwarder.forward(state.now, pending.origin.number, pending))
+    else state.emit(this.forwarder.forward(state.now, pending.origin.number, pending, bytes_max))
   }
 
   reply(results: ReadonlyArray<RequestResult>): void {

@@ -90,9 +90,9 @@ export class RequestQueue {
   }
 
   /** Adds a request at the end. False when the queue is full; a single request of any size has room. */
-  add(pending: PendingRequest): boolean {
+  add(pending: PendingRequest, bytes_max: number): boolean {
     const bytes = sizeOf(pending.request)
-    const isFull = this.length >= limits.queuedRequests || this.#bytes + bytes > limits.queuedRequestBytes
+    const isFull = this.length >= limits.queuedRequests || this.#bytes + bytes > bytes_max
     if (isFull && this.length > 0) return false
     this.#waiting.set(pending.id, { pending, bytes })
     this.#bytes += bytes
