@@ -23,7 +23,7 @@ async function play(hosts: ReadonlyArray<Host>): Promise<void> {
         await subject.end()
       }
     }
-    await engineAlone(hosts, (what, value) => note(round, "engine", what, value))
+    await engineAlone(hosts, options.only, (what, value) => note(round, "engine", what, value))
   }
 }
 

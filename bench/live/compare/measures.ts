@@ -13,10 +13,11 @@ interface Measure {
   readonly of: (subject: Subject) => Promise<number>
 }
 
+const replicaCounts = [1, 10, 50]
 const createName = (replicas: number): string => `create ${replicas} to all running`
 
 const measures: ReadonlyArray<Measure> = [
-  ...[1, 10, 50].map(
+  ...replicaCounts.map(
     (replicas): Measure => ({ what: createName(replicas), of: (subject) => createAll(subject, replicas) }),
   ),
   { what: "scale 1 to 50", of: scale },
@@ -89,9 +90,10 @@ const running = (subject: Subject, count: number, where: (task: TaskView) => boo
 /** Baseline without any cluster: starts the same containers at once, spread over the engines. */
 export async function engineAlone(
   hosts: ReadonlyArray<Host>,
+  only: string,
   note: (what: string, value: number) => void,
 ): Promise<void> {
-  for (const replicas of [1, 10, 50]) {
+  for (const replicas of replicaCounts.filter((count) => createName(count).includes(only))) {
     const sockets = Array.from({ length: replicas }, (_, at) => hosts[at % hosts.length]?.dockerd.socketPath ?? "")
     const create = (socketPath: string) =>
       call(socketPath, "POST", "/v1.40/containers/create", {
