@@ -88,7 +88,9 @@ export function keepError(reader: Reader): ApiError | undefined {
 
 /** An older node would hand them to its engine as plain archives. Any node may get a task, also one that is down now. */
 export function compressedLayersError(reader: Reader): ApiError | undefined {
-  const nodes = new Set([...managersOf(reader), ...[...reader.all("nodes")].filter(hasRegistered)])
+  // A joining manager may run any release. That matters only for the switch: an older one gets no entries after it.
+  const managers = hasFifthFormat(reader) ? [] : managersOf(reader)
+  const nodes = new Set([...managers, ...[...reader.all("nodes")].filter(hasRegistered)])
   const older = [...nodes].filter((node) => !readsFifthFormat(node))
   return older.length > 0 ? upgradeError("compressed layers", older.map(nodeName)) : undefined
 }

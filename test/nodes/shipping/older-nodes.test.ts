@@ -63,3 +63,20 @@ it("an older node that joins later gets no task with such an image until it is u
   upgrade(world, "old")
   expect(world.after(10).running(id)).toHaveLength(2)
 })
+
+/** A member of Raft that has not registered, so its release is unknown. */
+function beginJoin(world: StackWorld): StackWorld {
+  world.join("joining")
+  world.changeNode("joining", (node) => ({ ...node, RaftID: 9, Description: { ...node.Description, Hostname: "" } }))
+  return world
+}
+
+it("a manager that has not finished joining delays the first compressed layer", () => {
+  expect(find(beginJoin(new StackWorld([]))).Compressed).toBeUndefined()
+})
+
+it("such a manager neither fails later uploads, nor makes a deploy replace an unchanged image", () => {
+  const world = beginJoin(withCompressedImage())
+  expect(find(world).Images).toEqual([image])
+  expect(() => world.request({ op: "image.announce", image })).not.toThrow()
+})
