@@ -77,7 +77,7 @@ const layers: Filter = {
   name: "layers",
   varies: false,
   applies: (request) => request.hasCompressedLayers,
-  check: (_, { node }) => node !== undefined && readsFifthFormat(node),
+  check: ({ olderNodeId }, { node }) => node !== undefined && (readsFifthFormat(node) || node.ID === olderNodeId),
   explain: (count) => `Drydock is too old for its image on ${nodes(count)}`,
 }
 

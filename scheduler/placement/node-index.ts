@@ -4,7 +4,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { LoadOrder } from "./load-order.ts"
 import { add, NodeInfo, type Reservation, type Spread } from "./node-info.ts"
 import type { Request } from "./request.ts"
-import { requestOf } from "./request.ts"
+import { requestOf, withOlderNode } from "./request.ts"
 
 /**
  * All nodes with the resources reserved on them. A task counts from ASSIGNED until it has ended, whatever its desired
@@ -63,14 +63,13 @@ export class NodeIndex {
     return spread
   }
 
-  /** A task's demands on a node, shared by all tasks of its spec. */
+  /** A task's demands on a node, usually shared by all tasks of its spec. */
   requestOf(reader: Reader, task: Task): Request {
     const id = specId(task.ServiceID, task.SpecVersion)
     const known = this.#requests.get(id)
-    if (known) return known
-    const request = requestOf(reader, task, id)
-    this.#requests.set(id, request)
-    return request
+    const request = known ?? requestOf(reader, task, id)
+    if (!known) this.#requests.set(id, request)
+    return withOlderNode(reader, task, request)
   }
 
   /** Drops the spread of a removed service that has no placed task. Otherwise it goes with the last one. */

@@ -5,8 +5,10 @@ import type { GenericResource } from "../../core/model/resources.ts"
 import { isCompressed, shippedImagesOf } from "../../core/model/shipped-image.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { readsFifthFormat } from "../../core/store/cluster-format.ts"
 import { policyOf } from "../../core/store/policy.ts"
-import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import { type Reader, specOf, specRecordOf } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
 import { hostPortsOf } from "../allocator/ports.ts"
 import { writesToHost } from "../data/holdings.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
@@ -47,6 +49,8 @@ export interface Request {
   readonly preferences: ReadonlyArray<string>
   /** Of one task: its node may be drained or paused, because the move of its volumes is not over. */
   readonly returnsHome?: boolean
+  /** Of one task: a node before 0.8.0 that has its image already. */
+  readonly olderNodeId?: string
 }
 
 const none: ReadonlyArray<never> = []
@@ -55,6 +59,22 @@ const none: ReadonlyArray<never> = []
 export function requestOf(reader: Reader, task: Task, specId: string): Request {
   const record = specRecordOf(reader, task)
   return requestOfSpec(reader, { ...task, specId, spec: record?.Spec, endpoint: record?.EndpointSpec })
+}
+
+/** An older node may have the image from before its downgrade, or have pulled it: the classic image store detects gzip. */
+export function withOlderNode(reader: Reader, task: Task, request: Request): Request {
+  if (!request.hasCompressedLayers) return request
+  const image = specOf(reader, task)?.ContainerSpec?.Image
+  const earlier = reader.find("tasks", "slot", slotKey(task)).findLast((other) => {
+    const { NodeID = "", Prefetch, Status } = other
+    const node = reader.get("nodes", NodeID)
+    if (node === undefined || readsFifthFormat(node)) return false
+    if (Status.ContainerStatus?.ContainerID && specOf(reader, other)?.ContainerSpec?.Image === image) return true
+    return (
+      Prefetch?.Image === image && Status.Prefetched?.Revision === Prefetch?.Revision && !Status.Prefetched?.Failure
+    )
+  })
+  return earlier?.NodeID ? { ...request, olderNodeId: earlier.NodeID } : request
 }
 
 interface Asking extends Pick<Task, "ServiceID" | "NetworksAttachments"> {

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { expect, it } from "vitest"
 import { complete } from "../../../core/files/work.ts"
 import { compressedLayersFeature, diffIdOf, isCompressed } from "../../../core/model/shipped-image.ts"
+import { prefetchFeature } from "../../../core/model/task.ts"
 import { hasFifthFormat } from "../../../core/store/cluster-format.ts"
 import { promotionError } from "../../../nodes/manager/cluster-format.ts"
 import { findImages } from "../../../nodes/manager/controlapi/images.ts"
@@ -62,6 +63,34 @@ it("an older node that joins later gets no task with such an image until it is u
   expect(JSON.stringify(world.tasks(id))).toContain("Drydock is too old for its image")
   upgrade(world, "old")
   expect(world.after(10).running(id)).toHaveLength(2)
+})
+
+const modes = [{ Global: {} }, { Replicated: { Replicas: 1 } }]
+
+it.each(modes)("a downgraded node restarts a task whose image it has: %j", (Mode) => {
+  const world = withCompressedImage()
+  const id = world.create("shop_web", { Mode, TaskTemplate: { ContainerSpec: { Image: image.Name } } })
+  world.after(10).changeNode("new", (node) => ({ ...node, Features: [] }))
+  expect(world.exit("web").after(30).running(id)).toHaveLength(1)
+})
+
+it.each(modes)("an older node that has pulled the image for an update gets the new task: %j", (Mode) => {
+  const world = withCompressedImage()
+  world.changeNode("new", (node) => ({ ...node, Features: [prefetchFeature] }))
+  const id = world.create("shop_web", { Mode })
+  // Only a service with a revision pulls ahead.
+  world.setImage("web", "app:1")
+  world.after(60).update(id, (spec) => ({ ...spec, TaskTemplate: { ContainerSpec: { Image: image.Name } } }))
+
+  const old = world.after(1).running(id)[0] ?? expect.unreachable()
+  const { Revision } = old.Prefetch ?? expect.unreachable()
+  world.commit((tx) => tx.update("tasks", { ...old, Status: { ...old.Status, Prefetched: { Revision } } }))
+  expect(
+    world
+      .after(30)
+      .running(id)
+      .map(({ ID }) => ID === old.ID),
+  ).toEqual([false])
 })
 
 /** A member of Raft that has not registered, so its release is unknown. */
