@@ -109,8 +109,9 @@ export const command = declare({
       if (piped) shown.onRead("-", piped)
       const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : fileReader(shown)(path))
       const sources = (): Sources => (paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read))
+      const terminal = wantsSummary(cli, flags) ? { columns: cli.columns || 80, hide } : undefined
       const played = flags.real
-        ? await (await import("./real/rehearse.ts")).rehearseReal(shown, flags, paths)
+        ? await (await import("./real/rehearse.ts")).rehearseReal(shown, flags, paths, terminal)
         : await play({ cli: shown, flags, paths, own }, sources())
       if (played === undefined) return
       const { document, json, text: words } = played
@@ -203,15 +204,17 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
     isFixed: flags.fix,
   })
   const took = duration(performance.now() - started)
-  // After --fix, the report says what was written, and what deploying that does.
-  const isWhole = !cli.isTerminal || flags.details || flags.fix
   const screen = { columns: cli.columns || 80, command: commandForDetails(invocation) }
   return {
     document,
     json: reportJson(report, stack.files, opened.as ?? "stack"),
-    text: isWhole ? asText(document, took) : asSummary(document, took, screen),
+    text: wantsSummary(cli, flags) ? asSummary(document, took, screen) : asText(document, took),
   }
 }
+
+/** Not after --fix, whose report says what was written, and what deploying that does. */
+const wantsSummary = ({ isTerminal }: Cli, { details, fix, json, markdown }: Flags): boolean =>
+  isTerminal && !details && !fix && !json && !markdown
 
 /** Repeats the options that decide what a report finds. */
 function commandForDetails({ flags, paths }: Invocation): string {

@@ -9,11 +9,13 @@ import { CliError, interrupted } from "../../../client/errors.ts"
 import { pullImage } from "../../../client/pull.ts"
 import type { Project } from "../../../compose/spec/types.ts"
 import type { Played } from "../../../rehearsal/report/document.ts"
+import { duration } from "../../../rehearsal/words.ts"
 import type { Cli } from "../../cli.ts"
 import type { Command } from "../../command.ts"
 import { failWith } from "../../compose/report.ts"
 import { BuildFailure } from "../../deploy/build-failure.ts"
 import { command as deployCommand } from "../../deploy/command.ts"
+import { explainNoProject } from "../../deploy/no-project.ts"
 import { asksForPull } from "../../deploy/published.ts"
 import { parseCommand } from "../../dispatch.ts"
 import { checkPlatform } from "../../up/containers/boot.ts"
@@ -26,16 +28,21 @@ import { checkProject } from "./refusals.ts"
 import { reportOf } from "./report.ts"
 import { type RealScenario, scenariosOf, startTitle } from "./scenarios.ts"
 import { copyToNodes, stepImagesOf } from "./step-images.ts"
+import { summarize, type Terminal } from "./summary.ts"
 
+/** With a `terminal`, the text of the report fits its screen. */
 export async function rehearseReal(
   caller: Cli,
   flags: RealFlags & { readonly only: string },
   files: ReadonlyArray<string>,
+  terminal: Terminal | undefined,
 ): Promise<Played> {
   checkPlatform()
   const begun = caller.now()
   const choice = { files, envFiles: flags["env-file"], profiles: flags.profile, directory: "", name: "" }
-  const read = await readProject(caller, choice, { forSwarm: true, isBrief: true }, loadDeployable)
+  const read = await readProject(caller, choice, { forSwarm: true, isBrief: true }, loadDeployable).catch(
+    (error: unknown) => explainNoProject(caller, [], error),
+  )
   const loaded = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
   const { project } = loaded
   checkProject(loaded)
@@ -63,7 +70,9 @@ export async function rehearseReal(
     return playScenarios({ ...cluster, stack: project.name, deploy, command }, project, scenarios)
   })
   const name = files.join(", ") || project.name
-  return reportOf(outcomes, { name, assumed: assumptionsOf(project), isClosed, took_ms: caller.now() - begun })
+  const took_ms = caller.now() - begun
+  const report = reportOf(outcomes, { name, assumed: assumptionsOf(project), isClosed, took_ms })
+  return terminal ? { ...report, text: summarize(report, duration(took_ms), terminal) } : report
 }
 
 function chosen(scenarios: ReadonlyArray<RealScenario>, only: string): ReadonlyArray<RealScenario> {

@@ -1,3 +1,5 @@
+import { readFileSync, rmSync, statSync } from "node:fs"
+import { dirname } from "node:path"
 import * as Result from "effect/Result"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
@@ -5,6 +7,7 @@ import { assumptionsOf, fitProject, releasedServices } from "../../../cli/rehear
 import { checkProject } from "../../../cli/rehearse/real/refusals.ts"
 import { reportOf } from "../../../cli/rehearse/real/report.ts"
 import { stepImagesOf } from "../../../cli/rehearse/real/step-images.ts"
+import { summarize } from "../../../cli/rehearse/real/summary.ts"
 import { outageBetween, passesSince, type Run } from "../../../cli/rehearse/real/timeline.ts"
 import { loadDeployable } from "../../../client/deploy/load.ts"
 import { hasFailed } from "../../../rehearsal/report/document.ts"
@@ -157,6 +160,20 @@ describe("the report of a real rehearsal", () => {
     const { document, text } = reportOf([outage], about)
     expect(hasFailed(document)).toBe(false)
     expect(text).toContain("✓ manager1 is drained (with db): the checks failed for 4 s")
+  })
+
+  it("fits a terminal with the cause of each failure, and saves the rest in a private file", () => {
+    const failure = { reason: "it fails", diagnosis: ["web is unwell"], logs: { web: Array(30).fill("s3cret") } }
+    const report = reportOf([...Array(12).fill(outage), { ...outage, failure }, { ...outage, failure }], about)
+    const hide = (text: string): string => text.replaceAll("s3cret", "***")
+    const summary = summarize(report, "1 min", { columns: 120, hide })
+    expect(summary.split("\n").length).toBeLessThan(24)
+    expect(summary.match(/web is unwell/g)).toHaveLength(2)
+
+    const [, file = ""] = /cat (.*)\n$/.exec(summary) ?? []
+    expect(readFileSync(file, "utf8")).toBe(hide(report.text))
+    expect(statSync(dirname(file)).mode & 0o777).toBe(0o700)
+    rmSync(dirname(file), { recursive: true })
   })
 
   it("begins with what did not recover, and quotes logs as text", () => {
