@@ -170,6 +170,8 @@ export class ClusterBackend extends Context.Service<
     readonly engine?: EmbeddedEngine
     /** Absent: nothing is mounted from outside. */
     readonly hostFolders?: HostFolders
+    /** Only in a simulation: the error that opening a published port on the user's machine would give. */
+    readonly tryPort?: (port: number) => Effect.Effect<string | undefined>
     /** The events of this host and of the cluster. */
     readonly events: EventLog
     /** The logs of tasks on any node. An error ends the stream, and a slow reader applies back pressure. */

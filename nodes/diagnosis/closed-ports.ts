@@ -7,17 +7,24 @@ export function closedPortProblems({ reader, closedPorts }: ClusterFacts): Reado
     const service = [...reader.all("services")].find(({ Endpoint }) =>
       Endpoint?.Ports?.some(({ PublishedPort, Protocol }) => PublishedPort === port && Protocol !== "udp"),
     )
-    const isTaken = error.includes("EADDRINUSE")
-    const state = isTaken ? "is in use by another program" : "cannot be opened"
+    const { state, advice } = explainClosedPort(error)
     return {
       ...about("network", service ? ofService(service) : named("cluster", "cluster"), `port ${port}`),
       Level: "warning",
       Cause: `port ${port} of ${service?.Spec.Name ?? "a container"} ${state} on this machine`,
       Evidence: [error],
       ClosedPort: port,
-      Advice: isTaken
-        ? "stop that program, or publish another port. The simulation opens the port once it is free"
-        : "publish another port. Those below 1024 usually need root",
+      Advice: advice,
     }
   })
+}
+
+/** `error`: that of the attempt to listen. */
+export function explainClosedPort(error: string): { readonly state: string; readonly advice: string } {
+  if (!error.includes("EADDRINUSE"))
+    return { state: "cannot be opened", advice: "publish another port. Those below 1024 usually need root" }
+  return {
+    state: "is in use by another program",
+    advice: "stop that program, or publish another port. The simulation opens the port once it is free",
+  }
 }

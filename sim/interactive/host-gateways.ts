@@ -62,6 +62,10 @@ export class HostGateways {
       },
       local: () => localViewOf(this.#world, host),
       engine: localEngineOf(this.#requests, host, this.#hostFolders),
+      tryPort: (port) => {
+        const { tryPort } = this.#world
+        return tryPort ? Effect.promise(() => tryPort(port)) : Effect.succeed(undefined)
+      },
       hostFolders: this.#hostFolders,
       events: this.#eventsOf(host),
       secretsOfTask: (id) => secretsOfTask(host.manager?.store, id),

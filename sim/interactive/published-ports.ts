@@ -27,6 +27,7 @@ export const servePublishedPorts = (
       open.delete(port)
     }
     yield* Effect.addFinalizer(() => Effect.sync(() => [...open.keys()].forEach(close)))
+    world.tryPort = async (port) => (open.has(port) ? closedPorts.get(port) : tryListening(port))
     const look = () => {
       const published = publishedPorts(paced)
       for (const port of open.keys()) if (!published.has(port)) close(port)
@@ -61,6 +62,12 @@ export const servePublishedPorts = (
     })
     yield* Effect.addFinalizer(() => Effect.sync(stopObserving))
     yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sync(look), Effect.sleep(look_ms))))
+  })
+
+const tryListening = (port: number): Promise<string | undefined> =>
+  new Promise((resolve) => {
+    const server = createServer().on("error", ({ message }) => resolve(message))
+    server.listen(port, "127.0.0.1", () => server.close(() => resolve(undefined)))
   })
 
 const publishesPorts = (change: Applied): boolean =>

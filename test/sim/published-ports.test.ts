@@ -118,7 +118,9 @@ test("a port that another program holds is reported once, and opens when it is f
     const api = hosts.get("worker1")?.replace("tcp:", "http:") ?? ""
     const HostConfig = { PortBindings: { "80/tcp": [{ HostPort: `${port}` }] } }
     await http(api, "POST", "/images/create?fromImage=nginx&tag=alpine")
-    await http(api, "POST", "/containers/create?name=web", { body: { Image: "nginx:alpine", HostConfig } })
+    const create = (name: string) =>
+      http(api, "POST", `/containers/create?name=${name}`, { body: { Image: "nginx:alpine", HostConfig } })
+    expect((await create("web")).text).toContain(`"Warnings":["port ${port} is in use by another program`)
     await http(api, "POST", "/containers/web/start")
     await until(() => cluster.world.closedPorts.has(port))
 
@@ -126,6 +128,8 @@ test("a port that another program holds is reported once, and opens when it is f
     await until(() => !cluster.world.closedPorts.has(port))
     expect(await (await fetch(`http://127.0.0.1:${port}`)).text()).toContain("Welcome to nginx!")
     expect(reported).toEqual([port])
+    // The simulation itself is not another program.
+    expect((await create("next")).text).toContain('"Warnings":[]')
   } finally {
     other.close()
     await close()

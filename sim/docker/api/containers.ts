@@ -13,6 +13,7 @@ import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../nodes/api/route.ts"
 import { movedVolumeError } from "../../../nodes/api/volume-guards.ts"
+import { explainClosedPort } from "../../../nodes/diagnosis/closed-ports.ts"
 import type { ContainerRequest } from "../../../nodes/engine/engine.ts"
 import { hostnameOf, isUp, type SimulatedContainer } from "../engine/container.ts"
 import { cpusError } from "../engine/container-error.ts"
@@ -163,7 +164,21 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
   const warnings = [...copyWarnings(mountsOf(asked)), ...(yield* completeMounts(engine, incomplete))]
   if (!isGuest) yield* providePackages(engine, containerId)
+  warnings.push(...(yield* closedPortWarnings(gateway, asked)))
   return json({ Id: containerId, Warnings: [...hostConfigWarnings(host), ...warnings] }, 201)
+})
+
+/** The container starts all the same, because its simulated host has the port free. */
+const closedPortWarnings = Effect.fnUntraced(function* ({ tryPort }: Gateway, { ports = [] }: ContainerRequest) {
+  const warnings = new Set<string>()
+  for (const { PublishedPort, Protocol } of ports) {
+    if (!tryPort || !PublishedPort || Protocol === "udp") continue
+    const error = yield* tryPort(PublishedPort)
+    if (error === undefined) continue
+    const { state, advice } = explainClosedPort(error)
+    warnings.add(`port ${PublishedPort} ${state} on this machine: ${advice}`)
+  }
+  return warnings
 })
 
 const mountsOf = ({ spec }: ContainerRequest) => spec.ContainerSpec?.Mounts ?? []
