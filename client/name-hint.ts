@@ -3,7 +3,7 @@ import { nodeName } from "../core/model/node.ts"
 import { namespaceLabel } from "../core/model/stack.ts"
 import * as api from "./api/index.ts"
 import type { Engine } from "./engine-client.ts"
-import { ifAnswered } from "./errors.ts"
+import { ifAnswered, ResponseError } from "./errors.ts"
 
 const suggestions_max = 3
 
@@ -28,6 +28,16 @@ export async function serviceHint(engine: Engine, name: string): Promise<string>
     name,
     services.map(({ Spec }) => Spec.Name),
   )
+}
+
+/** Adds that hint to the request's error, if the name is unknown. */
+export async function withServiceHint<A>(engine: Engine, name: string | undefined, request: Promise<A>): Promise<A> {
+  try {
+    return await request
+  } catch (error) {
+    if (name && error instanceof ResponseError && error.status === 404) error.message += await serviceHint(engine, name)
+    throw error
+  }
 }
 
 /** The hint for a command that takes a service, a stack or a node. */

@@ -82,10 +82,10 @@ describe("an unknown name", () => {
     expect(nameHint(name, ["site_web", "blog_web", "site_cache", "worker1"])).toBe(meant && `\nDid you mean ${meant}?`)
   })
 
-  it("gets it from why, logs and exec", async () => {
+  it("gets it from why, logs, exec, explain and history", async () => {
     const shop = new Checkout()
     await timedDeploy(shop, sleeper, 0)
-    for (const command of ["why web", "logs shop_wbe", "exec web true"])
+    for (const command of ["why web", "logs shop_wbe", "exec web true", "explain web", "history web"])
       expect(await shop.run(...command.split(" "))).toEqual({
         code: 1,
         text: expect.stringContaining("Did you mean shop_web?"),
@@ -97,6 +97,7 @@ it("says how to deploy a project in another folder, and that works", async () =>
   const shop = new Checkout()
   shop.write("site/compose.yaml", "services: { web: { image: nginx } }")
   expect(await shop.deploys(1)).toContain("Run this in your project's folder")
+  expect((await shop.run("rehearse", "--real")).text).toContain("Run this in your project's folder")
   expect(await shop.deploys(1, "site/compose.yaml")).toContain("drydock deploy -f site/compose.yaml")
   expect(await shop.deploys(1, "site")).toContain("drydock deploy --project-directory site")
   await shop.deploys(0, "--project-directory", "site")
