@@ -12,6 +12,7 @@ import {
 import { isLoopback, isSocket, lazyAddress } from "./address.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { CliError, ConnectionError, ResponseError } from "./errors.ts"
+import { upCommandFor } from "./up-folder.ts"
 
 /**
  * An engine client over HTTP.
@@ -111,7 +112,11 @@ function unreachable(host: string, error: unknown): CliError {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
   if (refused.has(code)) {
     const isLocal = isLoopback(host) || isSocket(host)
-    if (isLocal) return new ConnectionError(`cannot reach ${host}`, ": is a cluster running? try: drydock sim")
+    if (isLocal)
+      return new ConnectionError(
+        `cannot reach ${host}`,
+        `: is a cluster running? try: ${upCommandFor(host) ?? "drydock sim"}`,
+      )
     return new ConnectionError(`cannot reach ${host}: ${code}`)
   }
   if (code === "ECONNRESET")

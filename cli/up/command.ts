@@ -1,4 +1,5 @@
 import { CliError } from "../../client/errors.ts"
+import { defaultStateFolder } from "../../client/up-folder.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, text, uint } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"
@@ -28,7 +29,7 @@ export const command = declare({
     const workers = flags.workers ?? 2
     if (workers > 50) throw new CliError("--workers must be at most 50", 125)
     if (flags["base-image"] && !flags.containers) throw new CliError("--base-image needs --containers", 125)
-    const { defaultStateFolder, StateFolder } = await import("./state.ts")
+    const { StateFolder } = await import("./state.ts")
     const options = {
       folder: new StateFolder(flags["state-dir"] || defaultStateFolder(cli.env)),
       managers,

@@ -1,3 +1,4 @@
+import { defaultStateFolder } from "../../client/up-folder.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"
 
@@ -11,7 +12,7 @@ export const command = declare({
   examples: [["drydock down", "Stop the cluster and remove its containers"]],
   async run(cli, { flags }) {
     const { down } = await import("./down.ts")
-    const { defaultStateFolder, StateFolder } = await import("./state.ts")
+    const { StateFolder } = await import("./state.ts")
     const folder = new StateFolder(flags["state-dir"] || defaultStateFolder(cli.env))
     await down(cli, folder, { volumes: flags.volumes })
   },

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto"
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs"
-import { homedir } from "node:os"
 import { dirname, join, resolve } from "node:path"
 import * as Schema from "effect/Schema"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
+import { daemonsFile } from "../../client/up-folder.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
 
@@ -114,11 +114,6 @@ export class StateFolder {
   }
 
   get #file(): string {
-    return join(this.path, "cluster.json")
+    return join(this.path, daemonsFile)
   }
 }
-
-type Env = Readonly<Record<string, string | undefined>>
-
-export const defaultStateFolder = (env: Env): string =>
-  join(env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "drydock", "up")

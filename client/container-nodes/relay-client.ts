@@ -2,9 +2,7 @@ import { existsSync } from "node:fs"
 import { dirname, join } from "node:path"
 import type { Engine } from "../engine-client.ts"
 import { httpEngine } from "../http.ts"
-
-/** In the state folder of `drydock up --containers`, beside the sockets of the nodes. */
-export const containersFile = "containers.json"
+import { containersFile } from "../up-folder.ts"
 
 export const relaySocket = (folder: string): string => join(folder, "machines.sock")
 

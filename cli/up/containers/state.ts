@@ -1,14 +1,19 @@
 import { join } from "node:path"
 import * as Schema from "effect/Schema"
 import type { ClusterId } from "../../../client/container-nodes/objects.ts"
-import { containersFile } from "../../../client/container-nodes/relay-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { containersFile } from "../../../client/up-folder.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../../nodes/daemon/private-file.ts"
 import { State, type StateFolder } from "../state.ts"
 
 /** It has a file of its own, because the `down` of Drydock 0.7.0 would delete the folder and leave the containers. */
-const ContainerState = Schema.Struct({ ...State.fields, id: Schema.NonEmptyString })
+const ContainerState = Schema.Struct({
+  ...State.fields,
+  id: Schema.NonEmptyString,
+  /** Only if the user has named one. */
+  baseImage: Schema.optionalKey(Schema.String),
+})
 export interface ContainerState extends Schema.Schema.Type<typeof ContainerState> {}
 
 export const clusterOf = ({ id }: ContainerState): ClusterId => ({ owner: "up", id })

@@ -41,7 +41,13 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
   const { folder, baseImage } = options
   const outer = await findOuterEngine(options.engine, caller.env)
   const cluster = newClusterId("up")
-  const state: ContainerState = { format: 1, id: cluster.id, engine: outer.name, machines: machinesOf(options) }
+  const state: ContainerState = {
+    format: 1,
+    id: cluster.id,
+    engine: outer.name,
+    machines: machinesOf(options),
+    ...(baseImage && { baseImage }),
+  }
   const names = state.machines.map(({ name }) => name)
   checkFolder(folder, state)
   await checkOuterEngine(outer, names.length, caller.env)
@@ -72,6 +78,10 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
 
 async function restart(cli: Cli, state: ContainerState, options: Options): Promise<void> {
   if (options.sized) checkSame(state, { ...options, engine: options.engine || state.engine })
+  if (options.baseImage && options.baseImage !== state.baseImage)
+    throw new CliError(
+      `a cluster on ${state.baseImage ?? "the default base image"} already exists (${options.folder.path}): leave out --base-image, or remove it with drydock down${options.where}`,
+    )
   const { engine } = await findOuterEngine(state.engine, cli.env)
   const containers = new ContainerMachines(engine, clusterOf(state))
   const present = (await containers.list()).map(({ name }) => name)

@@ -1,0 +1,22 @@
+// The state folder of `drydock up`, which also has the sockets of its nodes.
+
+import { existsSync } from "node:fs"
+import { homedir } from "node:os"
+import { dirname, join } from "node:path"
+import { shellWord } from "../core/shell-word.ts"
+
+export const daemonsFile = "cluster.json"
+
+/** With `--containers`, in place of `daemonsFile`. */
+export const containersFile = "containers.json"
+
+export const defaultStateFolder = (env: Readonly<Record<string, string | undefined>>): string =>
+  join(env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "drydock", "up")
+
+/** If `host` is a socket in such a folder: the command that starts its cluster again. */
+export function upCommandFor(host: string): string | undefined {
+  if (!host.startsWith("unix:///")) return undefined
+  const folder = dirname(host.slice("unix://".length))
+  if (![daemonsFile, containersFile].some((file) => existsSync(join(folder, file)))) return undefined
+  return folder === defaultStateFolder(process.env) ? "drydock up" : `drydock up --state-dir ${shellWord(folder)}`
+}
