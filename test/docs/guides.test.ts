@@ -96,7 +96,6 @@ it.each([
   ...exactGuides,
   "backup",
   "checks",
-  "daemon",
   "maintenance",
   "networking",
   "operating",
