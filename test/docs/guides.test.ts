@@ -96,6 +96,7 @@ it.each([
   ...exactGuides,
   "backup",
   "checks",
+  "daemon",
   "maintenance",
   "networking",
   "operating",
