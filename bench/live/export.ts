@@ -1,10 +1,11 @@
 import assert from "node:assert/strict"
 import { execFile } from "node:child_process"
-import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { mkdtempSync, readFileSync } from "node:fs"
 import { loadavg, tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { reportUnless } from "../../core/unexpected.ts"
+import { atExit, removeWithMounts } from "../../testbed/clean-up.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { main } from "../../testbed/node-process.ts"
 import { importRealImage } from "../../testbed/real-images.ts"
@@ -22,8 +23,13 @@ import { readOptions } from "./options.ts"
 const { megabytes, rounds, workers } = readOptions(process.argv.slice(2), { megabytes: 1_000, rounds: 3, workers: 0 })
 const file_megabytes = 10
 const folder = mkdtempSync(join(tmpdir(), "drydock-export-"))
+atExit(() => removeWithMounts(folder))
 
-const shell = (script: string) => promisify(execFile)("bash", ["-ec", script], { cwd: folder })
+const scripts = new AbortController()
+
+/** `timeout 0` sets no limit. It passes a signal on to all processes of the script, which bash does not. */
+const shell = (script: string) =>
+  promisify(execFile)("timeout", ["0", "bash", "-ec", script], { cwd: folder, signal: scripts.signal })
 
 /** The private memory of a process and all its descendants, in MB. */
 function memoryOf(pid: number | string | undefined): number {
@@ -97,6 +103,7 @@ const fleet = await startFleet({ managers: 1, workers })
 try {
   await Promise.race([measure(fleet), interrupted()])
 } finally {
+  // An interrupted measurement would go on writing into the folder while it is removed.
+  scripts.abort()
   await fleet.end()
-  rmSync(folder, { recursive: true })
 }

@@ -9,13 +9,22 @@ import { eventually } from "../../testbed/eventually.ts"
 
 const output = (command: string, ...args: Array<string>) => spawnSync(command, args, { encoding: "utf8" }).stdout
 
-describe.skipIf(missingDockerd())("a benchmark that gets SIGTERM while an engine starts", () => {
-  it.each(["compare", "export"])("leaves no process, namespace or file behind (%s)", async (name) => {
+const hasContainerd = (folder: string) => output("pgrep", "-f", `containerd .*${folder}`) !== ""
+const hasData = (folder: string) =>
+  output("find", folder, "-maxdepth", "3", "-path", "*/drydock-export-*/files/*") !== ""
+
+describe.skipIf(missingDockerd())("a benchmark that gets SIGTERM", () => {
+  it.each([
+    ["compare", "an engine starts", hasContainerd, []],
+    ["export", "an engine starts", hasContainerd, []],
+    // So much that it would still be writing when the engine has stopped.
+    ["export", "it writes its data", hasData, ["--megabytes", "5000"]],
+  ])("leaves no process, namespace or file behind (%s, while %s)", async (name, moment, isDue, args) => {
     const folder = mkdtempSync(join(tmpdir(), "bench-"))
     const env = { ...process.env, TMPDIR: folder }
-    const bench = spawn(process.execPath, [`dist/bench/live/${name}.js`], { env, stdio: "ignore" })
+    const bench = spawn(process.execPath, [`dist/bench/live/${name}.js`, ...args], { env, stdio: "ignore" })
     const exited = once(bench, "exit")
-    await eventually("containerd runs", async () => output("pgrep", "-f", `containerd .*${folder}`) !== "")
+    await eventually(moment, async () => isDue(folder))
 
     bench.kill("SIGTERM")
 
