@@ -1,7 +1,7 @@
 import * as api from "./api/index.ts"
 import type { Engine, Filters } from "./engine-client.ts"
 import { CliError, isNotFound, ResponseError } from "./errors.ts"
-import { serviceHint } from "./name-hint.ts"
+import { findHint } from "./name-hint.ts"
 import type { Service, Task } from "./types.ts"
 
 /** What a name given to `exec` or `stats` stands for. `tasks` have running containers, and are never none. */
@@ -25,7 +25,7 @@ export async function findTarget(engine: Engine, name: string): Promise<Target> 
     if (!container) throw isNoManager(error) ? noSuchContainer(name, error) : error
   }
   if (container) return { type: "container", id: container.Id }
-  throw new ResponseError(404, `No such container, service or task: ${name}${await serviceHint(engine, name)}`)
+  throw new ResponseError(404, `No such container, service or task: ${name}${await findHint(engine, name, "service")}`)
 }
 
 export const isNoManager = (error: unknown): error is ResponseError =>

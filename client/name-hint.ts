@@ -21,29 +21,33 @@ export function nameHint(name: string, known: ReadonlyArray<string>): string {
   return meant.length === 0 ? "" : `\nDid you mean ${meant.sort().slice(0, suggestions_max).join(" or ")}?`
 }
 
-/** The hint for a command that takes a service. */
-export async function serviceHint(engine: Engine, name: string): Promise<string> {
-  const services = (await ifAnswered(api.listServices(engine))) ?? []
-  return nameHint(
-    name,
-    services.map(({ Spec }) => Spec.Name),
-  )
+type Kind = "service" | "stack" | "node"
+
+async function listNames(engine: Engine, kind: Kind): Promise<ReadonlyArray<string>> {
+  if (kind === "node") return (await api.listNodes(engine)).map(nodeName)
+  const services = await api.listServices(engine)
+  if (kind === "service") return services.map(({ Spec }) => Spec.Name)
+  return [...new Set(services.flatMap(({ Spec }) => Spec.Labels?.[namespaceLabel] ?? []))]
+}
+
+/** The hint for a command that takes objects of these kinds. */
+export async function findHint(engine: Engine, name: string, ...kinds: ReadonlyArray<Kind>): Promise<string> {
+  const names = await ifAnswered(Promise.all(kinds.map((kind) => listNames(engine, kind))))
+  return nameHint(name, names?.flat() ?? [])
 }
 
 /** Adds that hint to the request's error, if the name is unknown. */
-export async function withServiceHint<A>(engine: Engine, name: string | undefined, request: Promise<A>): Promise<A> {
+export async function withHint<A>(
+  engine: Engine,
+  name: string | undefined,
+  kind: Kind,
+  request: Promise<A>,
+): Promise<A> {
   try {
     return await request
   } catch (error) {
-    if (name && error instanceof ResponseError && error.status === 404) error.message += await serviceHint(engine, name)
+    if (name && error instanceof ResponseError && error.status === 404)
+      error.message += await findHint(engine, name, kind)
     throw error
   }
-}
-
-/** The hint for a command that takes a service, a stack or a node. */
-export async function objectHint(engine: Engine, name: string): Promise<string> {
-  const [services = [], nodes = []] =
-    (await ifAnswered(Promise.all([api.listServices(engine), api.listNodes(engine)]))) ?? []
-  const stacks = new Set(services.flatMap(({ Spec }) => Spec.Labels?.[namespaceLabel] ?? []))
-  return nameHint(name, [...services.map(({ Spec }) => Spec.Name), ...stacks, ...nodes.map(nodeName)])
 }

@@ -2,7 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import { findTarget } from "../../client/find-target.ts"
-import { serviceHint } from "../../client/name-hint.ts"
+import { findHint } from "../../client/name-hint.ts"
 import { text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import type { Cli } from "../cli.ts"
@@ -63,7 +63,7 @@ async function findLogs(cli: Cli, name: string): Promise<Found> {
     if (!(error instanceof CliError && isNotFound(error))) throw error
     const targets = await findInSwarm(cli, name)
     if (targets.length > 0) return { targets }
-    error.message += await serviceHint(cli.engine, name)
+    error.message += await findHint(cli.engine, name, "service")
     throw error
   }
 }

@@ -21,6 +21,7 @@ import { withKeptReplicas } from "../../client/deploy/replicas.ts"
 import { type Umasks, umaskLabels, umasksOf } from "../../client/deploy/umask.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
+import { nameHint } from "../../client/name-hint.ts"
 import { checkShipping } from "../../client/shipping/ship.ts"
 import { stackTarget } from "../../client/stack-target.ts"
 import type { Node } from "../../client/types.ts"
@@ -110,7 +111,8 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
   const { input, ...loaded } = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
   if (loaded.project.services.size === 0) throw new CliError("no service selected")
   const unknown = request.services.find((key) => !loaded.project.services.has(key))
-  if (unknown !== undefined) throw new CliError(`no such service: ${unknown}`)
+  if (unknown !== undefined)
+    throw new CliError(`no such service: ${unknown}${nameHint(unknown, [...loaded.project.services.keys()])}`)
 
   // The time that the user takes to answer does not count.
   const deployment = await withAnswers(caller, answersIn(request.path, loaded.directory), (flagged) =>

@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { withServiceHint } from "../../client/name-hint.ts"
+import { withHint } from "../../client/name-hint.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
 import { bool, text, uint } from "../args/flag.ts"
@@ -25,7 +25,12 @@ export const command = define({
   async run(cli, { flags, args: [service] }) {
     if (flags.limit === 0) throw new CliError("--limit must be at least 1")
     const query = { service, since: timestamp(flags.since, cli.now(), "since"), limit: flags.limit }
-    const history = await withServiceHint(cli.engine, service, needingHistory(api.listHistory(cli.engine, { query })))
+    const history = await withHint(
+      cli.engine,
+      service,
+      "service",
+      needingHistory(api.listHistory(cli.engine, { query })),
+    )
     if (flags.json) return cli.out(jsonText(history))
     if (history.Omitted > 0) cli.err(`${history.Omitted} earlier events are not shown; use --limit to see more\n`)
     if (history.Events.length === 0) cli.err("no events\n")

@@ -1,5 +1,5 @@
 import { ifAnswered, ResponseError } from "../../client/errors.ts"
-import { objectHint } from "../../client/name-hint.ts"
+import { findHint } from "../../client/name-hint.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"
@@ -22,7 +22,8 @@ export const command = define({
   async run(cli, { flags, args: [name = ""] }) {
     const why = await askWhy(cli.engine, name).catch(async (error: unknown) => {
       if (error instanceof ResponseError && error.status >= 500) await printProblems(cli)
-      if (error instanceof ResponseError && error.status === 404) error.message += await objectHint(cli.engine, name)
+      if (error instanceof ResponseError && error.status === 404)
+        error.message += await findHint(cli.engine, name, "service", "stack", "node")
       throw error
     })
     if (flags.json) return cli.out(jsonText(why))

@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { withServiceHint } from "../../client/name-hint.ts"
+import { withHint } from "../../client/name-hint.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
@@ -12,7 +12,7 @@ export const command = define({
   flags: { json: bool("Print the explanation as JSON") },
   examples: [["drydock explain web", "Show why tasks of a service are pending, or were placed where they are"]],
   async run(cli, { flags, args: [name = ""] }) {
-    const explained = await withServiceHint(cli.engine, name, api.explainTasks(cli.engine, name))
+    const explained = await withHint(cli.engine, name, "service", api.explainTasks(cli.engine, name))
     if (flags.json) {
       cli.out(`${JSON.stringify(explained, null, 2)}\n`)
       return

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
+import { findHint } from "../../client/name-hint.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { taskLogFlags } from "../logs/flags.ts"
@@ -31,6 +32,7 @@ async function find(cli: Cli, target: string): Promise<LogTarget> {
   try {
     return taskTarget(await api.inspectTask(cli.engine, target))
   } catch (error) {
-    throw isNotFound(error) ? new CliError(`no such task or service: ${target}`) : error
+    if (!isNotFound(error)) throw error
+    throw new CliError(`no such task or service: ${target}${await findHint(cli.engine, target, "service")}`)
   }
 }

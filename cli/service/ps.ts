@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { findHint } from "../../client/name-hint.ts"
 import { withNodeIds } from "../../client/node-reference.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -40,7 +41,7 @@ async function findServices(cli: Cli, refs: ReadonlyArray<string>) {
     const prefixed = exact === undefined ? byId.filter((service) => service.ID.startsWith(ref)) : [exact]
     if (prefixed.length > 1) throw new CliError(`multiple services found with provided prefix: ${ref}`)
     const found = prefixed[0]
-    if (found === undefined) missing.push(`no such service: ${ref}`)
+    if (found === undefined) missing.push(`no such service: ${ref}${await findHint(cli.engine, ref, "service")}`)
     else ids.push(found.ID)
   }
   return { ids, missing }

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
+import { findHint } from "../../client/name-hint.ts"
 import { displayName } from "../../core/image-name.ts"
 import { describeCopy } from "../../core/model/rollback-copy.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -95,7 +96,7 @@ export async function readHistory(cli: Cli, stack: string): Promise<StackHistory
     throw new CliError("this cluster keeps no releases: that needs managers with Drydock 0.5.0 or later")
   })
   if (history.Releases.length + history.ChangedSince.length === 0)
-    throw new CliError(`nothing found in stack: ${stack}`)
+    throw new CliError(`nothing found in stack: ${stack}${await findHint(cli.engine, stack, "stack")}`)
   return history
 }
 

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { findHint } from "../../client/name-hint.ts"
 import type { Service } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -20,7 +21,8 @@ export const command = define({
   async run(cli, { flags, args: [name = "", ...wanted] }) {
     const stack = checkStackName(name)
     const services = await api.listServices(cli.engine, { filters: [stackFilter(stack)] })
-    if (services.length === 0) throw new CliError(`nothing found in stack: ${stack}`)
+    if (services.length === 0)
+      throw new CliError(`nothing found in stack: ${stack}${await findHint(cli.engine, stack, "stack")}`)
 
     const all = services.map(({ Spec }) => Spec).sort((a, b) => (a.Name < b.Name ? -1 : 1))
     const named = wanted.map((word) => {

@@ -1,6 +1,7 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, isUnknownRoute } from "../../../client/errors.ts"
+import { withHint } from "../../../client/name-hint.ts"
 import { nodeReference } from "../../../client/node-reference.ts"
 import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
@@ -39,7 +40,8 @@ export const command = define({
   ],
   async run(cli, { flags, args }) {
     if ((flags.timeout ?? 0) < 0) throw new CliError("--timeout must not be negative")
-    const node = await api.inspectNode(cli.engine, await nodeReference(cli.engine, args[0] ?? ""))
+    const reference = await nodeReference(cli.engine, args[0] ?? "")
+    const node = await withHint(cli.engine, reference, "node", api.inspectNode(cli.engine, reference))
     const plan = await inSequence(cli, node, planDrain)
     const idle = plan ? await idleVolumesOn(cli, node) : []
     if (flags["dry-run"] && plan) return cli.out(renderPlan(plan) + idle.map((line) => `${shownLine(line)}\n`).join(""))

@@ -91,6 +91,23 @@ describe("an unknown name", () => {
         text: expect.stringContaining("Did you mean shop_web?"),
       })
   })
+
+  it.each([
+    ["service logs web", "shop_web"],
+    ["service ps web", "shop_web"],
+    ["stack logs shpo", "shop"],
+    ["stack history shpo", "shop"],
+    ["stack rollback shpo", "shop"],
+    ["node drain manger1", "manager1"],
+    ["deploy wbe", "web"],
+  ])("gets a name that the command takes: %s", async (command, meant) => {
+    const shop = new Checkout()
+    await timedDeploy(shop, sleeper, 0)
+    expect(await shop.run(...command.split(" "))).toEqual({
+      code: 1,
+      text: expect.stringContaining(`\nDid you mean ${meant}?`),
+    })
+  })
 })
 
 it("says how to deploy a project in another folder, and that works", async () => {
