@@ -6,6 +6,7 @@ import { seconds } from "../../core/instant.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
 import { Cluster } from "../../sim/index.ts"
 import { type Served, serve } from "../nodes/api/served.ts"
+import { Checkout } from "./deploy/project.ts"
 
 const gibibyte = 2 ** 30
 const cluster = new Cluster({ seed: "planning", managers: 1, workers: 3 })
@@ -113,4 +114,13 @@ describe("planning from the command line", () => {
     expect(new Set(cluster.running("web").map((task) => cluster.hostOf(task))).size).toBe(4)
     expect(await drydock("rebalance")).toBe("No tasks to move\n")
   })
+})
+
+it("rebalances no task of a stack away from its image's volume", async () => {
+  const shop = new Checkout({ strict: true })
+  await shop.run("node", "update", "--availability", "pause", "manager1")
+  expect((await shop.deploy("services: { cache: { image: redis, deploy: { replicas: 2 } } }")).code).toBe(0)
+  await shop.run("node", "update", "--availability", "active", "manager1")
+  shop.cluster.converge()
+  expect(await shop.run("rebalance")).toEqual({ code: 0, text: "No tasks to move\n" })
 })

@@ -68,16 +68,14 @@ export class ProjectFiles {
   /** Creates a task's container, and fills its new volumes. */
   create(request: ContainerRequest, create: (request: ContainerRequest) => Outcome): Outcome {
     const { containers, images, disks, lifecycle } = this.#engine
-    const { Image = "", User, Mounts = [] } = request.spec.ContainerSpec ?? {}
-    if (request.kept === undefined && Mounts.length === 0) return create(request)
-
+    const { Image = "", User } = request.spec.ContainerSpec ?? {}
     const settings = images.find(Image)?.Settings
     const named = namedMounts(request, Object.keys(settings?.Volumes ?? {}), this.files)
     const fresh = named.filter((mount) => filesImageOf(mount) && !lifecycle.volumes.has(mount.Source ?? ""))
     const lacking = fresh.map(filesImageOf).find((image = "") => images.find(image) === undefined)
     if (lacking !== undefined) return `No such image: ${lacking}`
 
-    const reply = create(withMounts(request, named))
+    const reply = create(request.kept || named.length > 0 ? withMounts(request, named) : request)
     const container = typeof reply === "object" && reply.op === "create" && containers.get(reply.containerId)
     if (!container) return reply
     const error = this.renew(container.Id, "create")
