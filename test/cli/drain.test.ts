@@ -89,14 +89,17 @@ describe("drydock node drain", () => {
 
   it("starts no task without its data in a script, unless it is forced", async () => {
     const { drain, availability } = await started({ db: { TaskTemplate: withData } })
-    expect(await drain("worker1")).toEqual({ code: 1, text: expect.stringContaining("or pass --force") })
+    expect(await drain("worker1")).toEqual({
+      code: 1,
+      text: expect.stringMatching(/1 task would start.*or pass --force/s),
+    })
     expect(availability()).toBe("active")
     expect((await drain("--force worker1")).code).toBe(0)
   })
 
   it("needs no force in a script for a volume of which each node has its own", async () => {
     const { drain } = await started({ cache: { Labels: { "drydock.volume": "per-node" }, TaskTemplate: withData } })
-    expect((await drain("worker1")).code).toBe(0)
+    expect(await drain("worker1")).toEqual({ code: 0, text: expect.stringContaining("1 task will start") })
   })
 
   it("names a folder of the node that it leaves, and needs no force for it", async () => {

@@ -50,18 +50,19 @@ export const command = define({
       ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
       : await dataLeftOn(cli, node.ID, nodeName(node))
     const isHarmful = leftBehind.length > 0 || (plan?.Unplaced.length ?? 0) > 0
+    const asks = isHarmful && !flags.force && cli.console?.isTerminal
+    const refusal = leftBehind.length > 0 && !flags.force && !asks ? await refusalInScript(cli, plan) : undefined
     const unplanned = ["This is Docker's swarm, which shows no plan and stops all of the node's tasks at once."]
     print(
       cli,
       plan
-        ? [...planLines(plan, isHarmful && !flags.force ? "would" : "will"), ...idle]
+        ? [...planLines(plan, asks || refusal ? "would" : "will"), ...idle]
         : [...unplanned, ...leftBehind, ...folders],
     )
     if (flags["dry-run"]) return
 
-    if (isHarmful && !flags.force && cli.console?.isTerminal && !(await confirmed(cli, "")))
-      throw new CliError("Nothing was changed.")
-    if (leftBehind.length > 0 && !flags.force && !cli.console?.isTerminal) await refuseLostData(cli, plan)
+    if (asks && !(await confirmed(cli, ""))) throw new CliError("Nothing was changed.")
+    if (refusal) throw new CliError(refusal)
 
     // The node may have been written while the question was open.
     const current = await api.inspectNode(cli.engine, node.ID)
@@ -77,14 +78,15 @@ export const command = define({
 })
 
 /** Volumes stay behind. That is harmless only if no task uses them, or if each node is meant to have its own. */
-async function refuseLostData(cli: Cli, plan: Plan | undefined): Promise<void> {
-  if (plan === undefined) throw new CliError(`${withoutData}\nTo drain the node anyway, pass --force.`)
+async function refusalInScript(cli: Cli, plan: Plan | undefined): Promise<string | undefined> {
+  if (plan === undefined) return `${withoutData}\nTo drain the node anyway, pass --force.`
 
   const advice = `Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
   for (const { Service, Slot, Volume } of plan.LeftBehind ?? []) {
     const { Spec } = await api.inspectService(cli.engine, Service)
-    if (!mayBeLeft(Spec, Slot, Volume)) throw new CliError(`${withoutData}\n${advice}`)
+    if (!mayBeLeft(Spec, Slot, Volume)) return `${withoutData}\n${advice}`
   }
+  return undefined
 }
 
 const print = (cli: Cli, lines: ReadonlyArray<string>): void => cli.out(`${lines.map(shownLine).join("\n")}\n`)
