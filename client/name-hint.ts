@@ -1,4 +1,4 @@
-import { closestMatch } from "../core/edit-distance.ts"
+import { closestMatches } from "../core/edit-distance.ts"
 import { nodeName } from "../core/model/node.ts"
 import { namespaceLabel } from "../core/model/stack.ts"
 import * as api from "./api/index.ts"
@@ -13,12 +13,15 @@ export function nameHint(name: string, known: ReadonlyArray<string>): string {
   // "web.2" is a replica of "web".
   const [service = ""] = name.split(".")
   const withoutStack = known.map((candidate) => candidate.slice(candidate.indexOf("_") + 1))
-  const inStacks = (key: string | undefined) => known.filter((candidate) => key && candidate.endsWith(`_${key}`))
+  const inStacks = (key: string) => known.filter((candidate) => key && candidate.endsWith(`_${key}`))
 
-  let meant = inStacks(service)
-  const near = closestMatch(name, known) ?? closestMatch(service, known)
-  if (meant.length === 0) meant = near === undefined ? inStacks(closestMatch(service, withoutStack)) : [near]
-  return meant.length === 0 ? "" : `\nDid you mean ${meant.sort().slice(0, suggestions_max).join(" or ")}?`
+  const meant = [
+    inStacks(service),
+    closestMatches(name, known),
+    closestMatches(service, known),
+    closestMatches(service, withoutStack).flatMap(inStacks),
+  ].find((names) => names.length > 0)
+  return meant ? `\nDid you mean ${[...new Set(meant)].sort().slice(0, suggestions_max).join(" or ")}?` : ""
 }
 
 type Kind = "service" | "stack" | "node"

@@ -19,11 +19,14 @@ export function editDistance(a: string, b: string, swap = 1): number {
   return previous[b.length] ?? 0
 }
 
-/** The known word with the fewest typing errors, at most two; undefined if there is none. */
-export function closestMatch(word: string, known: ReadonlyArray<string>): string | undefined {
+/** The known words with the fewest typing errors, at most two. */
+export function closestMatches(word: string, known: ReadonlyArray<string>): Array<string> {
   const near = known
     .map((candidate) => ({ candidate, away: editDistance(word, candidate) }))
     .filter(({ candidate, away }) => away <= Math.max(1, Math.min(2, Math.floor(candidate.length / 3))))
     .sort((a, b) => a.away - b.away)
-  return near[0]?.candidate
+  return near.filter(({ away }) => away === near[0]?.away).map(({ candidate }) => candidate)
 }
+
+export const closestMatch = (word: string, known: ReadonlyArray<string>): string | undefined =>
+  closestMatches(word, known)[0]

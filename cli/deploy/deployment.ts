@@ -110,9 +110,9 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
   ).catch((error: unknown) => explainNoProject(caller, request.services, error))
   const { input, ...loaded } = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
   if (loaded.project.services.size === 0) throw new CliError("no service selected")
+  const keys = [...loaded.project.services.keys(), ...loaded.disabled.keys()]
   const unknown = request.services.find((key) => !loaded.project.services.has(key))
-  if (unknown !== undefined)
-    throw new CliError(`no such service: ${unknown}${nameHint(unknown, [...loaded.project.services.keys()])}`)
+  if (unknown !== undefined) throw new CliError(`no such service: ${unknown}${nameHint(unknown, keys)}`)
 
   // The time that the user takes to answer does not count.
   const deployment = await withAnswers(caller, answersIn(request.path, loaded.directory), (flagged) =>

@@ -77,9 +77,19 @@ describe("an unknown name", () => {
     ["cahce", "site_cache"],
     ["cache.2", "site_cache"],
     ["wroker1", "worker1"],
+    ["worker3", "worker1 or worker2"],
+    ["wbe", "blog_web or site_web"],
     ["postgres", ""],
   ])("%s gets the suggestion %j", (name, meant) => {
-    expect(nameHint(name, ["site_web", "blog_web", "site_cache", "worker1"])).toBe(meant && `\nDid you mean ${meant}?`)
+    expect(nameHint(name, ["site_web", "blog_web", "site_cache", "worker1", "worker2"])).toBe(
+      meant && `\nDid you mean ${meant}?`,
+    )
+  })
+
+  it("may be that of a service in another profile", async () => {
+    const shop = new Checkout()
+    shop.save({ web: { image: "nginx" }, debug: { image: "nginx", profiles: ["tools"] } })
+    expect(await shop.deploys(1, "debgu")).toContain("Did you mean debug?")
   })
 
   it("gets it from why, logs, exec, explain and history", async () => {
