@@ -55,10 +55,12 @@ interface Ran {
   readonly stderr: string
 }
 
-/** A simulated engine warns that a bind mount is a copy. */
-const withoutCopyWarnings = (answer: Answer): Answer => ({
+/** Only a simulated engine prints these. It shares this machine's ports with the simulations of other test files. */
+const simulationWarning = /the bind mount at \S+ is a copy|port \d+ is in use by another program on this machine/
+
+const withoutSimulationWarnings = (answer: Answer): Answer => ({
   ...answer,
-  stderr: answer.stderr.filter((line) => !/the bind mount at \S+ is a copy/.test(line)),
+  stderr: answer.stderr.filter((line) => !simulationWarning.test(line)),
 })
 
 const theirs = "docker compose"
@@ -89,7 +91,7 @@ describe.each([
       else if (scenario.prints) {
         expect(answers.filter(({ code }) => code !== 0)).toEqual([])
         expect(answers.flatMap(({ stdout }) => stdout)).toEqual(scenario.prints)
-      } else expect(isSimulated ? answers.map(withoutCopyWarnings) : answers).toEqual(expected[title])
+      } else expect(isSimulated ? answers.map(withoutSimulationWarnings) : answers).toEqual(expected[title])
     })
   }
 })
