@@ -34,7 +34,7 @@ export function simulatedLocalEngine(
     const container = engine().container(id)
     return container && isUp(container.State) ? container : undefined
   }
-  const until = (condition: () => boolean) => waitFor(owner, defer, condition)
+  const until = <A>(condition: () => boolean, read: () => A) => waitFor(owner, defer, condition, read)
   const exitCode = (id: string): number => engine().container(id)?.State.ExitCode ?? engine().exitCode(id) ?? 0
   const local: LocalEngine = {
     hostFolders,
@@ -70,40 +70,52 @@ export function simulatedLocalEngine(
     listen: (id, listener) => engine().listen(id, listener),
     output: (id) => engine().logs(id, {}),
     ended: (id) =>
-      Effect.map(
-        until(() => running(id) === undefined),
+      until(
+        () => running(id) === undefined,
         () => engine().container(id),
       ),
     nextExit: (id) =>
       Effect.suspend(() => {
         const before = engine().container(id)?.State.FinishedAt
         const isOver = () => engine().container(id)?.State.FinishedAt !== before && running(id) === undefined
-        return Effect.map(until(isOver), () => exitCode(id))
+        return until(isOver, () => exitCode(id))
       }),
     removed: (id) =>
-      Effect.map(
-        until(() => engine().container(id) === undefined),
+      until(
+        () => engine().container(id) === undefined,
         () => exitCode(id),
       ),
     execEnded: (id) =>
       Effect.suspend(() => {
         // A crash replaces the engine, and the new one does not know the exec.
         const first = engine()
-        return until(() => engine() !== first || first.execResult(id)?.exitCode !== undefined)
+        return until(
+          () => engine() !== first || first.execResult(id)?.exitCode !== undefined,
+          () => undefined,
+        )
       }),
     logs: (id, options) => follow(owner, defer, id, options, () => running(id) !== undefined),
   }
   return local
 }
 
-/** Resumes after the engine's step that makes the condition true, because inputs must arrive between two events. */
-const waitFor = ({ engineClients }: EngineOwner, defer: Defer, condition: () => boolean): Effect.Effect<void> =>
+/**
+ * Resumes after the engine's step that makes the condition true, because inputs must arrive between two events.
+ * The result is read at once: a container may have restarted by the time that the caller resumes.
+ */
+const waitFor = <A>(
+  { engineClients }: EngineOwner,
+  defer: Defer,
+  condition: () => boolean,
+  read: () => A,
+): Effect.Effect<A> =>
   Effect.callback((resume) => {
-    if (condition()) return resume(Effect.void)
+    if (condition()) return resume(Effect.succeed(read()))
     const stop = engineClients.watch(() => {
       if (!condition()) return
       stop()
-      defer(() => resume(Effect.void))
+      const result = read()
+      defer(() => resume(Effect.succeed(result)))
     })
     return Effect.sync(stop)
   })
@@ -119,7 +131,8 @@ function follow(
   const wanted = (entry: LogEntry) => until === undefined || entry.at <= until
   return Stream.paginate<number | undefined, LogEntry>(undefined, (read) =>
     Effect.gen(function* () {
-      if (read !== undefined) yield* waitFor(owner, defer, () => owner.engine.logLineCount(id) !== read || !running())
+      const hasNews = () => owner.engine.logLineCount(id) !== read || !running()
+      if (read !== undefined) yield* waitFor(owner, defer, hasNews, () => undefined)
       // Before the look: what it wrote last is still to be read when it has ended.
       const over = !more || !running()
       const entries = owner.engine.logs(id, read === undefined ? { since, tail } : { after: read })
