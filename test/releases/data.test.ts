@@ -31,6 +31,13 @@ const releases = [
     site: "blog_site-db9ffc_6b3cea62",
     conf: "blog_app-conf-ab898b_7fc8ea9d",
   },
+  {
+    release: "0.8.0",
+    day: "2027-01-02",
+    themes: "themes-3c3e2c_fbae60b7",
+    site: "blog_site-db9ffc_200cba05",
+    conf: "blog_app-conf-ab898b_ef86de7d",
+  },
 ]
 
 describe.each(releases)("the data of $release:", ({ release, day, themes, site, conf }) => {

@@ -57,7 +57,7 @@ const election = (saves: boolean): ElectionSpec<Message> => ({
 
 const kept = (name: string) => JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
 
-it.each(["0.5.0", "0.6.0", "0.7.0"])(
+it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0"])(
   "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
   async (release) => {
     const { schedule } = kept(`${release}/chaos-election.json`)
@@ -66,10 +66,13 @@ it.each(["0.5.0", "0.6.0", "0.7.0"])(
   },
 )
 
-it("an election's schedule of 0.7.0 with slow links, a stop and a rolling restart passes with the same counts", async () => {
-  const { schedule, saving } = kept("0.7.0/chaos-election-stop.json")
-  expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
-})
+it.each(["0.7.0", "0.8.0"])(
+  "an election's schedule of %s with slow links, a stop and a rolling restart passes with the same counts",
+  async (release) => {
+    const { schedule, saving } = kept(`${release}/chaos-election-stop.json`)
+    expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)
+  },
+)
 
 const acquire = `local holder = redis.call("get", KEYS[1])
   if not holder or holder == ARGV[1] then return redis.call("set", KEYS[1], ARGV[1], "PX", 3000) end`
@@ -91,7 +94,7 @@ const lease = (isCareful: boolean): ElectionSpec => ({
   },
 })
 
-it.each(["0.6.0", "0.7.0"])(
+it.each(["0.6.0", "0.7.0", "0.8.0"])(
   "a lease's schedules of %s still find the late reply, and pass with the same counts once it is fixed",
   async (release) => {
     const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept(

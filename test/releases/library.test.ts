@@ -23,7 +23,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
@@ -34,10 +34,14 @@ it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) =
   expect(steps).toHaveLength(outcome.steps.length)
 })
 
-it("a kept schedule of 0.7.0 with deploys and rollbacks runs all its steps and passes", () => {
-  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync("test/releases/0.7.0/chaos-releases.json", "utf8"))
+it.each([
+  ["0.7.0", "releases"],
+  ["0.8.0", "releases"],
+  ["0.8.0", "routines"],
+])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
+  const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
   const setup = (cluster: Cluster): void => {
-    cluster.deploy({ path: "test/releases/0.7.0/chaos-releases.yml" }, "shop")
+    cluster.deploy({ path: `test/releases/${release}/chaos-releases.yml` }, "shop")
     cluster.converge()
   }
   const { failure, steps } = runSchedule(schedule, [invariants()], { setup, strict: true })

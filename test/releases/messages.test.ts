@@ -51,6 +51,12 @@ const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "x-drydock-release": "0.7.0",
     "x-drydock-format": "4",
   },
+  "0.8.0": {
+    "x-drydock-instance": instanceId,
+    "x-drydock-life": instanceId,
+    "x-drydock-release": "0.8.0",
+    "x-drydock-format": "5",
+  },
 }
 const releases = Object.keys(hellos)
 

@@ -16,6 +16,7 @@ it.each([
   { release: "0.5.0", day: "2026-12-29", Home: "manager2", more: [] },
   { release: "0.6.0", day: "2026-12-30", Home: "manager1", more: ["themes-3c3e2c_b6f8d0a2", "app.1_scratch-ad8614"] },
   { release: "0.7.0", day: "2027-01-01", Home: "manager1", more: ["themes-3c3e2c_1a824c94", "app.1_scratch-ad8614"] },
+  { release: "0.8.0", day: "2027-01-02", Home: "manager1", more: ["themes-3c3e2c_fbae60b7", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -31,6 +32,7 @@ it.each([
 it.each([
   ["0.6.0", "2026-12-30"],
   ["0.7.0", "2027-01-01"],
+  ["0.8.0", "2027-01-02"],
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {
@@ -43,6 +45,7 @@ it.each([
   ["0.5.0", { id: "1ifuf8a2xzas2b5effu91vfmy" }],
   ["0.6.0", { id: "6gdr4bpb5df4w3y6l1il6zco0", revision: 2 }],
   ["0.7.0", { id: "6rirwh33f3isyxbfthotp4kb1", revision: 2 }],
+  ["0.8.0", { id: "aws2joetc6h6cjztn4f6xze8z", revision: 2 }],
 ])("the marks that %s wrote in a move still show which copy is the newer one", async (release, newer) => {
   const folder = await unpacked(release, "marks")
   const older = { id: newer.id, generation: 1, left: expect.anything() }

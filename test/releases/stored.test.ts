@@ -18,6 +18,7 @@ const releases = [
   { release: "0.5.0", day: "2026-12-29" },
   { release: "0.6.0", day: "2026-12-30" },
   { release: "0.7.0", day: "2027-01-01" },
+  { release: "0.8.0", day: "2027-01-02" },
 ]
 
 let folder = ""

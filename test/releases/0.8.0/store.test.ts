@@ -1,11 +1,12 @@
-import { writeFileSync } from "node:fs"
+import { readFileSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { gzipSync } from "node:zlib"
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished } from "vitest"
 import { joined } from "../../../client/shipping/tar-stream.ts"
 import { hasFifthFormat } from "../../../core/store/cluster-format.ts"
 import { Checkout } from "../../cli/deploy/project.ts"
 import { Shipper, webSpec } from "../../nodes/shipping/shipper.ts"
+import { StoredManagers, unpacked } from "../stored-cluster.ts"
 
 /** The first release has plain layers, and the second a compressed one on top of them. */
 async function backUpTwoReleases(folder: string): Promise<string> {
@@ -37,4 +38,27 @@ it.each([
   expect(await other.run("stack", "rollback", "shop")).toMatchObject({ code: 0 })
   other.cluster.run(30_000)
   expect(other.shell("web", "cat /page")).toBe("one")
+})
+
+it("a manager of 0.8.0 with gzip layers keeps its releases, and can roll back", async () => {
+  const managers = new StoredManagers([join(await unpacked("0.8.0", "gzip"), "gzip")], Date.parse("2027-01-02"))
+  onTestFinished(() => managers.close())
+  const shown = JSON.parse(readFileSync("test/releases/0.8.0/releases-tiny.json", "utf8"))
+  expect(managers.ask({ op: "stack.history", name: "tiny" })).toMatchObject(shown)
+  expect(managers.ask({ op: "stack.rollback", name: "tiny" })).toMatchObject({ Release: 3, Restores: 1 })
+})
+
+it("the backup of that manager has the gzip layers of both releases", async () => {
+  const other = new Checkout({ seed: "other", workers: 0 })
+  const { cluster } = other
+  const version = () => cluster.exec(cluster.running("tiny_app")[0], "cat /version").stdout.trim()
+  other.write("passphrase", "drydock test passphrase")
+  await other.run("swarm", "leave", "--force")
+  await other.run("swarm", "restore", "--passphrase-file", "passphrase", resolve("test/releases/0.8.0/gzip.backup"))
+  cluster.run(90_000)
+  expect(version()).toBe("gzip two")
+
+  expect(await other.run("stack", "rollback", "--detach", "tiny")).toMatchObject({ code: 0 })
+  cluster.run(60_000)
+  expect(version()).toBe("gzip one")
 })

@@ -64,6 +64,7 @@ describe("a recording of another release", () => {
     ["0.5.0", "recording-project.jsonl", "47d906155d2"],
     ["0.6.0", "recording.jsonl", "10f87dc6ec13"],
     ["0.7.0", "recording.jsonl", "7ee7971c983a"],
+    ["0.8.0", "recording.jsonl", "febdd72705a4"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -74,8 +75,8 @@ describe("a recording of another release", () => {
     })
   })
 
-  it("of 0.7.0 with requests to a published port ends with its rollback", async () => {
-    const { services } = (await replayFile("test/releases/0.7.0/recording-ports.jsonl")).end.status
+  it.each(["0.7.0", "0.8.0"])("of %s with requests to a published port ends with its rollback", async (release) => {
+    const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
     expect(services).toMatchObject([
       { Spec: { Name: "site_web", TaskTemplate: { ContainerSpec: { Image: "nginx:1.26" } } } },
     ])
