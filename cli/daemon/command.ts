@@ -32,7 +32,7 @@ export const command = declare({
       'Transport between hosts: "vxlan" (UDP), or "tunnel" through the encrypted links between nodes (default vxlan)',
     ),
     "node-name": text("Name of the node in the swarm (default: the host name)"),
-    "publish-addr": text("Address to publish service ports on (default: all addresses)"),
+    "publish-addr": text('Address to publish service ports on, or "none" (default: all addresses)'),
     tlscacert: text("Trust API clients with certificates signed only by this CA"),
     tlscert: text("Path to the API's TLS certificate file"),
     tlskey: text("Path to the API's TLS key file"),

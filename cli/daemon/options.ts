@@ -66,6 +66,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
   const nodeName = choose(flags["node-name"], env.DRYDOCK_NODE_NAME, "")
   const metrics = choose(flags["metrics-addr"], env.DRYDOCK_METRICS_ADDR, "")
   const electionTimeout = choose(flags["election-timeout"], env.DRYDOCK_ELECTION_TIMEOUT, "")
+  const publishAddr = choose(flags["publish-addr"], env.DRYDOCK_PUBLISH_ADDR, wildcardAddress())
   const engine = choose(flags.engine, env.DRYDOCK_ENGINE, "unix:///var/run/docker.sock")
   return {
     dataDir: choose(flags["data-dir"], env.DRYDOCK_DATA_DIR, defaultDataDir(root, env)),
@@ -76,7 +77,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     engine: parseEngine(engine) ?? refuse(`invalid --engine ${engine}: expected unix:///path/to/docker.sock or sim:`),
     listenAddr: hostPort("listen-addr", choose(flags["listen-addr"], env.DRYDOCK_LISTEN_ADDR, "0.0.0.0:2377"), 2377),
     ...(advertise !== "" && { advertiseAddr: advertise }),
-    publishAddr: choose(flags["publish-addr"], env.DRYDOCK_PUBLISH_ADDR, wildcardAddress()),
+    ...(publishAddr === "none" ? { publishAddr: wildcardAddress(), opensNoPorts: true } : { publishAddr }),
     dataPath: word("data-path", choose(flags["data-path"], env.DRYDOCK_DATA_PATH, "vxlan"), dataPaths),
     ...(allowed.length > 0 && { allowed: [...new Set(allowed)] }),
     ...(nameServers.length > 0 && { nameServers }),

@@ -1,7 +1,9 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
+import { showHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
+import { addressOf, sharesAddress } from "./addresses.ts"
 import { joinSwarm } from "./join.ts"
 import { isDaemonOf, lastLinesOf, startDaemon } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
@@ -32,10 +34,6 @@ export class Cluster {
       .map(({ name }) => name)
   }
 
-  addressOf(name: string): string {
-    return this.#folder.address(this.#state.machines.findIndex((machine) => machine.name === name))
-  }
-
   /** Starts the daemons that do not run; returns their names once they answer. */
   async start(): Promise<ReadonlyArray<string>> {
     const started = this.missing()
@@ -52,14 +50,16 @@ export class Cluster {
 
   join(): Promise<void> {
     return joinSwarm(this.#folder, this.#state.machines, {
-      addressOf: (name) => this.addressOf(name),
+      addressOf: (name) => showHostPort(addressOf(this.#folder, this.#state, name)),
       waitUntil: (name, what, attempt) => this.#waitUntil(name, what, attempt),
       onActive: (name, nodeId) => this.#change(name, { nodeId }),
     })
   }
 
   #arguments(name: string): ReadonlyArray<string> {
-    const address = this.addressOf(name)
+    const address = addressOf(this.#folder, this.#state, name)
+    // Only one daemon can listen on a port of a shared address.
+    const opensPorts = !sharesAddress(this.#state) || name === this.#state.machines[0]?.name
     return [
       "--data-dir",
       this.#folder.dataDir(name),
@@ -68,11 +68,11 @@ export class Cluster {
       "--engine",
       this.#state.engine,
       "--listen-addr",
-      `${address}:2377`,
+      showHostPort(address),
       "--advertise-addr",
-      address,
+      address.host,
       "--publish-addr",
-      address,
+      opensPorts ? address.host : "none",
       "--node-name",
       name,
     ]

@@ -6,6 +6,7 @@ import type { Machine, StateFolder } from "./state.ts"
 
 /** Daemons that answer at their sockets in the state folder. */
 export interface Daemons {
+  /** With the port. */
   addressOf(name: string): string
   /** Repeats an attempt until it succeeds. Throws CliError, which says that the node did not do `what`. */
   waitUntil(name: string, what: string, attempt: (engine: Engine) => Promise<unknown>): Promise<void>
@@ -23,13 +24,13 @@ export async function joinSwarm(
   await checkUnlocked(folder, machines)
 
   const enter = async ({ name, role }: Machine): Promise<void> => {
-    const address = `${daemons.addressOf(name)}:2377`
+    const address = daemons.addressOf(name)
     const body = { ListenAddr: address, AdvertiseAddr: address }
     if (name === first.name) return folder.engine(name).post("/swarm/init", { body: { ...body, Spec: {} } })
 
     const { JoinTokens } = await api.inspectSwarm(folder.engine(first.name))
     const JoinToken = role === "manager" ? JoinTokens.Manager : JoinTokens.Worker
-    const RemoteAddrs = [`${daemons.addressOf(first.name)}:2377`]
+    const RemoteAddrs = [daemons.addressOf(first.name)]
     await folder.engine(name).post("/swarm/join", { body: { ...body, RemoteAddrs, JoinToken } })
   }
 

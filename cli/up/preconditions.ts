@@ -2,13 +2,9 @@ import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { socketPathBytes_max } from "../../nodes/daemon/api/listen.ts"
 import { parseEngine } from "../../nodes/daemon/config.ts"
-import { listenError } from "../../nodes/daemon/platform/listen-check.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { prepareSqlite } from "../daemon/sqlite.ts"
 import type { State, StateFolder } from "./state.ts"
-
-/** The port on which nodes are reached by each other. */
-const nodePort = 2377
 
 export async function checkEngine(engine: string): Promise<void> {
   const choice = parseEngine(engine)
@@ -39,18 +35,5 @@ export function checkFolder(folder: StateFolder, { machines }: State): void {
     throw new CliError(
       `${folder.path} is too long for the sockets in it: choose a --state-dir of at most ${most} bytes`,
     )
-  }
-}
-
-/** Checks that nodes can listen on their addresses. Each entry is "name address". */
-export async function checkAddresses(nodes: ReadonlyArray<string>): Promise<void> {
-  for (const node of nodes) {
-    const [name = "", address = ""] = node.split(" ")
-    const error = await listenError({ host: address, port: nodePort })
-    if (error !== undefined) {
-      throw new CliError(
-        `${name} cannot listen on ${address}:${nodePort} (${error}): stop the process that listens there, or choose another --state-dir to get other addresses`,
-      )
-    }
   }
 }

@@ -13,6 +13,8 @@ import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes
 const Machine = Schema.Struct({
   name: Schema.String,
   role: Schema.Literals(["manager", "worker"]),
+  /** Its port on 127.0.0.1, on a host that has no other loopback addresses. */
+  port: Schema.optionalKey(Schema.Number),
   /** The ID of the process that was started last. */
   pid: Schema.optionalKey(Schema.Number),
   /** The node ID; absent before the host has joined. */
@@ -104,10 +106,7 @@ export class StateFolder {
     return join(this.path, `${machine}.log`)
   }
 
-  /**
-   * Each daemon has an address of its own in 127.0.0.0/8, all of which is this machine: they can all listen on the same ports. Which ones
-   * follows from the folder, so that two clusters do not meet.
-   */
+  /** A daemon's own address in 127.0.0.0/8. It follows from the folder, so that two clusters do not meet. */
   address(index: number): string {
     const [a = 0, b = 0] = createHash("sha256").update(this.path).digest()
     return `127.${1 + (a % 250)}.${b}.${index + 1}`

@@ -1,9 +1,10 @@
 import { CliError, messageOf } from "../../client/errors.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { Cli } from "../cli.ts"
+import { checkAddresses, sharesAddress, withPortsIfNeeded } from "./addresses.ts"
 import { Cluster } from "./cluster.ts"
 import { onEnd, untilInterrupted } from "./interrupts.ts"
-import { checkAddresses, checkEngine, checkFolder, checkSqlite } from "./preconditions.ts"
+import { checkEngine, checkFolder, checkSqlite } from "./preconditions.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 
 export interface UpOptions {
@@ -22,14 +23,18 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
   const { folder } = options
   const before = folder.read()
   if (before && options.sized) checkSame(before, options)
-  const state = before ?? { format: 1, engine: options.engine, machines: machinesOf(options) }
+  const state = before ?? {
+    format: 1,
+    engine: options.engine,
+    machines: await withPortsIfNeeded(folder, machinesOf(options)),
+  }
 
   checkSqlite()
   await checkEngine(state.engine)
   if (!before) checkFolder(folder, state)
 
   const cluster = new Cluster(cli, folder, state)
-  await checkAddresses(cluster.missing().map((name) => `${name} ${cluster.addressOf(name)}`))
+  await checkAddresses(folder, state, cluster.missing())
   const made = before ? [] : folder.make()
   const started = await untilInterrupted(cli, async () => {
     const names = await cluster.start()
@@ -49,6 +54,8 @@ export function showCluster(cli: Cli, state: State, { folder, where }: UpOptions
     `\n${managers} ${managers === 1 ? "manager" : "managers"} and ${workers} ${workers === 1 ? "worker" : "workers"} under ${folder.path}\n\n`,
   )
   cli.out(`  export DOCKER_HOST=${shellWord(first)}\n  docker node ls\n  drydock down${where}\n\n`)
+  if (sharesAddress(state) && managers + workers > 1)
+    cli.out("The nodes share the address 127.0.0.1, so only manager1 opens published ports.\n")
   if (state.engine.startsWith("sim:") && managers + workers > 1)
     cli.out(
       "Simulated containers cannot reach those of other nodes here. For a stack whose services talk, use 'drydock sim'.\n",

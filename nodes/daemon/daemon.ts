@@ -172,6 +172,7 @@ export const startDaemon: (
       makeLiveIngress({
         nodeId,
         host: config.publishAddr,
+        opensNoPorts: config.opensNoPorts,
         log,
         links,
         leader,

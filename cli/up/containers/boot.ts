@@ -4,6 +4,7 @@ import { nodeProgram } from "../../../client/container-nodes/scripts.ts"
 import { CliError, messageOf } from "../../../client/errors.ts"
 import { networksLabel } from "../../../core/model/node.ts"
 import type { Cli } from "../../cli.ts"
+import { nodePort } from "../addresses.ts"
 import { type Daemons, joinSwarm } from "../join.ts"
 import type { Machine, StateFolder } from "../state.ts"
 
@@ -42,7 +43,7 @@ export async function formCluster(
   const ids = new Map<string, string>()
   await joinSwarm(folder, machines, {
     waitUntil,
-    addressOf: (name) => addresses.get(name) ?? "",
+    addressOf: (name) => `${addresses.get(name) ?? ""}:${nodePort}`,
     onActive: (name, id) => ids.set(name, id),
   })
 

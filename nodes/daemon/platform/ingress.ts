@@ -17,6 +17,7 @@ import { type NodeStreamOptions, openToNode, relayStream } from "./node-streams.
 export interface LiveIngressOptions extends NodeStreamOptions {
   /** Where published ports are listened for. */
   readonly host: string
+  readonly opensNoPorts?: true | undefined
   readonly log: Log
   /** Where this host reaches the container of one of its tasks. */
   readonly addressOf: (taskId: string) => TaskAddress | undefined
@@ -34,7 +35,7 @@ export interface LiveIngress {
 }
 
 export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<LiveIngress, never, Scope.Scope> =
-  Effect.fnUntraced(function* ({ nodeId, host, log, links, leader, addressOf, forward }) {
+  Effect.fnUntraced(function* ({ nodeId, host, opensNoPorts, log, links, leader, addressOf, forward }) {
     const limits = defaultIngressLimits
     const server = yield* Effect.acquireRelease(
       Effect.sync(() => new TunnelServer({ addressOf, limits })),
@@ -54,7 +55,7 @@ export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<Liv
       handOver: ingress.handOver,
       set: (routes) => {
         published = new Set(routes.flatMap(({ targets }) => targets.map(({ taskId, port }) => `${taskId} ${port}`)))
-        ingress.set(routes)
+        if (!opensNoPorts) ingress.set(routes)
       },
       take: (header, stream) => {
         const { to } = header

@@ -2,6 +2,9 @@ import { createServer } from "node:net"
 import { getSystemErrorMap } from "node:util"
 import { type HostPort, showHostPort } from "../config.ts"
 
+/** The end of the error for an address that this host does not have. */
+export const notOwnAddress = "cannot assign requested address"
+
 /** Tries to listen on an address. Returns the error in the words of Go's net package, or undefined. */
 export const listenError = (where: HostPort): Promise<string | undefined> =>
   new Promise((resolve) => {
@@ -14,6 +17,6 @@ export const listenError = (where: HostPort): Promise<string | undefined> =>
 
 /** Linux has other words than libuv for one of them. */
 function reason({ code, errno, message }: NodeJS.ErrnoException): string {
-  if (code === "EADDRNOTAVAIL") return "cannot assign requested address"
+  if (code === "EADDRNOTAVAIL") return notOwnAddress
   return (errno === undefined ? undefined : getSystemErrorMap().get(errno)?.[1]) ?? message
 }
