@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { isBuiltin } from "node:module"
 import { tmpdir } from "node:os"
-import { dirname, join } from "node:path"
+import { basename, dirname, join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 
 const addon = "node_modules/better-sqlite3/build/Release/better_sqlite3.node"
@@ -13,7 +13,8 @@ class Clone {
 
   constructor() {
     onTestFinished(() => rmSync(this.root, { recursive: true }))
-    for (const script of ["tools/ensure.mjs", "tools/build.mjs"]) cpSync(script, join(this.root, script))
+    for (const script of ["tools/ensure.mjs", "tools/build.mjs", "tools/check-node.cjs"])
+      cpSync(script, join(this.root, script))
     this.write("package-lock.json", '{ "packages": {} }')
     this.write("tsconfig.build.json", '{ "include": ["core"] }')
     this.write("core/model/task.ts")
@@ -39,9 +40,9 @@ class Clone {
     this.write("node_modules/typescript/bin/tsc", inShell(`echo built >> builds; ${command}`))
   }
 
-  ensure(part: string): void {
+  ensure(part: string, ...nodeOptions: Array<string>): void {
     const env = { ...process.env, CFLAGS: "", PATH: `${this.root}/bin:${process.env.PATH}` }
-    execFileSync(process.execPath, ["tools/ensure.mjs", part], { cwd: this.root, env, stdio: "pipe" })
+    execFileSync(process.execPath, [...nodeOptions, "tools/ensure.mjs", part], { cwd: this.root, env, stdio: "pipe" })
   }
 
   get builds(): number {
@@ -51,6 +52,58 @@ class Clone {
 
 const inShell = (command: string): string =>
   `import { execSync } from "node:child_process"; execSync(${JSON.stringify(command)})`
+
+describe("a clone's packages", () => {
+  const here = { integrity: "1", optional: true, os: [process.platform], cpu: [process.arch] }
+  const packages = {
+    "node_modules/bundler": { integrity: "1", optionalDependencies: { glibc: "1", musl: "1", aix: "1" } },
+    "node_modules/glibc": here,
+    "node_modules/musl": here,
+    "node_modules/aix": { ...here, os: ["aix"] },
+  }
+
+  function cloneWith(...names: Array<string>): Clone {
+    const clone = new Clone()
+    const installed = Object.entries(packages).filter(([path]) => names.includes(basename(path)))
+    clone.write("package-lock.json", JSON.stringify({ packages }))
+    clone.write("node_modules/.package-lock.json", JSON.stringify({ packages: Object.fromEntries(installed) }))
+    for (const [path] of installed) clone.write(`${path}/package.json`)
+    clone.write("calls")
+    clone.write("bin/npm", "#!/bin/sh\necho $1 >>calls")
+    return clone
+  }
+
+  function ensureOn(clone: Clone, version = process.versions.node): string {
+    clone.write("version.cjs", `Object.defineProperty(process.versions, "node", { value: "${version}" })`)
+    clone.ensure("packages", "--require=./version.cjs")
+    return clone.read("calls")
+  }
+
+  it("are not installed again if they are whole", () => {
+    expect(ensureOn(cloneWith("bundler", "glibc"))).toBe("")
+  })
+
+  it("are installed again if npm has left out this host's binary", () => {
+    expect(ensureOn(cloneWith("bundler", "aix"))).toBe("ci")
+  })
+
+  it("are installed again if one was deleted, or npm's list is cut off", () => {
+    const [deleted, cutOff] = [cloneWith("bundler", "glibc"), cloneWith("bundler", "glibc")]
+    rmSync(join(deleted.root, "node_modules/bundler"), { recursive: true })
+    cutOff.write("node_modules/.package-lock.json", '{ "pack')
+    expect([ensureOn(deleted), ensureOn(cutOff)]).toEqual(["ci", "ci"])
+  })
+
+  it.each(["20.18.3", "21.7.3", "22.11.0"])("are not installed on Node %s, which is told what it needs", (version) => {
+    const clone = cloneWith()
+    expect(() => ensureOn(clone, version)).toThrow(`22 (from 22.12) or newer, and this is ${version}`)
+    expect(clone.read("calls")).toBe("")
+  })
+
+  it.each(["20.19.0", "22.12.0", "24.0.0"])("are installed on Node %s", (version) => {
+    expect(ensureOn(cloneWith(), version)).toBe("ci")
+  })
+})
 
 describe("a clone's build", () => {
   it("is not repeated while the source stays the same", () => {
