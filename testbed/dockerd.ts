@@ -38,7 +38,6 @@ export interface Dockerd {
 
 /** Why no engine can be started here; undefined if one can. On CI it must be possible. */
 export function missingDockerd(): string | undefined {
-  if (process.env.DRYDOCK_ENGINES === "simulated") return "real engines are a tier of their own: npm run test:live"
   const reason = missing()
   if (reason !== undefined && process.env.CI === "true") throw new Error(reason)
   if (reason !== undefined) process.stderr.write(`skipped: ${reason}\n`)

@@ -1,47 +1,84 @@
-// Builds, then runs tiers of tests: npm test -- [--tier NAME,...] [VITEST'S ARGUMENTS]
-// test/tiers.ts says which tests each tier has.
+// Builds, then runs tests: npm test -- [--tier NAME,...|all] [--part gate|K/N] [--record] [VITEST'S ARGUMENTS]
+// test/README.md describes the options, and test/tiers.ts chooses the files.
 import { spawn } from "node:child_process"
 import { once } from "node:events"
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { ensure, runNode } from "./run-built.mjs"
-
-const installing = "--config=test/install/vitest.config.ts"
 
 /** Tiers that share one run of vitest have the same arguments. */
 const argumentsOf = {
-  "in-process": "",
-  processes: "",
+  quick: "",
   slow: "",
-  seeds: "",
-  repeats: "",
   engines: "",
-  conformance: "",
   browser: "",
   // They replace modules, which the files of one worker otherwise share.
   planted: "--isolate",
-  package: installing,
-  installers: installing,
-  hosts: installing,
+  install: "--config=test/install/vitest.config.ts",
 }
-
-const vitest = ["node_modules/vitest/vitest.mjs", "run"]
 
 const args = process.argv.slice(2)
-const at = args.indexOf("--tier")
-// A file that is asked for by name runs even if it is slow.
-const usual = ["in-process", "processes", ...(args.some((arg) => !arg.startsWith("-")) ? ["slow"] : [])]
-const named = at < 0 ? usual : (args.splice(at, 2)[1] ?? "").split(",")
-const tiers = named.flatMap((name) => (name === "install" ? ["package", "installers", "hosts"] : [name]))
-const unknown = tiers.find((tier) => !Object.hasOwn(argumentsOf, tier))
-if (unknown !== undefined) {
-  console.error(`unknown tier "${unknown}"; there are ${Object.keys(argumentsOf).join(", ")}`)
+
+function refuse(message) {
+  console.error(message)
   process.exit(2)
 }
+
+/** Removes an option from the arguments, and returns its value. */
+function takeOption(name) {
+  const at = args.indexOf(name)
+  return at < 0 ? undefined : args.splice(at, 2)[1] || refuse(`${name} needs a value`)
+}
+
+function takePart() {
+  const part = takeOption("--part") ?? ""
+  const [, share, count] = /^([1-9]\d?)\/([1-9]\d?)$/.exec(part) ?? []
+  if (part === "" || part === "gate" || Number(share) <= Number(count)) return part
+  return refuse(`unknown part "${part}"; use "gate", or a share such as 2/4`)
+}
+
+function takeTiers(part) {
+  const all = Object.keys(argumentsOf)
+  const named = takeOption("--tier") ?? (part === "" ? undefined : "all")
+  if (named === "all") return all
+  // A file that is asked for by name runs even if it is slow.
+  if (named === undefined) return args.some((arg) => !arg.startsWith("-")) ? ["quick", "slow"] : ["quick"]
+
+  const unknown = named.split(",").find((tier) => !all.includes(tier))
+  return unknown === undefined ? named.split(",") : refuse(`unknown tier "${unknown}"; there are ${all.join(", ")}`)
+}
+
+/** Returns the file to which test/support/cpu-time.ts appends. At the end, its rows replace those of test/times.tsv. */
+function beginRecording() {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-times-"))
+  const log = join(folder, "times.tsv")
+  writeFileSync(log, readFileSync("test/times.tsv"))
+  process.on("exit", (code) => {
+    const rows = readFileSync(log, "utf8").trim().split(/\r?\n/)
+    const newest = new Map(rows.map((row) => [row.split("\t")[0], `${row}\n`]))
+    const kept = [...newest.keys()].filter((path) => existsSync(path)).sort()
+    rmSync(folder, { recursive: true })
+    if (code === 0) writeFileSync("test/times.tsv", kept.map((path) => newest.get(path)).join(""))
+    else console.error("No times were recorded, because the run has failed.")
+  })
+  return log
+}
+
+const part = takePart()
+const tiers = takeTiers(part)
+const timesLog = args.includes("--record") ? beginRecording() : ""
 
 const isCi = process.env.CI === "true"
 // CI's log keeps the time of each file. Elsewhere only progress and failures are printed.
 const usualReporters = isCi ? ["default"] : ["./test/support/progress-reporter.ts", "minimal"]
 const hasReporter = args.some((arg) => arg.startsWith("--reporter"))
-const reporters = hasReporter ? [] : usualReporters.map((name) => `--reporter=${name}`)
+const vitestArguments = [
+  ...(hasReporter ? [] : usualReporters.map((name) => `--reporter=${name}`)),
+  // A part need not have files of every tier.
+  ...(part === "" ? [] : ["--passWithNoTests"]),
+  ...args.filter((arg) => arg !== "--record"),
+]
 
 ensure("packages")
 // SQLite is compiled beside the build, and beside the tests that do not need it (test/support/sqlite.ts).
@@ -54,19 +91,15 @@ if (built !== 0) {
 }
 
 for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
-  const chosen = tiers.filter((tier) => argumentsOf[tier] === own)
-  const hasEngines = chosen.some((tier) => ["engines", "conformance", "seeds", "repeats", "hosts"].includes(tier))
   const env = {
-    DRYDOCK_TIERS: chosen.join(),
-    DRYDOCK_ENGINES: hasEngines ? "real" : "simulated",
+    DRYDOCK_TIERS: tiers.filter((tier) => argumentsOf[tier] === own).join(),
+    DRYDOCK_PART: part,
+    DRYDOCK_TIMES: timesLog,
     ...(compiler.exitCode === null && { DRYDOCK_SQLITE: "compiling" }),
-    ...(chosen.includes("seeds") && { DRYDOCK_ALL_SEEDS: "1" }),
   }
-  const code = await runNode([...vitest, ...(own ? [own] : []), ...reporters, ...args], env)
+  const code = await runNode(["node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...vitestArguments], env)
   if (code !== 0) process.exitCode = code
 }
 
-if (!isCi && process.argv.length === 2) {
-  console.log('Skipped tests need real engines, or what a line "skipped:" above names.')
-  console.log("More scenarios: npm test -- --tier slow. CONTRIBUTING.md describes the other tiers.")
-}
+if (!isCi && !process.exitCode && process.argv.length === 2)
+  console.log("These were the quick tests. For more of one area: npm test -- test/cli/deploy. See test/README.md.")

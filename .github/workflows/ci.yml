@@ -9,31 +9,13 @@ permissions:
   contents: read
 jobs:
   check:
-    name: ${{ matrix.job }}
+    name: share ${{ matrix.share }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        # Together these are `.ci/run full`.
-        job:
-          # The short level.
-          - lint
-          - in-process
-          - processes
-          - slow
-          - engines
-          - conformance
-          - browser
-          - package
-          - smoke
-          # What the full level adds.
-          - planted
-          - installers
-          - hosts
-          - repeats
-          - seeds
-          - chaos
+        share: [1/6, 2/6, 3/6, 4/6, 5/6, 6/6]
     # .ci/run installs Debian's packages, and its tests start engines in network namespaces.
     container:
       image: node:20.20.2-bookworm
@@ -50,7 +32,7 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: tools/container-cgroups.sh
-      - run: .ci/run ${{ matrix.job }}
+      - run: .ci/run full ${{ matrix.share }}
   platforms:
     name: library and demo on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}

@@ -81,4 +81,4 @@ jobs:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
       - run: tools/container-cgroups.sh
-      - run: DRYDOCK_ALL_SEEDS=1 DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run in-process,processes,slow
+      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run seeds

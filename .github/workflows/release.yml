@@ -5,7 +5,7 @@ on:
 permissions:
   contents: read
 jobs:
-  # Every job of `.ci/run full`.
+  # Every share of `.ci/run full`.
   full:
     uses: ./.github/workflows/ci.yml
 

@@ -23,7 +23,7 @@ function user(config: unknown, helpers: Readonly<Record<string, Readonly<Record<
     chmodSync(program, 0o755)
   }
   const said: Array<string | Uint8Array> = []
-  const env = { DOCKER_CONFIG: home, PATH: `${home}:${process.env.PATH}` }
+  const env = { DOCKER_CONFIG: home, PATH: home }
   return { env, said, err: (text: string | Uint8Array) => void said.push(text) }
 }
 

@@ -1,13 +1,13 @@
 import { defineConfig } from "vitest/config"
 import { filesOf } from "../tiers.ts"
 
-const tiers = (process.env.DRYDOCK_TIERS ?? "package,installers,hosts").split(",")
 // The long test needs the Debian package of the previous release.
-const long = tiers.includes("hosts") && process.env.DRYDOCK_PREVIOUS_DEB ? ["test/install/hosts/upgrade.long.ts"] : []
+const long = process.env.DRYDOCK_PREVIOUS_DEB ? ["test/install/hosts/upgrade.long.ts"] : []
 
 export default defineConfig({
   test: {
-    include: [...filesOf(tiers), ...long],
+    include: [...filesOf(["install"], process.env.DRYDOCK_PART), ...long],
+    setupFiles: "test/support/cpu-time.ts",
     globalSetup: "test/install/make-release.ts",
     testTimeout: 900_000,
     hookTimeout: 900_000,

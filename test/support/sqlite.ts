@@ -3,7 +3,7 @@ import Module from "node:module"
 import { relative } from "node:path"
 import { beforeEach, expect } from "vitest"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
-import { runsIn } from "../tiers.ts"
+import { tierOf, usesHost } from "../tiers.ts"
 import { hasRequirement } from "./requirement.ts"
 import { sqliteFolders } from "./sqlite-folders.ts"
 
@@ -19,7 +19,7 @@ function waitForCompiler(): void {
 const file = relative(".", expect.getState().testPath ?? "")
 const needsSqlite = sqliteFolders.some((folder) => file.startsWith(folder))
 // A child process cannot be made to wait at the moment when it loads SQLite.
-const mayStartProcesses = !runsIn(file).includes("in-process")
+const mayStartProcesses = usesHost(file) || tierOf(file) !== "quick"
 if (needsSqlite || mayStartProcesses) waitForCompiler()
 
 // The compiler may have failed after the files of this run were chosen.

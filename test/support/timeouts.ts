@@ -1,19 +1,17 @@
 import { relative } from "node:path"
 import { expect, vi } from "vitest"
-import { tiersOf } from "../tiers.ts"
+import { tierOf } from "../tiers.ts"
 import { hasAllSeeds } from "./runs.ts"
 
-// These tiers have tests of many steps. Each step's wait has its own timeout, and fails with the logs (testbed/eventually.ts).
-const long = ["engines", "conformance"]
 const path = relative(".", expect.getState().testPath ?? "")
 
 /** A timeout ends a test that hangs. It is no demand on speed. */
 function chooseTimeout(): number {
-  const tiers = tiersOf(path)
-  // CI runs these at a low priority, beside other jobs.
-  if (tiers.includes("planted")) return 1_500_000
-  // A chaos test runs hundreds of clusters.
-  const isLong = /^test\/sim\/.*\bchaos\b/.test(path) || tiers.some((tier) => long.includes(tier))
+  const tier = tierOf(path)
+  // Some planted bugs take over a thousand seeds to find.
+  if (tier === "planted") return 1_500_000
+  // A chaos test runs hundreds of clusters. One on engines has many steps, each with its own timeout (testbed/eventually.ts).
+  const isLong = /^test\/sim\/.*\bchaos\b/.test(path) || tier === "engines"
   const local_ms = isLong ? 600_000 : 120_000
   // CI runs jobs side by side, and random tests make more runs with all seeds.
   return process.env.CI === "true" || hasAllSeeds ? 3 * local_ms : local_ms

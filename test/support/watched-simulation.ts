@@ -31,7 +31,7 @@ export class WatchedSimulation {
   async start(seed: string, columns: number, rows: number): Promise<void> {
     mustBeBuilt()
     await this.#sim.start(100, 30)
-    await this.#sim.type(`node ${main} sim --demo --port 0 --seed ${seed} --no-screen`)
+    await this.#sim.type(`node "${main}" sim --demo --port 0 --seed ${seed} --no-screen`)
     const shown = await this.#sim.until((screen) => /DOCKER_HOST=tcp:\/\/127\.0\.0\.1:\d+/.test(screen))
     this.#host = /DOCKER_HOST=(tcp:\S+)/.exec(shown)?.[1] ?? ""
     await this.watch.start(columns, rows)

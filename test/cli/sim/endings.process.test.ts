@@ -42,7 +42,7 @@ describe.skipIf(missingTmux() !== undefined)("a simulation on a screen", () => {
   it.each(endings)("is ended by %s %s, and gives the terminal back", async (signal, _, wait) => {
     const port = await reservePorts()
     const file = join(terminal.folder, `pid-${port}`)
-    await terminal.type(`clear; sh -c 'echo $$ > ${file}; exec node ${main} sim --port ${port}'; echo ended ${port}`)
+    await terminal.type(`clear; sh -c 'echo $$ > ${file}; exec node "${main}" sim --port ${port}'; echo ended ${port}`)
     await until(() => listens(port))
     await wait()
     process.kill(Number(readFileSync(file, "utf8")), signal)
@@ -67,7 +67,7 @@ describe("a simulation without a screen", () => {
   it("that npm started ends when npm's shell does, which tells it nothing", async () => {
     const { shell, said } = started(
       { npm_lifecycle_event: "npx" },
-      `node ${main} sim --port 0 --no-screen & echo "pid $!"; wait`,
+      `node "${main}" sim --port 0 --no-screen & echo "pid $!"; wait`,
     )
     await until(() => said().includes("DOCKER_HOST"))
     const pid = Number(/pid (\d+)/.exec(said())?.[1])
@@ -76,7 +76,7 @@ describe("a simulation without a screen", () => {
   })
 
   it("ends when nobody reads its lines any more", async () => {
-    const { shell, said } = started({}, `node ${main} sim --port 0 --no-screen --demo | head -n 1`)
+    const { shell, said } = started({}, `node "${main}" sim --port 0 --no-screen --demo | head -n 1`)
     await new Promise((resolve) => shell.on("close", resolve))
     expect(said()).toMatch(/^drydock: a simulated cluster.*\n$/)
   })
@@ -85,7 +85,7 @@ describe("a simulation without a screen", () => {
     const port = await reservePorts()
     const other = createServer().listen(port, "127.0.0.1")
     await once(other, "listening")
-    const { shell, said } = started({}, `node ${main} sim --port ${port} --no-screen 2>&1`)
+    const { shell, said } = started({}, `node "${main}" sim --port ${port} --no-screen 2>&1`)
     const code = await new Promise((resolve) => shell.on("close", resolve))
     other.close()
     expect(said()).toBe(`port ${port} is already in use: choose another --port, or 0 for any free port\n`)

@@ -14,7 +14,7 @@ describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a runni
 
   it("starts with the cluster's health, marks the leader, and invites the first experiment", async () => {
     await terminal.start(120, 30)
-    await terminal.type(`node ${main} sim --demo --seed two --port 0 --speed 5`)
+    await terminal.type(`node "${main}" sim --demo --seed two --port 0 --speed 5`)
     const screen = await shows("✓ all tasks run", "6/6 tasks", "leader ◆", "Try c: crash the leader")
     expect(screen.split("leader ◆")).toHaveLength(2)
     expect(screen).toMatch(/▸● manager\d +leader ◆/)

@@ -53,7 +53,7 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
   }
 
   it("shows every view, opens what is in it, and fits every size meanwhile", async () => {
-    await watch.type(`node ${main} --host ${simulation.host} watch --interval 100ms`)
+    await watch.type(`node "${main}" --host ${simulation.host} watch --interval 100ms`)
     await shows("[1 Cluster]")
     const until = { over: false }
     const breaking = breakThings(until)
@@ -143,7 +143,7 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
   })
 
   it("says what to do when there is no cluster, and leaves the screen alone", async () => {
-    await watch.type(`clear; node ${main} --host unix://${watch.folder}/none.sock watch; echo ended with $?`)
+    await watch.type(`clear; node "${main}" --host unix://${watch.folder}/none.sock watch; echo ended with $?`)
     await shows("cannot reach unix://", "is a cluster running?", "ended with 1")
   })
 })

@@ -43,7 +43,7 @@ describe.skipIf(cannot !== undefined)("drydock watch --replay in a real terminal
     const path = join(folder, "minute.jsonl")
     writeFileSync(path, recorded())
     await watch.start(80, 24)
-    await watch.type(`node ${main} watch --replay ${path}`)
+    await watch.type(`node "${main}" watch --replay ${path}`)
     await says("REPLAY", "of 1m00.0s")
   })
   afterAll(async () => {

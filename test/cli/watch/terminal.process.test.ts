@@ -13,7 +13,7 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
 
   beforeAll(async () => {
     await simulation.start("terminal", 100, 30)
-    await watch.type(`node ${main} --host ${simulation.host} watch --interval 100ms`)
+    await watch.type(`node "${main}" --host ${simulation.host} watch --interval 100ms`)
     await shows("[1 Cluster]")
   })
 
@@ -254,7 +254,7 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
   })
 
   it("leaves it clean when the process ends by a signal, too", async () => {
-    await watch.type(`node ${main} --host ${simulation.host} watch & sleep 0.1; fg`)
+    await watch.type(`node "${main}" --host ${simulation.host} watch & sleep 0.1; fg`)
     await shows("[1 Cluster]")
     await watch.keys("C-c")
     await watch.until((screen) => screen.trimEnd().endsWith("PROMPT>") && !screen.includes("[1 Cluster]"))

@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -15,7 +16,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import fc from "fast-check"
 import tar from "tar-stream"
-import { afterAll, beforeEach, describe, expect, it } from "vitest"
+import { afterAll, beforeEach, describe, expect, it, onTestFinished } from "vitest"
 import { messageOf } from "../../../client/errors.ts"
 import { unpackTo } from "../../../client/files/unpack.ts"
 
@@ -155,6 +156,8 @@ describe("an archive from a container", () => {
   it("keeps modes and times, of folders too that may not be written", async () => {
     const mtime = new Date("2020-01-02T03:04:05Z")
     await unpack([folder("t"), { ...folder("t/a"), mode: 0o500, mtime }, { ...file("t/a/x"), mode: 0o751, mtime }])
+    // Only root could empty it.
+    onTestFinished(() => chmodSync(join(target, "t/a"), 0o700))
     expect(lstatSync(join(target, "t/a")).mode & 0o7777).toBe(0o500)
     expect(lstatSync(join(target, "t/a")).mtime).toEqual(mtime)
     expect(lstatSync(join(target, "t/a/x")).mode & 0o7777).toBe(0o751)

@@ -135,7 +135,8 @@ describe("The cluster's authority", () => {
     const text = execFileSync("openssl", ["x509", "-noout", "-subject", "-ext", "subjectAltName"], {
       input: pem,
     }).toString()
-    expect(text).toContain("O = cluster1, OU = swarm-manager, CN = node1")
+    // Versions of OpenSSL differ in these spaces.
+    expect(text.replaceAll(" = ", "=")).toContain("O=cluster1, OU=swarm-manager, CN=node1")
     expect(text).toContain("DNS:swarm-manager, DNS:node1, DNS:swarm-ca")
   })
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { hasAllSeeds } from "../../../support/runs.ts"
 import { type CrashPoint, crashPoints, hosts, runWithCrash } from "./crash-points.ts"
 
-/** The tier "seeds" runs every point. The others run each nth, which is odd so that it meets all hosts. */
+/** With all seeds, every point runs. Otherwise each nth does, which is odd so that it meets all hosts. */
 const stride = hasAllSeeds ? 1 : 25
 
 describe.each(["release", "rollback", "release that fails its check"] as const)(
