@@ -1,5 +1,4 @@
 import type { Readable } from "node:stream"
-import type { DeployableProject } from "../client/deploy/load.ts"
 import type { Engine } from "../client/engine-client.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 
@@ -72,8 +71,6 @@ export interface Cli {
   readonly onLostOutput?: (act: () => void) => () => void
   /** Hears of each file that a stack or project is read from. */
   readonly onRead?: (path: string, bytes: Uint8Array) => void
-  /** What `deploy` runs in place of the project in its files. */
-  readonly project?: DeployableProject
   /** Takes what was found, where it can be shown in more than words. */
   readonly offer?: (found: ReadonlyArray<Playable>) => void
 }

@@ -1,3 +1,4 @@
+import { overlay } from "../client/caller.ts"
 import { shownText } from "../core/shown-text.ts"
 import type { Cli } from "./cli.ts"
 
@@ -7,7 +8,7 @@ type Write = (text: string | Uint8Array) => void
 export const drawn = (text: string): Uint8Array => Buffer.from(text)
 
 /** Writes text so that nobody but the program itself controls the terminal. Bytes are written as they are. */
-const writesText =
+export const writesText =
   (write: Write): Write =>
   (text) =>
     write(typeof text === "string" ? shownText(text) : text)
@@ -18,6 +19,6 @@ const writesText =
 export const guardedOutput = (cli: Cli): Cli =>
   withParts(cli, { out: cli.isTerminal ? writesText(cli.out) : cli.out, err: writesText(cli.err) })
 
-/** A Cli with some parts replaced or added. Lazy parts, such as the engine's client, stay lazy. */
+/** A Cli with some parts replaced or added. */
 export const withParts = <Parts extends Partial<Cli>>(cli: Cli, parts: Parts & Partial<Cli>): Cli & Parts =>
-  new Proxy(cli, { get: (target, key) => Reflect.get(Object.hasOwn(parts, key) ? parts : target, key) }) as Cli & Parts
+  overlay(cli, parts)

@@ -31,3 +31,8 @@ export interface Caller extends User, Clock {
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
 }
+
+/** An object with some parts replaced or added. Lazy parts, such as the engine's client, stay lazy. */
+export const overlay = <Whole extends object, Parts extends object>(whole: Whole, parts: Parts): Whole & Parts =>
+  new Proxy(whole, { get: (target, key) => Reflect.get(Object.hasOwn(parts, key) ? parts : target, key) }) as Whole &
+    Parts

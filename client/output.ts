@@ -1,3 +1,4 @@
+import { shownLine } from "../core/shown-text.ts"
 import type { User } from "./caller.ts"
 import { CliError } from "./errors.ts"
 import { frames } from "./stream.ts"
@@ -42,3 +43,5 @@ export function lineWriter(onLine: (line: string) => void): { readonly write: Us
     },
   }
 }
+
+export const linesOf = (lines: ReadonlyArray<string>): string => lines.map((line) => `${shownLine(line)}\n`).join("")

@@ -48,7 +48,7 @@ export const composeCommand = <const F extends FlagTable>(
 })
 
 /** The working directory by the links that the shell has followed. It names the project, and is in the hash of each bind mount. */
-export function logicalDirectory({ cwd, env: { PWD } }: Cli): string {
+export function logicalDirectory({ cwd, env: { PWD } }: Pick<Cli, "cwd" | "env">): string {
   return PWD?.startsWith("/") && existsSync(PWD) && realpathSync(PWD) === cwd ? resolve(PWD) : cwd
 }
 

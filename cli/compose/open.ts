@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { type Environment, isTrue } from "../../client/compose/environment.ts"
+import { checkFormerName } from "../../client/compose/former-name.ts"
 import { existingProject, type OpenProject } from "../../client/compose/open.ts"
 import {
   type EarlyEnvironment,
@@ -15,7 +16,6 @@ import { loadProject, type ProjectInput } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
 import { findDeployed } from "./deployed/find.ts"
-import { checkFormerName } from "./former-name.ts"
 import { progressFor } from "./progress.ts"
 import { choiceOf, type ProjectFlags } from "./project.ts"
 import { failWith } from "./report.ts"

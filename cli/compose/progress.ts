@@ -1,5 +1,5 @@
 import { type Environment, isTrue } from "../../client/compose/environment.ts"
-import type { Progress, ProgressLine } from "../../client/compose/progress.ts"
+import { type Progress, type ProgressLine, parallelLimit, plainText } from "../../client/compose/progress.ts"
 import { CliError } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, type FlagValues, int, text } from "../args/flag.ts"
@@ -29,16 +29,11 @@ export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>,
   if (mode === "tty" && ansi === "never") throw new CliError("can't use --progress tty while ANSI support is disabled")
   const isDrawn = mode === "tty" || (mode === "auto" && (cli.isErrorTerminal ?? cli.isTerminal) && ansi !== "never")
   const isDry = flags["dry-run"]
-  const limit = flags.parallel ?? Number(env.COMPOSE_PARALLEL_LIMIT || -1)
-  if (!Number.isInteger(limit))
-    throw new CliError(
-      `COMPOSE_PARALLEL_LIMIT must be an integer (found: ${JSON.stringify(env.COMPOSE_PARALLEL_LIMIT)})`,
-    )
   const tellAmong = mode === "quiet" ? () => {} : mode === "json" ? inJson(cli, isDry) : plain(cli, isDry)
   return {
     isDry,
     mode: isDrawn ? "tty" : mode === "auto" ? "plain" : mode,
-    parallel: limit > 0 ? limit : undefined,
+    parallel: parallelLimit(env, flags.parallel),
     hasColours,
     tell: tellAmong,
     during: (work) => work,
@@ -52,8 +47,8 @@ const dryPrefix = "DRY-RUN MODE - "
 
 const plain =
   (cli: Cli, isDry: boolean) =>
-  ({ id, text = "", status = "" }: ProgressLine): void =>
-    cli.err(`${isDry ? ` ${dryPrefix}` : ""} ${shownLine(`${id} ${text} ${status}`)}\n`)
+  (line: ProgressLine): void =>
+    cli.err(`${isDry ? ` ${dryPrefix}` : ""}${plainText(line)}`)
 
 const inJson =
   (cli: Cli, isDry: boolean) =>

@@ -1,6 +1,7 @@
 // Says what will differ from docker compose on the user's machine.
 
 import { bridgeVariables, outdatedVariables } from "../../client/deploy/bridge-ranges.ts"
+import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { hasUnignoredFiles, isIgnoredWhole } from "../../client/deploy/ignored.ts"
 import { ignoredKeysOf } from "../../client/deploy/ignored-keys.ts"
 import { mayBeWritten } from "../../client/deploy/mounts.ts"
@@ -25,7 +26,6 @@ import { type Row, rowFor } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
 import { imageRows } from "./image-advice.ts"
 import { type News, newsOf } from "./news.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 
 const aliasesOf = ({ TaskTemplate: { Networks = [] } }: ServiceSpec): ReadonlyArray<string> =>
   [...new Set(Networks.flatMap(({ Aliases }) => Aliases ?? []))].sort()

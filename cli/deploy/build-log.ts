@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util"
-import { CliError, interrupted } from "../../client/errors.ts"
+import type { BuildOutcome } from "../../client/deploy/events.ts"
 import { lineWriter } from "../../client/output.ts"
 import type { LiveLines } from "../stack/live-lines.ts"
 
@@ -29,16 +29,13 @@ export class BuildLog {
     this.#current = this.#titles.get(service) ?? this.#current
   }
 
-  async during(build: Promise<void>): Promise<void> {
-    try {
-      await this.#lines.during(build)
-    } catch (error) {
-      this.#writer.end()
-      const isInterrupted = error instanceof CliError && error.exitCode === interrupted
-      if (!isInterrupted) this.#lines.cli.err(`${["The build has failed:", ...this.#log].join("\n")}\n`)
-      throw error
+  end(outcome: BuildOutcome): void {
+    if (outcome === "built") {
+      for (const title of this.#titles.values()) this.#lines.set(title, "built", "busy")
+      return
     }
-    for (const title of this.#titles.values()) this.#lines.set(title, "built", "busy")
+    this.#writer.end()
+    if (outcome === "failed") this.#lines.cli.err(`${["The build has failed:", ...this.#log].join("\n")}\n`)
   }
 
   #read(line: string): void {

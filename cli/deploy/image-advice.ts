@@ -1,14 +1,13 @@
 // The rows of the plan that say where each image comes from.
 
 import { imageOf } from "../../client/deploy/convert.ts"
-import { isShipped } from "../../core/model/shipped-image.ts"
-import { unbuiltImage } from "../stack/plan/changes.ts"
+import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
+import { platformName } from "../../client/deploy/images/platforms.ts"
+import type { BuildChoice } from "../../client/deploy/images/published.ts"
+import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
 import type { News } from "./news.ts"
-import { platformName } from "./platforms.ts"
-import type { BuildChoice } from "./published.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 
 export const imageRows = (deployment: BuiltDeployment, news: News): ReadonlyArray<Row> => [
   ...shippedRows(deployment, news),

@@ -1,3 +1,4 @@
+import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { runOnceLabel } from "../../core/model/carried/dependencies.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -5,7 +6,6 @@ import { descope, imageLabel, scope } from "../../core/model/stack.ts"
 import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
 import type { Change } from "../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 
 /** What earlier deploys have not said, judged by what they have left in the cluster. */
 export interface News {

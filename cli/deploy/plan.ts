@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util"
 import { whyStopFirst } from "../../client/deploy/defaults.ts"
+import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { scaledServices } from "../../client/deploy/replicas.ts"
-import type { StackSpecs } from "../../compose/convert.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { imageVolume, useOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
@@ -14,16 +14,21 @@ import { changeRows, foldRows, planLines, type Row, rowFor } from "../stack/plan
 import { rollbackRows } from "../stack/rollback-notes.ts"
 import { counted } from "../watch/words.ts"
 import { adviceRows, unnamedVolumes } from "./advice.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 import { writeCostRows } from "./write-costs.ts"
 
-/** The scheduler's preview copies the cluster, and is needed only to tell where there is no room. */
-export const previewFor = ({ services }: StackSpecs): "steps" | "effects" =>
-  services.some(({ Labels }) => Labels?.[mayStopFirstLabel]) ? "effects" : "steps"
+interface PlanStyle {
+  /** Also repeats the advice of earlier deploys. */
+  readonly isComplete: boolean
+  /** Shortens long lists and repeated lines. */
+  readonly isFolded: boolean
+}
 
-/** `isComplete`: also repeat the advice of earlier deploys. */
-export function projectPlanLines(built: BuiltDeployment, plan: Deployed, isComplete: boolean): ReadonlyArray<string> {
-  const { namespace, nodes, specs, isFolded } = built
+export function projectPlanLines(
+  built: BuiltDeployment,
+  plan: Deployed,
+  { isComplete, isFolded }: PlanStyle,
+): ReadonlyArray<string> {
+  const { namespace, nodes, specs } = built
   const notes = [
     ...replicaRows(built, plan, isComplete),
     ...rowFor("updates", stoppingFirst(built, plan), "each task stops before its replacement starts"),

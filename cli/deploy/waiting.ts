@@ -1,78 +1,21 @@
 // Says which services stop with a node, because they wait for their data there.
 
-import * as api from "../../client/api/index.ts"
-import { imageOf } from "../../client/deploy/convert.ts"
-import { ifAnswered } from "../../client/errors.ts"
-import { taggedImage } from "../../core/image-name.ts"
-import { modeOf } from "../../core/model/defaults.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
-import { descope } from "../../core/model/stack.ts"
+import type { DataWait } from "../../client/deploy/events.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
-import type { Deployed } from "../../nodes/protocol/release.ts"
-import { awaitedData, neededBy } from "../../scheduler/data/awaited.ts"
-import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
-import type { Cli } from "../cli.ts"
-import { stackFilter } from "../stack/namespace.ts"
-import { linesOf } from "../stack/output.ts"
 import { foldedList } from "../stack/plan/fold.ts"
-import { tagOf } from "./held-tags.ts"
-import { findOnNodes } from "./moved-tags.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 
-/**
- * Prints what is new. Call it after the release, when a node has pulled each image and knows its volumes.
- *
- * @param isComplete - Also repeats what earlier deploys have said.
- */
-export async function showWaiting(
-  cli: Cli,
-  built: BuiltDeployment,
-  { Steps }: Deployed,
-  isComplete = false,
-): Promise<void> {
-  const { specs, nodes, namespace } = built
-  // A deploy that has failed has not come this far.
-  const deployed = isComplete || !built.hasWorked ? [] : built.deployed
-  const isKept = (name: string): boolean => Steps.some((step) => step.Name === name && step.Action === "keep")
-  // A service that is constrained to one node cannot fail over with any label.
-  const isPinned = ({ TaskTemplate }: ServiceSpec): boolean =>
-    nodes.length > 1 && nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), node)).length < 2
-  const mayFailOver = (spec: ServiceSpec): boolean => modeOf(spec) === "replicated" && !isPinned(spec)
-  const candidates = specs.services.filter((spec) => mayFailOver(spec) && !(deployed.length > 0 && isKept(spec.Name)))
-  if (candidates.length === 0) return
-
-  const declaredBy = await declaredVolumes(cli, built, candidates)
-  const dataNow = (spec: ServiceSpec) =>
-    awaitedData(spec, declaredBy(spec) ?? recordedTargets(built, spec), specs.services, built.volumes)
-  const dataBefore = (spec: ServiceSpec) => awaitedData(spec, recordedTargets(built, spec), deployed, built.volumes)
-
-  const waits = specs.services.filter(mayFailOver).flatMap((spec) => {
-    const before = deployed.find(({ Name }) => Name === spec.Name)
-    const known = before ? neededBy(before, deployed, dataBefore) : []
-    const awaited = neededBy(spec, specs.services, dataNow)
-    const isNews = awaited.some((name) => !known.includes(name))
-
-    const mayDeclare = !declaredBy(spec) && !before && spec.Labels?.[volumeLabel] !== "per-node"
-    return isNews || mayDeclare ? { key: descope(namespace, spec.Name), data: isNews ? awaited : [], mayDeclare } : []
-  })
-  if (waits.length === 0) return
-  const sentences = [...describeWaits(waits, built.isFolded), advice]
-  cli.err(linesOf(waits.length === 1 ? [sentences.join(" ")] : sentences))
+export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
+  if (waits.length === 0) return []
+  const sentences = [...describeWaits(waits, isFolded), advice]
+  return waits.length === 1 ? [sentences.join(" ")] : sentences
 }
 
 /** Nothing says which service is a database, so the advice has to be right for one. */
 const advice = `Back up data with 'drydock volume export'. Only for a cache, which may start empty, add "${volumeLabel}: per-node" to its deploy.labels`
 
-interface Wait {
-  readonly key: string
-  readonly data: ReadonlyArray<string>
-  /** No node has its image yet. */
-  readonly mayDeclare: boolean
-}
-
 const sentence_columns_max = 140
 
-function describeWaits(waits: ReadonlyArray<Wait>, isFolded: boolean): ReadonlyArray<string> {
+function describeWaits(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
   const declared = "any volume that its image declares"
   const phrases = waits.map(
     ({ key, data, mayDeclare }) => `${key} waits for ${[...data, ...(mayDeclare ? [declared] : [])].join(", ")}`,
@@ -88,34 +31,4 @@ function describeWaits(waits: ReadonlyArray<Wait>, isFolded: boolean): ReadonlyA
   const withData = waits.filter(({ data }) => data.length > 0).map(({ key }) => key)
   const others = waits.filter(({ data }) => data.length === 0).map(({ key }) => key)
   return [...summary("the data there", withData), ...summary(declared, others)]
-}
-
-/** Looks up the images of these services. A service's volumes are undefined if neither the builder nor a node has its image. */
-async function declaredVolumes(
-  cli: Cli,
-  { inspected, namespace, nodes }: BuiltDeployment,
-  specs: ReadonlyArray<ServiceSpec>,
-): Promise<(spec: ServiceSpec) => ReadonlyArray<string> | undefined> {
-  // A node knows an image that it has pulled by digest only under that digest.
-  const services = (await ifAnswered(api.listServices(cli.engine, { filters: [stackFilter(namespace)] }))) ?? []
-  const pulledAs = (spec: ServiceSpec): string => {
-    const present = services.find(({ Spec }) => Spec.Name === spec.Name && tagOf(Spec) === taggedImage(imageOf(spec)))
-    return imageOf(present?.Spec ?? spec)
-  }
-
-  const builtAs = ({ Name }: ServiceSpec) => inspected.get(descope(namespace, Name))
-  const pulled = await findOnNodes(cli, specs.filter((spec) => !builtAs(spec)).map(pulledAs), nodes)
-  return (spec) => {
-    const image = builtAs(spec)
-    return image ? Object.keys(image.Config?.Volumes ?? {}) : pulled.get(pulledAs(spec))?.Volumes
-  }
-}
-
-/** The anonymous volumes that a service had before this deploy. Those of a release that was undone do not count. */
-function recordedTargets({ volumes, deployed }: BuiltDeployment, { Name }: ServiceSpec): ReadonlyArray<string> {
-  const [image = ""] = deployed.filter((spec) => spec.Name === Name).map(imageOf)
-  return volumes.flatMap(({ Origin }) => {
-    if (Origin?.Kind !== "anonymous" || Origin.Service !== Name) return []
-    return (Origin.Images?.includes(image) ?? true) ? Origin.Target : []
-  })
 }

@@ -1,6 +1,6 @@
+import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { writeCosts } from "../../scheduler/volumes/kept/write-costs.ts"
 import type { Row } from "../stack/plan/rows.ts"
-import type { BuiltDeployment } from "./shipments.ts"
 
 /** A path gets written between two deploys, and nothing records who has read about it. So each plan says it. */
 export function writeCostRows({ volumes, specs, deployed }: BuiltDeployment): ReadonlyArray<Row> {

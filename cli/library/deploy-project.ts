@@ -1,5 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as HttpEffect from "effect/http/HttpEffect"
+import { deploy } from "../../client/deploy/deploy.ts"
+import type { DeployContext } from "../../client/deploy/options.ts"
 import { BuildKitOffError, CliError } from "../../client/errors.ts"
 import { engineOf } from "../../client/in-process.ts"
 import { statSync } from "../../core/platform/files.ts"
@@ -10,10 +12,14 @@ import { checkOptionNames } from "../../sim/cluster/arguments.ts"
 import type { Cluster } from "../../sim/cluster/cluster.ts"
 import { BlockingRequests } from "../../sim/interactive/blocking-requests.ts"
 import { HostGateways } from "../../sim/interactive/host-gateways.ts"
-import type { Cli } from "../cli.ts"
-import type { Command } from "../command.ts"
+import { logicalDirectory } from "../compose/command.ts"
+import { choiceOf } from "../compose/project.ts"
+import { command } from "../deploy/command.ts"
+import { DeployPrinter } from "../deploy/printer.ts"
+import { type DeployFlags, deployOptionsOf, printOptionsOf, readForDeploy } from "../deploy/request.ts"
 import { parseCommand } from "../dispatch.ts"
-import { guardedOutput } from "../written.ts"
+import { isGroup } from "../table.ts"
+import { writesText } from "../written.ts"
 
 /** What `deployProject` deploys. */
 export interface ProjectOptions {
@@ -65,28 +71,31 @@ export async function deployProject(cluster: Cluster, options: ProjectOptions): 
   const print = (text: string | Uint8Array): void => {
     output += Buffer.from(text).toString()
   }
-  const cli: Cli = {
+  const context: DeployContext = {
     engine: engineOf(HttpEffect.toWebHandler(app)),
     host: "",
-    out: print,
-    err: print,
-    isTerminal: false,
-    columns: 120,
-    cwd: isFolder ? path : resolve(path, ".."),
+    cwd: logicalDirectory({ cwd: isFolder ? path : resolve(path, ".."), env: env ?? {} }),
     // Neither the user's logins nor buildx, which would build on a real engine.
     env: { ...env, DOCKER_CONFIG: "/nonexistent", DOCKER_BUILDKIT: "0" },
-    stdin: async () => Buffer.alloc(0),
     now: () => cluster.now,
     sleep: async (span) => requests.wait(span),
-    onInterrupt: () => () => {},
   }
 
   try {
-    await deploy(guardedOutput(cli), [
-      ...(isFolder ? [] : ["--file", path]),
-      ...(name ? ["--project-name", name] : []),
-      ...args,
-    ])
+    const parsed = parseCommand(command, commandPath, args)
+    if (parsed.flags.help === true) return await helpText()
+    const flags = parsed.flags as DeployFlags
+    const style = printOptionsOf(flags)
+    const printer = new DeployPrinter({ out: print, err: writesText(print), now: context.now }, style)
+
+    const choice = {
+      ...choiceOf(flags),
+      ...(!isFolder && { files: [path, ...flags.file] }),
+      ...(name && !parsed.changed.has("project-name") && { name }),
+    }
+    const reader = { ...context, err: printer.output.err, stdin: async () => Buffer.alloc(0) }
+    const project = await readForDeploy(reader, choice, { ...style, services: parsed.args, prune: flags.prune })
+    await deploy(context, project, { ...deployOptionsOf(flags, parsed.args), ...printer.listener })
     return output
   } catch (error) {
     if (!(error instanceof CliError)) throw error
@@ -97,12 +106,11 @@ export async function deployProject(cluster: Cluster, options: ProjectOptions): 
 
 const withBuildx = 'run the command with cluster.command() of "drydock/sim/async"'
 
-async function deploy(cli: Cli, args: ReadonlyArray<string>): Promise<void> {
-  const command: Command = (await import("../deploy/command.ts")).command
-  const input = parseCommand(command, ["drydock", "deploy"], args)
-  if (input.flags.help !== true) return command.run(cli, input)
+const commandPath = ["drydock", "deploy"]
 
-  // Only the table of commands has the summary for the help.
-  const { main } = await import("../run.ts")
-  await main(["deploy", "--help"], { out: cli.out, err: cli.err, connect: () => cli })
+/** Only the table of commands has the summary for the help. */
+async function helpText(): Promise<string> {
+  const [{ root }, { commandHelp }] = await Promise.all([import("../commands.ts"), import("../help.ts")])
+  const entry = root.commands.deploy
+  return entry && !isGroup(entry) ? commandHelp(entry, command, commandPath) : ""
 }

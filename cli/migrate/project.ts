@@ -4,12 +4,12 @@ import { readProject } from "../../client/compose/read-project.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
 import type { ProjectSource, ProjectStack, ProjectTools } from "../../client/migrate/from-project.ts"
+import { Deadline } from "../../client/release/deadline.ts"
+import { submitStack } from "../../client/release/submit.ts"
 import { convertStack, renderErrors, type StackTarget } from "../../compose/index.ts"
 import { loadProject } from "../../compose/spec/load.ts"
 import { stackOf } from "../../compose/spec/stack.ts"
 import type { Cli } from "../cli.ts"
-import { Deadline } from "../stack/deadline.ts"
-import { submitStack } from "../stack/submit.ts"
 import { withParts } from "../written.ts"
 
 /** Reads and deploys a project as the commands compose and stack do. */
@@ -17,8 +17,8 @@ export const projectTools = (cli: Cli): ProjectTools => ({
   readStack: (source, target) => readStack(cli, source, target),
   async deploy(engine, specs) {
     // A migration decides by itself when ctrl-C stops it.
-    const silent = withParts(cli, { engine, out: () => {}, onInterrupt: () => () => {} })
-    await Deadline.within(silent, 0, (deadline) => submitStack(deadline, specs, { resolveImage: "never" }))
+    const uninterrupted = withParts(cli, { engine, onInterrupt: () => () => {} })
+    await Deadline.within(uninterrupted, 0, (deadline) => submitStack(deadline, specs, { resolveImage: "never" }))
   },
 })
 

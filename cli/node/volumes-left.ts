@@ -1,10 +1,10 @@
 import * as api from "../../client/api/index.ts"
 import type { Node } from "../../client/types.ts"
+import { volumesIfKnown } from "../../client/volumes.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { localVolumes, writtenFolders } from "../../scheduler/data/holdings.ts"
 import { looseFolders, policiesOf } from "../../scheduler/data/moves.ts"
 import type { Cli } from "../cli.ts"
-import { volumesIfKnown } from "../volume/cluster.ts"
 
 /** One warning for each. */
 interface LeftOnNode {

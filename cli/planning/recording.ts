@@ -1,50 +1,8 @@
-import type { Engine, Query, RequestOptions } from "../../client/engine-client.ts"
+import { type Recording, recordWrites } from "../../client/recording.ts"
 import type { Cli } from "../cli.ts"
 
-/** A write as a plan takes it. */
-interface Change {
-  readonly Method: "POST" | "DELETE"
-  readonly Path: string
-  readonly Query?: Readonly<Record<string, string>>
-  readonly Body?: unknown
-}
-
-/** Records a command's write requests instead of sending them. Created objects get the IDs planned-0, planned-1, ... */
-export interface Recording {
-  readonly cli: Cli
-  readonly changes: ReadonlyArray<Change>
-}
-
-export function recording(cli: Cli): Recording {
-  const changes: Array<Change> = []
-  const record = (Method: Change["Method"], Path: string, { query, body }: RequestOptions = {}): string => {
-    changes.push({ Method, Path, ...(query && { Query: texts(query) }), ...(body !== undefined && { Body: body }) })
-    return `planned-${changes.length - 1}`
-  }
-  const engine: Engine = {
-    get apiVersion() {
-      return cli.engine.apiVersion
-    },
-    get: (path, options) => cli.engine.get(path, options),
-    async post<A>(path: string, options?: RequestOptions): Promise<A> {
-      // Updates of secrets and configs change labels only, which move no task.
-      const isLabel = /^\/(secrets|configs)\/.*\/update$/.test(path)
-      const ID = isLabel ? "" : record("POST", path, options)
-      return { ID, Id: ID } as A
-    },
-    stream: cli.engine.stream,
-    put: cli.engine.put,
-    head: cli.engine.head,
-    hijack: cli.engine.hijack,
-    async delete<A>(path: string, options?: RequestOptions): Promise<A> {
-      record("DELETE", path, options)
-      return undefined as A
-    },
-  }
+/** For a dry run: a command's write requests are recorded instead of sent, and it prints no results. */
+export function recording(cli: Cli): { readonly cli: Cli; readonly changes: Recording["changes"] } {
+  const { engine, changes } = recordWrites(cli.engine)
   return { cli: { ...cli, engine, out: () => {} }, changes }
 }
-
-const texts = (query: Query): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
-  )

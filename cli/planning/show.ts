@@ -1,11 +1,11 @@
 import * as api from "../../client/api/index.ts"
+import type { Recording } from "../../client/recording.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import type { Cli } from "../cli.ts"
-import type { Recording } from "./recording.ts"
 
 /** Asks the cluster for the effects of the recorded requests, and prints them. */
-export async function showPlanOf(cli: Cli, { changes }: Recording): Promise<void> {
+export async function showPlanOf(cli: Cli, { changes }: Pick<Recording, "changes">): Promise<void> {
   cli.out(renderPlan(await api.planChanges(cli.engine, { body: { Changes: changes } })))
 }
 

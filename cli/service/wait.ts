@@ -1,11 +1,11 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { CauseFeed } from "../../client/release/causes.ts"
 import type { Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { sentence } from "../../nodes/protocol/history.ts"
 import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
-import { CauseFeed } from "./progress/causes.ts"
 import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
 import { plainDisplay, terminalDisplay } from "./progress/display.ts"
 

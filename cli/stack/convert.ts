@@ -1,6 +1,8 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { stackFilter } from "../../client/release/namespace.ts"
+import { checkManager } from "../../client/release/submit.ts"
 import { dependsOnTarget, stackTarget } from "../../client/stack-target.ts"
 import { descope } from "../../compose/convert/context.ts"
 import { droppedText, type StackTarget } from "../../compose/convert/project/target.ts"
@@ -12,7 +14,6 @@ import { offerOf, simulatedKeys, simulatedMark } from "../../core/model/carried/
 import { shownText } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
 import { readFile } from "./files.ts"
-import { stackFilter } from "./namespace.ts"
 
 /** Converts a stack for the cluster that the command talks to, and warns of the keys that have no effect there. */
 export async function convertForCluster(cli: Cli, loaded: LoadedStack, namespace: string): Promise<StackSpecs> {
@@ -33,15 +34,6 @@ export async function convertForCluster(cli: Cli, loaded: LoadedStack, namespace
   return report(cli, specs, isSimulated ? simulationNotes(specs) : [])
 }
 
-export async function checkManager(cli: Cli): Promise<void> {
-  const info = await api.getInfo(cli.engine)
-  if (info.Swarm?.ControlAvailable === true) return
-  checkNotInDockerSwarm(info)
-  throw new CliError(
-    'this node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again',
-  )
-}
-
 function report(cli: Cli, specs: StackSpecs, more: ReadonlyArray<string> = []): StackSpecs {
   const notes = [...(specs.notes ?? []), ...more].map((note) => `Note: ${note}\n`)
   cli.err(shownText(droppedText(specs.dropped ?? []) + notes.join("")))
@@ -54,11 +46,3 @@ const simulationNotes = ({ namespace, services }: StackSpecs): ReadonlyArray<str
     if (idle.length === 0) return []
     return `${descope(namespace, Name)} has settings that simulated engines show but do not apply: ${idle.join(", ")}`
   })
-
-/** sudo drops DOCKER_HOST, so `sudo docker swarm init` reaches the engine instead of the daemon. */
-export function checkNotInDockerSwarm(info: api.Info): void {
-  if (info.Swarm?.LocalNodeState === "inactive" && api.swarmModeWarningOf(info))
-    throw new CliError(
-      "this host is in Docker's own swarm, not in Drydock's. 'drydock migrate' moves its services.\nIf 'sudo docker swarm init' has made it by mistake: sudo docker swarm leave --force && sudo drydock swarm init",
-    )
-}

@@ -1,22 +1,26 @@
 import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
+import { linesOf } from "../../client/output.ts"
+import { Deadline } from "../../client/release/deadline.ts"
+import type { OnReleaseEvent } from "../../client/release/events.ts"
+import { type ResolveImage, resolutions } from "../../client/release/images.ts"
+import { checkStackName } from "../../client/release/namespace.ts"
+import { submitStack } from "../../client/release/submit.ts"
+import { waitForRelease } from "../../client/release/wait.ts"
 import { droppedText } from "../../compose/convert/project/target.ts"
 import { ignoredText } from "../../compose/properties.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
 import { lossWarnings } from "../../scheduler/data/taken-data.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { convertForCluster } from "./convert.ts"
-import { Deadline } from "./deadline.ts"
 import { checkCompat, loadFiles } from "./files.ts"
 import { describeIgnoredKeys, silentlyIgnored } from "./ignored-keys.ts"
-import { type ResolveImage, resolutions } from "./images.ts"
-import { checkStackName } from "./namespace.ts"
-import { linesOf, showDryRun } from "./output.ts"
+import { showDryRun, showSteps } from "./output.ts"
+import { jobOptions, releaseFlags, timeoutOf } from "./release-flags.ts"
 import { rollbackNoteLines } from "./rollback-notes.ts"
-import { submitStack } from "./submit.ts"
 import { volumesAtRisk } from "./volumes-at-risk.ts"
-import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
@@ -61,7 +65,7 @@ export const command = define({
     const origin = await askingGit
 
     await Deadline.within(caller, timeoutOf(flags.timeout), async (deadline) => {
-      const { cli } = deadline
+      const cli = deadline.caller
       const specs = await convertForCluster(cli, loaded, namespace)
       const deployed = await submitStack(deadline, specs, {
         ...jobOptions(flags),
@@ -69,6 +73,7 @@ export const command = define({
         rotate: flags.rotate,
         resolveImage,
         ...origin,
+        onSteps: (steps) => showSteps(cli, steps),
         registryAuth: flags["with-registry-auth"],
         ...(flags["dry-run"] && { preview: "effects" }),
       })
@@ -81,10 +86,30 @@ export const command = define({
       if (flags["dry-run"]) return showDryRun(cli, deployed)
 
       const hintsFor = (service: string): ReadonlyArray<string> => describeIgnoredKeys(loaded, specs, service)
-      await waitForRelease(deadline, deployed, { ...flags, stack: namespace, specs: specs.services, hintsFor })
+      const onEvent = flags.detach ? undefined : await loadPrinter(cli, namespace, flags.quiet, hintsFor)
+      await waitForRelease(deadline, deployed, {
+        stack: namespace,
+        detach: flags.detach,
+        specs: specs.services,
+        onEvent,
+      })
     })
   },
 })
+
+/** The web page begins with a detached deploy, and does not load these for it. */
+async function loadPrinter(
+  cli: Cli,
+  stack: string,
+  isQuiet: boolean,
+  hintsFor: (service: string) => ReadonlyArray<string>,
+): Promise<OnReleaseEvent> {
+  const [{ releasePrinter }, { StackProgress }] = await Promise.all([
+    import("./release-printer.ts"),
+    import("./progress.ts"),
+  ])
+  return releasePrinter(cli, { stack, progress: isQuiet ? undefined : new StackProgress(cli), hintsFor })
+}
 
 function checkResolution(word: string): ResolveImage {
   const found = resolutions.find((resolution) => resolution === word)

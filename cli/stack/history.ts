@@ -1,6 +1,8 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
+import { linesOf } from "../../client/output.ts"
+import { checkStackName } from "../../client/release/namespace.ts"
 import { displayName } from "../../core/image-name.ts"
 import { describeCopy } from "../../core/model/rollback-copy.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -11,8 +13,6 @@ import { command as define, exactly } from "../command.ts"
 import { type Column, isTable, type Listing, renderList } from "../format/listing.ts"
 import { withShortImages, withShortImagesIf } from "../format/short-images.ts"
 import { fullTime, jsonText } from "../history/format.ts"
-import { checkStackName } from "./namespace.ts"
-import { linesOf } from "./output.ts"
 import { actionOf, changesOf, outcomeOf, shortCommit, userOf } from "./release-words.ts"
 
 const changes_max = 48

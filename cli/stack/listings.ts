@@ -1,12 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { checkStackName, namespaceLabel, stackFilter } from "../../client/release/namespace.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { bool, filters, format } from "../args/flag.ts"
 import { command as define, exactly, noArgs } from "../command.ts"
 import { type Listing, renderList } from "../format/listing.ts"
 import { serviceListing, serviceRows } from "../service/listing.ts"
 import { printTasks, psFlags } from "../service/tasks.ts"
-import { checkStackName, namespaceLabel, stackFilter } from "./namespace.ts"
 
 const listing: Listing = {
   type: "*formatter.stackContext",

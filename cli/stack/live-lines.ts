@@ -1,7 +1,11 @@
+import { overlay } from "../../client/caller.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
 import { withShortImages } from "../format/short-images.ts"
-import { drawn, withParts } from "../written.ts"
+import { drawn } from "../written.ts"
+
+/** Where a command prints. A log has only the first three. */
+export type Output = Pick<Cli, "out" | "err" | "now"> & Partial<Pick<Cli, "isTerminal" | "columns" | "console" | "env">>
 
 /** "busy" is routine progress, and "news" is progress that a log should have too. */
 export type LineState = "busy" | "news" | "done" | "failed"
@@ -20,10 +24,10 @@ const routine_ms_max = 30_000
 const isOver = ({ state }: Line): boolean => state === "done" || state === "failed"
 
 /** One line for each build, upload and service. A terminal redraws them in place; a log gets what is worth keeping. */
-export class LiveLines {
+export class LiveLines<O extends Output = Output> {
   /** For all other output. It ends the block: finished lines stay above it, and the others return below it. */
-  readonly cli: Cli
-  readonly #raw: Cli
+  readonly cli: O
+  readonly #raw: Output
   readonly #isQuiet: boolean
   readonly #isDrawn: boolean
   readonly #lines = new Map<string, Line>()
@@ -33,17 +37,18 @@ export class LiveLines {
   readonly #logged = new Set<string>()
   #height = 0
   #drawnAt = 0
+  #timer: ReturnType<typeof setInterval> | undefined
 
-  constructor(cli: Cli, isQuiet: boolean) {
+  constructor(cli: O, isQuiet: boolean) {
     this.#raw = cli
     this.#isQuiet = isQuiet
-    this.#isDrawn = cli.isTerminal && cli.env.TERM !== "dumb"
+    this.#isDrawn = cli.isTerminal === true && cli.env?.TERM !== "dumb"
     const writer = (stream: "out" | "err") => (text: string | Uint8Array) => {
       if (text.length === 0) return
       this.#endBlock()
       cli[stream](typeof text === "string" ? withShortImages(text) : text)
     }
-    this.cli = withParts(cli, { out: writer("out"), err: writer("err") })
+    this.cli = overlay(cli, { out: writer("out"), err: writer("err") })
   }
 
   set(id: string, text: string, state: LineState): void {
@@ -74,11 +79,15 @@ export class LiveLines {
   }
 
   /** Keeps the lines moving during work that may be silent for long. */
-  async during<A>(work: Promise<A>): Promise<A> {
-    const timer = setInterval(() => {
+  startTicking(): void {
+    this.#timer ??= setInterval(() => {
       for (const [id, line] of this.#lines) if (!isOver(line)) this.set(id, line.text, line.state)
     }, frame_ms)
-    return work.finally(() => clearInterval(timer))
+  }
+
+  stopTicking(): void {
+    clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   #endBlock(): void {
@@ -101,7 +110,7 @@ export class LiveLines {
 
   #draw(lines: ReadonlyArray<readonly [string, Line]>): void {
     const now = this.#raw.now()
-    const columns = this.#raw.console?.size().columns || this.#raw.columns
+    const columns = this.#raw.console?.size().columns || (this.#raw.columns ?? 80)
     const width = Math.max(0, ...lines.map(([id]) => id.length))
     const rows = lines.map(([id, line]) => {
       const seconds = (((isOver(line) ? line.changedAt : now) - line.startedAt) / 1000).toFixed(1)
@@ -118,7 +127,7 @@ export class LiveLines {
 
   #mark({ state }: Line, now: number): string {
     const coloured = (mark: string, code: number): string =>
-      this.#raw.env.NO_COLOR ? mark : `\x1b[${code}m${mark}\x1b[0m`
+      this.#raw.env?.NO_COLOR ? mark : `\x1b[${code}m${mark}\x1b[0m`
     if (state === "done") return coloured("✔", 32)
     if (state === "failed") return coloured("✘", 31)
     return coloured("⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏".charAt(Math.floor(now / frame_ms) % 10), 33)

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
+import { checkStackName, stackFilter } from "../../client/release/namespace.ts"
 import type { Service } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -8,7 +9,6 @@ import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 import { taskLogFlags } from "../logs/flags.ts"
 import { type LogTarget, printTaskLogs, serviceTarget } from "../logs/task-logs.ts"
-import { checkStackName, stackFilter } from "./namespace.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK [SERVICE...]",

@@ -1,20 +1,12 @@
-import { CliError } from "../../client/errors.ts"
+import { linesOf } from "../../client/output.ts"
+import { checkPlan } from "../../client/release/commit.ts"
 import { previewLines } from "../../client/wanted-stack.ts"
-import { shownLine, shownText } from "../../core/shown-text.ts"
-import type { Deployed, ShownStep, StackPlan } from "../../nodes/protocol/release.ts"
+import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
 import { renderPlan } from "../planning/show.ts"
 
-export const linesOf = (lines: ReadonlyArray<string>): string => lines.map((line) => `${shownLine(line)}\n`).join("")
-
-/** Prints a plan's warnings, and ends the command with exit code 1 if the plan is refused. */
-export function checkPlan(cli: Cli, { Unapplied, Warnings, Refusals }: StackPlan): void {
-  cli.err(linesOf([...Unapplied.map((line) => `Warning: ${line}`), ...Warnings]))
-  if (Refusals.length > 0) throw new CliError(shownText(Refusals.map(({ Message }) => Message).join("\n")))
-}
-
 /** A step as a deploy announces it, in docker's words where it has some. */
-export function stepLines({ Action, Kind, Name, ID }: ShownStep): ReadonlyArray<string> {
+function stepLines({ Action, Kind, Name, ID }: ShownStep): ReadonlyArray<string> {
   switch (Action) {
     case "create":
       return [`Creating ${Kind} ${Name}`]
@@ -31,6 +23,9 @@ export function stepLines({ Action, Kind, Name, ID }: ShownStep): ReadonlyArray<
   }
 }
 
+export const showSteps = (cli: Pick<Cli, "out">, steps: ReadonlyArray<ShownStep>): void =>
+  cli.out(linesOf(steps.flatMap(stepLines)))
+
 /** The output of --dry-run. It leaves out the changed values, which may be passwords: `stack diff` has them. */
 export function showDryRun(cli: Cli, plan: Deployed): void {
   checkPlan(cli, plan)
@@ -38,5 +33,5 @@ export function showDryRun(cli: Cli, plan: Deployed): void {
   showEffects(cli, plan)
 }
 
-export const showEffects = (cli: Cli, { Effects }: Deployed): void =>
+export const showEffects = (cli: Pick<Cli, "out">, { Effects }: Deployed): void =>
   cli.out(Effects ? renderPlan(Effects) : "Nothing was changed.\n")

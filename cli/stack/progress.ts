@@ -1,36 +1,30 @@
-import type { Task } from "../../client/types.ts"
+import { linesOf } from "../../client/output.ts"
+import type { Observation, WatchedService } from "../../client/release/events.ts"
+import { exitCodes, type Verdict } from "../../client/release/exit-codes.ts"
 import { descope } from "../../core/model/stack.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { type ShownEvent, sentence } from "../../nodes/protocol/history.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
-import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
 import type { Cli } from "../cli.ts"
+import { Convergence } from "../service/progress/convergence.ts"
 import { type Display, terminalDisplay } from "../service/progress/display.ts"
-import type { Line } from "../service/progress/line.ts"
+import { errorOf, type Line } from "../service/progress/line.ts"
 import { drawn } from "../written.ts"
-import { exitCodes, type Verdict } from "./exit-codes.ts"
 import type { LineState, LiveLines } from "./live-lines.ts"
-import { linesOf } from "./output.ts"
-
-interface Watched {
-  readonly name: string
-  readonly condition?: ServiceCondition<Task>
-  readonly isCheck?: boolean
-  readonly reason?: string | undefined
-}
 
 /** Shows how the services of a release get on. */
 export interface Progress {
-  /** `lines`: Docker's progress. `error`: why the service does not get further. */
-  show(service: Watched, lines: ReadonlyArray<Line>, error?: string): void
+  show(service: WatchedService, seen: Observation): void
   /** `isRoutine`: it waits for a dependency with which nothing is wrong. */
-  showWait(service: Watched, text: string, isRoutine: boolean): void
-  showVerdict(service: Watched, verdict: Verdict): void
+  showWait(service: WatchedService, text: string, isRoutine: boolean): void
+  showVerdict(service: WatchedService, verdict: Verdict): void
   showCauses(causes: ReadonlyArray<ShownEvent>): void
   showNote(text: string): void
 }
 
-export const noProgress: Progress = { show() {}, showWait() {}, showVerdict() {}, showCauses() {}, showNote() {} }
+/** Why a service does not get further. */
+const obstacleOf = ({ condition }: WatchedService, { tasks }: Observation): string | undefined =>
+  condition?.reasons[0] && errorOf(tasks)
 
 const isCount = ({ id }: Line): boolean => id === "overall progress" || id === "job progress"
 
@@ -39,13 +33,22 @@ export class StackProgress implements Progress {
   readonly #cli: Cli
   readonly #display: Display | undefined
   readonly #shown = new Map<string, string>()
+  readonly #convergences = new Map<string, Convergence>()
 
   constructor(cli: Cli) {
     this.#cli = cli
     this.#display = cli.isTerminal ? terminalDisplay(cli.columns) : undefined
   }
 
-  show(service: Watched, lines: ReadonlyArray<Line>, error?: string): void {
+  show(service: WatchedService, seen: Observation): void {
+    const convergence = this.#convergences.get(service.name) ?? new Convergence(service.name)
+    this.#convergences.set(service.name, convergence)
+    const lines = [
+      ...convergence.seeService(seen.service, seen.now).lines,
+      ...convergence.seeTasks(seen.service, seen.tasks, seen.nodes, seen.now).lines,
+    ]
+    const error = obstacleOf(service, seen)
+
     // Docker begins with a count of 0, even if all tasks run.
     const count = lines.findLast(isCount)
     for (const line of lines) {
@@ -54,15 +57,15 @@ export class StackProgress implements Progress {
     }
   }
 
-  showWait(service: Watched, text: string): void {
+  showWait(service: WatchedService, text: string): void {
     this.#showText(service, text)
   }
 
-  showVerdict(service: Watched, verdict: Verdict): void {
+  showVerdict(service: WatchedService, verdict: Verdict): void {
     this.#showText(service, resultOfCheck(service, verdict) ?? verdict)
   }
 
-  #showText({ name }: Watched, text: string): void {
+  #showText({ name }: WatchedService, text: string): void {
     if (this.#shown.get(name) === text) return
     this.#shown.set(name, text)
     this.#cli.out(this.#display ? drawn(this.#display.show({ id: name, text })) : linesOf([`${name}: ${text}`]))
@@ -91,7 +94,7 @@ export class ProjectProgress implements Progress {
     )
   }
 
-  show(service: Watched, _: ReadonlyArray<Line>, error?: string): void {
+  show(service: WatchedService, seen: Observation): void {
     const { condition } = service
     if (condition === undefined) return
     const { state, running, completed, desired } = condition
@@ -99,6 +102,7 @@ export class ProjectProgress implements Progress {
 
     const count = `${running + completed} of ${desired} ready`
     const text = state === "working" ? `running, ${completed} of ${desired} completed` : count
+    const error = obstacleOf(service, seen)
     // A lack of room usually ends when an old task has stopped. The Engine API has only Docker's words for it.
     if (error) this.#set(service, error, error.includes("insufficient resources") ? "busy" : "news")
     else if (state === "rolling-back") this.#set(service, "rolling back", "news")
@@ -106,12 +110,12 @@ export class ProjectProgress implements Progress {
       this.#set(service, running === desired && state !== "working" ? `${count}, watching for crashes` : text, "busy")
   }
 
-  showWait(service: Watched, text: string, isRoutine: boolean): void {
+  showWait(service: WatchedService, text: string, isRoutine: boolean): void {
     this.#hidden.delete(service.name)
     this.#set(service, text, isRoutine ? "busy" : "news")
   }
 
-  showVerdict(service: Watched, verdict: Verdict): void {
+  showVerdict(service: WatchedService, verdict: Verdict): void {
     const isWell = exitCodes[verdict] === 0
     if (!isWell) this.#hidden.delete(service.name)
     // Only the result line says "converged", since the release may still fail.
@@ -129,16 +133,16 @@ export class ProjectProgress implements Progress {
     this.#lines.cli.out(linesOf([text]))
   }
 
-  #set({ name }: Watched, text: string, state: LineState): void {
+  #set({ name }: WatchedService, text: string, state: LineState): void {
     if (!this.#hidden.has(name)) this.#lines.set(descope(this.#stack, name), text, state)
   }
 }
 
-function describeRunning({ condition }: Watched): string {
+function describeRunning({ condition }: WatchedService): string {
   const running = condition?.running ?? 1
   return running === 1 ? "running" : `${running} tasks running`
 }
 
 /** "passed", or "not run" with the reason. */
-const resultOfCheck = ({ isCheck, reason }: Watched, verdict: Verdict): string | undefined =>
+const resultOfCheck = ({ isCheck, reason }: WatchedService, verdict: Verdict): string | undefined =>
   isCheck && exitCodes[verdict] === 0 ? reason : undefined

@@ -1,19 +1,12 @@
 // A release in words, for the history and the screen.
 
-import { descope, type Release, type ServiceFailure } from "../../core/model/stack.ts"
+import { descope, type Release } from "../../core/model/stack.ts"
 import { listed } from "../watch/words.ts"
 
 export const actionOf = ({ Action, Restores }: Release): string => (Restores ? `rollback to ${Restores}` : Action)
 
 /** Drydock 0.5.0 has recorded only failures. */
 export const outcomeOf = ({ Outcome, Failed }: Release): string => Outcome?.State ?? (Failed ? "failed" : "")
-
-/** The services of such a release have converged. */
-export const failsOnlyChecks = (failures: ReadonlyArray<ServiceFailure> = []): boolean =>
-  failures.length > 0 && failures.every(({ IsCheck }) => IsCheck)
-
-export const notTheCause =
-  "The restored release fails its checks too, so the release that was undone may not be the cause, and nothing more is undone"
 
 export const shortCommit = ({ Commit = "" }: Release): string => Commit.replace(/^([0-9a-f]{7})[0-9a-f]{33,}/, "$1")
 

@@ -1,12 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound } from "../../client/errors.ts"
-import type { Config, Secret, Service, Task } from "../../client/types.ts"
+import { checkStackName, stackFilter } from "../../client/release/namespace.ts"
+import { unfinishedTasks } from "../../client/task-states.ts"
+import type { Config, Secret, Service } from "../../client/types.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
-import { isOver } from "../service/progress/line.ts"
-import { checkStackName, stackFilter } from "./namespace.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK [STACK...]",
@@ -119,6 +119,3 @@ async function waitOnTasks(
     if (stopping.every(({ NodeID = "" }) => lostNodes.includes(NodeID))) return
   }
 }
-
-export const unfinishedTasks = async (cli: Cli, stack: string): Promise<ReadonlyArray<Task>> =>
-  (await api.listTasks(cli.engine, { filters: [stackFilter(stack)] })).filter(({ Status }) => !isOver(Status.State))

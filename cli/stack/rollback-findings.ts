@@ -1,13 +1,13 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
+import { stackFilter } from "../../client/release/namespace.ts"
+import { volumesIfKnown } from "../../client/volumes.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
 import { descope } from "../../core/model/stack.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { type DataFinding, takesData } from "../../scheduler/data/finding.ts"
 import { dataFindings } from "../../scheduler/data/findings.ts"
 import { describeTaken } from "../../scheduler/data/taken-data.ts"
-import { volumesIfKnown } from "../volume/cluster.ts"
-import { stackFilter } from "./namespace.ts"
 import { mountPath } from "./plan/changes.ts"
 
 export interface DataWarnings {

@@ -1,20 +1,23 @@
 import * as api from "../../client/api/index.ts"
 import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
+import { linesOf } from "../../client/output.ts"
+import { askForPreview, checkPlan, commit } from "../../client/release/commit.ts"
+import { Deadline } from "../../client/release/deadline.ts"
+import { checkStackName } from "../../client/release/namespace.ts"
+import { waitForRelease } from "../../client/release/wait.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import { bool, uint } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
 import { confirmed } from "../confirm.ts"
-import { askForPreview, commit } from "./commit.ts"
-import { Deadline } from "./deadline.ts"
 import { readHistory } from "./history.ts"
 import { LiveLines } from "./live-lines.ts"
-import { checkStackName } from "./namespace.ts"
-import { checkPlan, linesOf, showEffects } from "./output.ts"
+import { showEffects } from "./output.ts"
 import { checkUnchanged, rollbackLines, targetOf } from "./plan/rollback.ts"
 import { ProjectProgress } from "./progress.ts"
+import { jobOptions, releaseFlags, timeoutOf } from "./release-flags.ts"
+import { releasePrinter } from "./release-printer.ts"
 import { rollbackWarnings } from "./rollback-findings.ts"
-import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
@@ -36,7 +39,7 @@ export const command = define({
     const { cli } = lines
 
     const { Releases, IsSupervised } = await Deadline.within(cli, timeout_ms, (deadline) =>
-      readHistory(deadline.cli, stack),
+      readHistory(deadline.caller, stack),
     )
     const query = {
       to: flags.to,
@@ -47,7 +50,7 @@ export const command = define({
     const preview = (): Promise<Deployed> =>
       Deadline.within(cli, timeout_ms, (deadline) =>
         askForPreview(deadline, () =>
-          api.rollBackStack(deadline.cli.engine, stack, {
+          api.rollBackStack(deadline.caller.engine, stack, {
             query: { ...query, preview: flags["dry-run"] ? "effects" : "steps" },
           }),
         ),
@@ -55,7 +58,7 @@ export const command = define({
 
     const plan = await preview()
     const { warnings, needConsent } = await Deadline.within(cli, timeout_ms, (deadline) =>
-      rollbackWarnings(deadline.cli.engine, stack, plan),
+      rollbackWarnings(deadline.caller.engine, stack, plan),
     )
     if (flags["dry-run"] || plan.Refusals.length > 0) checkPlan(cli, plan)
     cli.out(linesOf(rollbackLines(stack, plan)))
@@ -72,15 +75,13 @@ export const command = define({
 
     await Deadline.within(cli, timeout_ms, async (deadline) => {
       const send = (): Promise<Deployed> =>
-        api.rollBackStack(deadline.cli.engine, stack, {
+        api.rollBackStack(deadline.caller.engine, stack, {
           query: { ...query, to: targetOf(plan), timeout: deadline.left_ms },
         })
-      const deployed = await commit(deadline, stack, send, false)
-      await waitForRelease(deadline, deployed, {
-        ...flags,
-        stack,
-        progress: new ProjectProgress(lines, stack, deployed),
-      })
+      const deployed = await commit(deadline, stack, send)
+      const progress = flags.quiet ? undefined : new ProjectProgress(lines, stack, deployed)
+      const onEvent = releasePrinter(cli, { stack, progress })
+      await waitForRelease(deadline, deployed, { stack, detach: flags.detach, onEvent })
     })
   },
 })

@@ -1,12 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { volumesIfKnown } from "../../client/volumes.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { unlabelledClaims } from "../../scheduler/data/moves.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import type { Cli } from "../cli.ts"
-import { volumesIfKnown } from "../volume/cluster.ts"
 import { listed } from "../watch/words.ts"
 
 /**

@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
+import { needingHomes } from "../../client/volumes.ts"
 import { command as define } from "../command.ts"
-import { needingHomes } from "./cluster.ts"
 
 export const command = define({
   usage: "[follow|stay|per-node]",

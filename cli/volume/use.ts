@@ -2,6 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { nodeReference } from "../../client/node-reference.ts"
+import { awaitImport, describeAside, findVolume } from "../../client/volumes.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
@@ -9,8 +10,6 @@ import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
 import { confirmed } from "../confirm.ts"
 import { ago } from "../format/human.ts"
-import { findVolume } from "./cluster.ts"
-import { awaitImport, describeAside } from "./imports.ts"
 
 export const command = define({
   usage: "[OPTIONS] VOLUME NODE",

@@ -1,3 +1,7 @@
+import { shownLine } from "../../core/shown-text.ts"
+import { CliError } from "../errors.ts"
+import type { Environment } from "./environment.ts"
+
 /** Something that happens to an object, such as "Container shop-web-1". */
 export interface ProgressLine {
   readonly id: string
@@ -31,3 +35,30 @@ export const undrawn = (progress: Progress, isSilent = false): Progress => ({
   tell: isSilent ? () => {} : progress.tellAmong,
   during: (work) => work,
 })
+
+export const plainText = ({ id, text = "", status = "" }: ProgressLine): string =>
+  ` ${shownLine(`${id} ${text} ${status}`)}\n`
+
+/** The given limit, or else COMPOSE_PARALLEL_LIMIT. Undefined if there is none. */
+export function parallelLimit({ COMPOSE_PARALLEL_LIMIT: variable }: Environment, given?: number): number | undefined {
+  const limit = given ?? Number(variable || -1)
+  if (!Number.isInteger(limit))
+    throw new CliError(`COMPOSE_PARALLEL_LIMIT must be an integer (found: ${JSON.stringify(variable)})`)
+  return limit > 0 ? limit : undefined
+}
+
+/** Progress for a log. */
+export function plainProgress(write: (text: string) => void, env: Environment): Progress {
+  const tell = (line: ProgressLine): void => write(plainText(line))
+  const parallel = parallelLimit(env)
+  return {
+    isDry: false,
+    mode: "plain",
+    parallel,
+    hasColours: false,
+    tell,
+    tellAmong: tell,
+    during: (work) => work,
+    leave: () => {},
+  }
+}

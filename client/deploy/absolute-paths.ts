@@ -1,7 +1,7 @@
 // Some projects name their own folder by its absolute path, in a variable. No node has that path.
 
 import { isOnDrive } from "../../core/client-path.ts"
-import { useOf, usesOf } from "../../core/model/mounts.ts"
+import { mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { detailsLabel } from "../../core/model/path-details.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { scope } from "../../core/model/stack.ts"
@@ -9,7 +9,7 @@ import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, relative, resolve } from "../../core/platform/path.ts"
 import { hasOnlyTrackedFiles, kindOf, repositoryOf, trackedIn } from "./checkout.ts"
 import { anchorOf } from "./host-folders.ts"
-import type { DeployableProject } from "./load.ts"
+import { type DeployableProject, withOwnPaths } from "./load.ts"
 import { PathError } from "./path-error.ts"
 import { below, pathName } from "./paths.ts"
 import { mayHaveRun, type PresentService } from "./present.ts"
@@ -27,7 +27,7 @@ export type OwnPathFinder = (path: ClientPath) => ClientPath | undefined
  * A path stays what it is deployed as. A new one is the project's if it has nothing but the repository's files, unless
  * these only keep a folder for the containers to write to.
  */
-export function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathFinder {
+function ownPathFinder(loaded: DeployableProject, facts: ClusterFacts): OwnPathFinder {
   const { directory, project } = loaded
   const onNodes = facts.present.filter(mayHaveRun).flatMap(({ spec }) => usesOf(spec).map(({ volume }) => volume))
   const ofProject = facts.present.flatMap(({ spec }) => detailsLabel.value(spec.Labels).map(({ Name }) => Name))
@@ -94,4 +94,15 @@ function isTracked(directory: ClientPath, path: ClientPath): boolean {
     if (error instanceof PathError) return false
     throw error
   }
+}
+
+/** Finds all mounts of the project's own files, given the services and volumes that the cluster has. */
+export function withProjectPaths(
+  loaded: DeployableProject,
+  present: ReadonlyArray<PresentService>,
+  volumes: ReadonlyArray<string>,
+): DeployableProject {
+  // A volume that has worked keeps its device, which may hold data on its node.
+  const inUse = present.filter(mayHaveRun).flatMap(({ spec }) => mountsOf(spec).flatMap(({ Source }) => Source ?? []))
+  return withOwnPaths(loaded, inUse, ownPathFinder(loaded, { present, volumes }))
 }

@@ -87,3 +87,6 @@ function findShippedImages(spec: TaskSpec): ReadonlyArray<string> {
   const files = Mounts.map(filesImageOf)
   return [...new Set([Image, ...steps, ...files])].filter((name) => name !== undefined).filter(isShipped)
 }
+
+/** Stands for an image that is not built, in specs that are only previewed. */
+export const unbuiltImage: string = `drydock.invalid/not/built:${"0".repeat(64)}`

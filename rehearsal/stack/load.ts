@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { draftDeploy } from "../../client/deploy/draft.ts"
 import { loadDeployable } from "../../client/deploy/load.ts"
 import { type Document, mappingOf, nodeAt } from "../../compose/document.ts"
 import { mapServices } from "../../compose/engine/project.ts"
@@ -30,7 +31,6 @@ import { StackError } from "../../sim/cluster/stack.ts"
 import { checkLimit } from "../limits.ts"
 import { builtImage } from "../snapshot/without-shipments.ts"
 import { listed } from "../words.ts"
-import { asDeployed } from "./as-deployed.ts"
 import { locatorOf } from "./locate.ts"
 import { type Loaded, type ServiceSource, sourcesOf } from "./source.ts"
 import { type Choice, overrideHint, specHint, withCause } from "./target.ts"
@@ -127,7 +127,8 @@ function loadAs(
       forSwarm: runner === "spec",
     }
     const deployable = isDeploy ? yield* rendered(loadDeployable(asProject)) : undefined
-    const deployed = deployable && (yield* rendered(asDeployed(deployable, namespace, readFile)))
+    const deployed =
+      deployable && (yield* rendered(draftDeploy(deployable, { namespace, readFile, standInFor: builtImage })))
     const project = runner === "stack" ? undefined : (deployable ?? (yield* rendered(loadProject(asProject))))
     const input = { files, workingDir, env, readFile }
     const stack = project

@@ -35,7 +35,10 @@ const printers: ReadonlyArray<readonly [RegExp, ReadonlyArray<string>]> = [
   [/^cli\/system\/inspect/, ["inspect"]],
   [/^cli\/system\/watch/, ["watch"]],
   [/^cli\/secrets-and-configs/, ["secret", "config"]],
-  [/^cli\/stack\/(commit|data-checks|deadline|failure|follow|output|progress|submit|undoing|wait)/, releases],
+  [/^cli\/stack\/(output|progress|release-flags|release-printer)/, releases],
+  // `drydock deploy` always rotates.
+  [/^client\/release\/step-by-step/, ["stack deploy"]],
+  [/^client\/release\//, releases],
   [/^client\/container-nodes\//, ["up", "rehearse"]],
   [/^client\/servers\//, ["machine create"]],
   [

@@ -4,12 +4,12 @@ import * as api from "../../../client/api/index.ts"
 import type { OpenProject } from "../../../client/compose/open.ts"
 import { allContainers, isUp } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
+import { stackFilter } from "../../../client/release/namespace.ts"
 import type { Service } from "../../../client/types.ts"
+import { volumesIfKnown } from "../../../client/volumes.ts"
 import { volumeName } from "../../../compose/engine/project.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import type { Cli } from "../../cli.ts"
-import { stackFilter } from "../../stack/namespace.ts"
-import { volumesIfKnown } from "../../volume/cluster.ts"
 
 export interface Deployed {
   readonly opened: OpenProject

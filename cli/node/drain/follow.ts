@@ -1,10 +1,10 @@
 import * as api from "../../../client/api/index.ts"
 import { CliError, interrupted, isTemporary } from "../../../client/errors.ts"
 import type { Node, Task } from "../../../client/types.ts"
+import { volumesIfKnown } from "../../../client/volumes.ts"
 import type { Millis } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { Cli } from "../../cli.ts"
-import { volumesIfKnown } from "../../volume/cluster.ts"
 import { DrainProgress, type Observation, type Progress } from "./progress.ts"
 
 const poll_ms = 500

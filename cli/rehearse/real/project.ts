@@ -56,7 +56,7 @@ export function fitProject(loaded: DeployableProject, { cluster, pulled, release
     const networks = [...project.networks].map(([key, network]) => [key, { ...network, external: false }] as const)
     return { ...fitted, networks: new Map(networks) }
   }
-  return { ...loaded, warnings: [], project: adapt(loaded.project), whole: adapt(loaded.whole) }
+  return { ...loaded, project: adapt(loaded.project), whole: adapt(loaded.whole) }
 }
 
 /** The constraint that picks nodes by a name or a label, unless the service needs several nodes. */

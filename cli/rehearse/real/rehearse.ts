@@ -1,10 +1,10 @@
 // `drydock rehearse --real`
 
-import * as Result from "effect/Result"
-import { readProject } from "../../../client/compose/read-project.ts"
 import { ensureImage } from "../../../client/container-nodes/image.ts"
 import { checkOuterEngine, findOuterEngine, type OuterEngine } from "../../../client/container-nodes/outer-engine.ts"
-import { loadDeployable } from "../../../client/deploy/load.ts"
+import { deploy } from "../../../client/deploy/deploy.ts"
+import { BuildFailure } from "../../../client/deploy/images/build.ts"
+import { asksForPull } from "../../../client/deploy/images/published.ts"
 import { CliError, interrupted } from "../../../client/errors.ts"
 import { pullImage } from "../../../client/pull.ts"
 import type { Project } from "../../../compose/spec/types.ts"
@@ -12,12 +12,10 @@ import type { Played } from "../../../rehearsal/report/document.ts"
 import { duration } from "../../../rehearsal/words.ts"
 import type { Cli } from "../../cli.ts"
 import type { Command } from "../../command.ts"
-import { failWith } from "../../compose/report.ts"
-import { BuildFailure } from "../../deploy/build-failure.ts"
-import { command as deployCommand } from "../../deploy/command.ts"
-import { explainNoProject } from "../../deploy/no-project.ts"
-import { asksForPull } from "../../deploy/published.ts"
+import { DeployPrinter } from "../../deploy/printer.ts"
+import { parsePaths, readForDeploy } from "../../deploy/request.ts"
 import { parseCommand } from "../../dispatch.ts"
+import type { Output } from "../../stack/live-lines.ts"
 import { checkPlatform } from "../../up/containers/boot.ts"
 import { withParts } from "../../written.ts"
 import { withRealCluster } from "./cluster.ts"
@@ -40,10 +38,7 @@ export async function rehearseReal(
   checkPlatform()
   const begun = caller.now()
   const choice = { files, envFiles: flags["env-file"], profiles: flags.profile, directory: "", name: "" }
-  const read = await readProject(caller, choice, { forSwarm: true, isBrief: true }, loadDeployable).catch(
-    (error: unknown) => explainNoProject(caller, [], error),
-  )
-  const loaded = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
+  const loaded = await readForDeploy(caller, choice, { noTrunc: true })
   const { project } = loaded
   checkProject(loaded)
   const scenarios = chosen(scenariosOf(project), flags.only)
@@ -53,21 +48,22 @@ export async function rehearseReal(
   const pulled = await pullImages(caller, outer, project)
 
   const isClosed = !flags["allow-network"]
-  const deployArguments = [
-    `--build-on=${outer.name}`,
-    ...files.map((file) => `--file=${file}`),
-    ...(["env-file", "path", "profile"] as const).flatMap((flag) => flags[flag].map((value) => `--${flag}=${value}`)),
-  ]
   const nodes = { outer, baseImage: flags["base-image"], isClosed }
   const outcomes = await withRealCluster(caller, nodes, async (cluster) => {
     for (const image of stepImagesOf(project)) await copyToNodes(cluster, image)
 
-    const deploy = (released: ReadonlyArray<string>): Promise<void> => {
-      const fitted = fitProject(loaded, { cluster: cluster.id, pulled, released })
-      return runQuietly(withParts(cluster.cli, { project: fitted }), deployCommand, deployArguments)
-    }
-    const command = (which: Command, ...args: ReadonlyArray<string>) => runQuietly(cluster.cli, which, args)
-    return playScenarios({ ...cluster, stack: project.name, deploy, command }, project, scenarios)
+    const deployFitted = (released: ReadonlyArray<string>): Promise<void> =>
+      quietly(cluster.cli, (log) => {
+        const fitted = fitProject(loaded, { cluster: cluster.id, pulled, released })
+        const { listener } = new DeployPrinter(log)
+        return deploy(cluster.cli, fitted, { buildOn: outer.name, paths: parsePaths(flags.path), ...listener })
+      })
+    const command = (which: Command, ...args: ReadonlyArray<string>): Promise<void> =>
+      quietly(cluster.cli, ({ out, err }) => {
+        const cli = withParts(cluster.cli, { out, err, isTerminal: false, isErrorTerminal: false })
+        return which.run(cli, parseCommand(which, ["drydock"], args))
+      })
+    return playScenarios({ ...cluster, stack: project.name, deploy: deployFitted, command }, project, scenarios)
   })
   const name = files.join(", ") || project.name
   const took_ms = caller.now() - begun
@@ -103,15 +99,14 @@ async function pullImages(cli: Cli, outer: OuterEngine, project: Project): Promi
   return pulled
 }
 
-/** The command's progress is dropped. If it fails, the error has what it has written to standard error. */
-async function runQuietly(cli: Cli, command: Command, args: ReadonlyArray<string>): Promise<void> {
+/** Progress is dropped. If `act` fails, the error has what it has written to standard error. */
+async function quietly(cli: Cli, act: (log: Output) => Promise<unknown>): Promise<void> {
   let output = ""
   const err = (text: string | Uint8Array): void => {
     output += Buffer.from(text).toString()
   }
-  const quiet = withParts(cli, { out: () => {}, err, isTerminal: false, isErrorTerminal: false })
   try {
-    await command.run(quiet, parseCommand(command, ["drydock"], args))
+    await act({ out: () => {}, err, now: () => cli.now() })
   } catch (error) {
     if (!(error instanceof CliError)) throw error
     // Throws if that error was an interrupt.

@@ -1,5 +1,6 @@
+import { stateNumber } from "../../../client/task-states.ts"
 import type { Task } from "../../../client/types.ts"
-import { barsMax, type Line, stateNumber, taskLine } from "./line.ts"
+import { barsMax, type Line, taskLine } from "./line.ts"
 import type { Observation, Progress, Updater } from "./updater.ts"
 
 const completeNumber = 10

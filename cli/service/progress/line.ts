@@ -1,6 +1,6 @@
+import { isOver, stateNumber } from "../../../client/task-states.ts"
 import type { Task } from "../../../client/types.ts"
 import { fromRfc3339 } from "../../../core/instant.ts"
-import { taskStates } from "../../../core/model/task-state.ts"
 
 /**
  * A progress line. On a terminal, a line replaces the earlier one with the same `id`, unless that was `final`. Lines
@@ -20,13 +20,6 @@ export const overall = (done: number, all: number, rollback: boolean): Line => (
 
 /** Above this number of tasks, only the overall progress is shown. */
 export const barsMax = 20
-
-/** States as far as progress goes; a task in another state is not counted at all. */
-const counted: ReadonlyArray<string> = taskStates.slice(0, taskStates.indexOf("remove"))
-
-/** The state's place in the order, from 1; 0 for one that is not counted. */
-export const stateNumber = (state: string): number => counted.indexOf(state) + 1
-export const isOver = (state: string): boolean => stateNumber(state) > stateNumber("running")
 
 const longestState = "preparing".length
 

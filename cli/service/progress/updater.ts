@@ -1,6 +1,7 @@
+import { isOver } from "../../../client/task-states.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { shortId } from "../../format/human.ts"
-import { barsMax, isOver, isUp, type Line, onePerPlace, overall, taskLine } from "./line.ts"
+import { barsMax, isUp, type Line, onePerPlace, overall, taskLine } from "./line.ts"
 
 /** State of a service at one moment. `activeNodes` are those that are not down. */
 export interface Observation {

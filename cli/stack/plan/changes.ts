@@ -10,14 +10,12 @@ import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import { rollbackLabel } from "../../../core/model/rollback-label.ts"
+import { unbuiltImage } from "../../../core/model/shipped-image.ts"
 import type { ShownStep } from "../../../nodes/protocol/release.ts"
 import { mayFinishLabel } from "../../../scheduler/orchestrator/restart-policy.ts"
 import type { Change } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { foldedList, foldRepeats } from "./fold.ts"
-
-/** Stands for an image that is not built, in specs that are only previewed. */
-export const unbuiltImage: string = `drydock.invalid/not/built:${"0".repeat(64)}`
 
 export const shownImage = (image: string): string =>
   image === unbuiltImage ? "(not built)" : withShortImages(displayName(image))

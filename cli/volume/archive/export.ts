@@ -1,6 +1,7 @@
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ConnectionError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
+import { needingArchives } from "../../../client/volumes.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
@@ -10,7 +11,6 @@ import { duration, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
 import { replaceFile } from "../../replace-file.ts"
-import { needingArchives } from "../imports.ts"
 import { TransferProgress } from "./progress.ts"
 
 export const command = define({

@@ -1,4 +1,4 @@
-import { namespaceLabel } from "../../stack/namespace.ts"
+import { namespaceLabel } from "../../../client/release/namespace.ts"
 import { type Column, listing } from "../table.ts"
 import { type Picture, type Style, span, withHeight, wrap } from "../text.ts"
 import { elapsed } from "../title.ts"

@@ -3,9 +3,9 @@ import * as api from "../../../../client/api/index.ts"
 import { at, type Engine } from "../../../../client/engine-client.ts"
 import { messageOf } from "../../../../client/errors.ts"
 import { branchOf } from "../../../../client/interruptible.ts"
+import { stackFilter } from "../../../../client/release/namespace.ts"
 import { frames, linesOf } from "../../../../client/stream.ts"
 import { type LogTarget, serviceTarget } from "../../../logs/task-logs.ts"
-import { stackFilter } from "../../../stack/namespace.ts"
 import type { LogSubject, ReceivedLine } from "./log.ts"
 
 const query = { stdout: 1, stderr: 1, follow: 1, tail: 200, timestamps: 1, details: 1 }

@@ -1,0 +1,68 @@
+// Nothing is lost with an anonymous volume that is empty, and only its node knows whether it is.
+
+import { descope } from "../../../core/model/stack.ts"
+import type { VolumeContent } from "../../../nodes/protocol/node-volumes.ts"
+import { stillAtStake, worthAsking } from "../../../scheduler/data/empty-volumes.ts"
+import type { DataFinding } from "../../../scheduler/data/finding.ts"
+import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
+import * as api from "../../api/index.ts"
+import { ifAnswered } from "../../errors.ts"
+import { linesOf } from "../../output.ts"
+import { Deadline } from "../../release/deadline.ts"
+import type { Deployer } from "../events.ts"
+
+const answer_ms_max = 10_000
+const poll_ms = 500
+/** How long the end of a deploy waits for an old task that still writes. */
+const stop_ms_max = 30_000
+
+export interface Sorted {
+  /** The findings that are left to ask about. */
+  readonly atStake: ReadonlyArray<DataFinding>
+  readonly empty: ReadonlyArray<ShownVolume>
+}
+
+/** A node that is lost, or too old to answer, may have data. */
+export async function sortOutEmptyVolumes(
+  caller: Deployer,
+  findings: ReadonlyArray<DataFinding>,
+  volumes: ReadonlyArray<ShownVolume>,
+): Promise<Sorted> {
+  const asked = worthAsking(findings, volumes)
+  const contents = await Promise.all(asked.map((volume) => askHome(caller, volume)))
+  const empty = asked.filter((_, index) => contents[index]?.IsEmpty)
+  return { atStake: stillAtStake(findings, empty), empty }
+}
+
+const askHome = (caller: Deployer, { HomeID, Name }: ShownVolume): Promise<VolumeContent | undefined> =>
+  Deadline.within(caller, answer_ms_max, async (deadline) =>
+    HomeID === undefined ? undefined : await ifAnswered(api.inspectNodeVolume(deadline.caller.engine, HomeID, Name)),
+  )
+
+/** A task may write between the question and its stop. `isDetached`: nobody waits for that stop. */
+export async function warnOfLateData(
+  caller: Deployer,
+  empty: ReadonlyArray<ShownVolume>,
+  isDetached: boolean,
+): Promise<void> {
+  const end = caller.now() + stop_ms_max
+  // The checks before and after the build may both have found a volume.
+  for (const volume of new Set(empty)) {
+    const { Name, Home, Origin, Stack = "" } = volume
+    if (Origin?.Kind !== "anonymous") continue
+
+    let content = isDetached ? undefined : await askHome(caller, volume)
+    while (content?.IsEmpty && content.HasWriter && caller.now() < end) {
+      await caller.sleep(poll_ms)
+      content = await askHome(caller, volume)
+    }
+    if (content?.IsEmpty && !content.HasWriter) continue
+
+    const service = descope(Stack, Origin.Service)
+    const line =
+      content?.IsEmpty === false
+        ? `Warning: ${service} wrote to ${Origin.Target} before it stopped. Those files stay in`
+        : `${Origin.Target} of ${service} was empty. What it writes there before it stops stays in`
+    caller.err(linesOf([`${line} the volume ${Name} on ${Home}`]))
+  }
+}

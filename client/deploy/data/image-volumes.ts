@@ -1,0 +1,86 @@
+// A new image may no longer declare a volume that holds data. That shows only once the image is built or pulled.
+
+import { renderErrors } from "../../../compose/render.ts"
+import { cleanPath } from "../../../core/go/path.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isShipped } from "../../../core/model/shipped-image.ts"
+import { descope } from "../../../core/model/stack.ts"
+import { takenData } from "../../../scheduler/data/taken-data.ts"
+import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
+import * as api from "../../api/index.ts"
+import { CliError, interrupted } from "../../errors.ts"
+import { pullImage } from "../../pull.ts"
+import { Unanswered, withAnswers } from "../answers.ts"
+import { imageOf } from "../convert.ts"
+import type { BuiltDeployment } from "../deployment.ts"
+import type { Deployer } from "../events.ts"
+import { findOnNodes } from "../images/moved-tags.ts"
+import { sortOutEmptyVolumes } from "./empty-volumes.ts"
+import { dataQuestions } from "./questions.ts"
+
+/** Asks before an image takes an anonymous volume from its service. Returns those that are empty, and need no question. */
+export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment): Promise<ReadonlyArray<ShownVolume>> {
+  const { specs, deployed, held, nodes, volumes } = built
+  const reliesOnImage = (spec: ServiceSpec): boolean =>
+    volumes.some(({ Origin }) => {
+      if (Origin?.Kind !== "anonymous" || Origin.Service !== spec.Name) return false
+      return !usesOf(spec).some(({ target }) => target === Origin.Target)
+    })
+  const wanted = specs.services.filter((spec) => !held.has(spec.Name) && reliesOnImage(spec))
+  const present = deployed.filter(({ Name }) => wanted.some((spec) => spec.Name === Name))
+  if (present.length === 0) return []
+
+  const onNodes = await findOnNodes(caller, present.map(imageOf), nodes)
+  const next = new Map<string, ReadonlyArray<string> | undefined>()
+  for (const spec of wanted) next.set(spec.Name, await volumesOfImage(caller, built, spec))
+  const declares = {
+    before: (spec: ServiceSpec, target: string) => mayInclude(onNodes.get(imageOf(spec))?.Volumes, target),
+    after: (spec: ServiceSpec, target: string) => mayInclude(next.get(spec.Name), target),
+  }
+
+  const findings = takenData(present, wanted, { volumes, unrecorded: [], nodes, declares })
+  // The others were asked about before the build.
+  const dropped = findings.filter(({ Kind, Volume }) => Kind === "loses" && isAnonymous(built, Volume))
+  const { atStake, empty } = await sortOutEmptyVolumes(caller, dropped, volumes)
+  await withAnswers(caller, built.flagged, async (flagged) => {
+    const questions = dataQuestions(atStake, { ...built, unrecorded: [], flagged })
+    const [first] = questions
+    if (first) throw new Unanswered(`${renderErrors(questions, "deploy")}\n\nNo service was changed.`, first)
+  })
+  return empty
+}
+
+const isAnonymous = ({ volumes }: BuiltDeployment, name: string | undefined): boolean =>
+  volumes.some(({ Name, Origin }) => Name === name && Origin?.Kind === "anonymous")
+
+const mayInclude = (declared: ReadonlyArray<string> | undefined, target: string): boolean =>
+  declared?.some((path) => cleanPath(`/${path}`) === target) ?? true
+
+/** Undefined if the image cannot be had. Then its tasks will not start either. */
+async function volumesOfImage(
+  caller: Deployer,
+  { inspected, namespace, nodes }: BuiltDeployment,
+  spec: ServiceSpec,
+): Promise<ReadonlyArray<string> | undefined> {
+  const key = descope(namespace, spec.Name)
+  const name = imageOf(spec)
+  // What an engine has under a tag may be older than the version that the nodes will get.
+  const image = isShipped(name) ? inspected.get(key) : await pullOnManager(caller, name, `image ${key}`)
+  return image
+    ? Object.keys(image.Config?.Volumes ?? {})
+    : (await findOnNodes(caller, [name], nodes)).get(name)?.Volumes
+}
+
+async function pullOnManager(caller: Deployer, name: string, title: string): Promise<api.InspectedImage | undefined> {
+  caller.emit({ type: "pull-started", title })
+  try {
+    await pullImage(caller, name)
+    return await api.inspectImage(caller.engine, name)
+  } catch (error) {
+    if (error instanceof CliError && error.exitCode !== interrupted) return undefined
+    throw error
+  } finally {
+    caller.emit({ type: "pull-ended", title })
+  }
+}

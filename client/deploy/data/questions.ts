@@ -1,0 +1,59 @@
+// A forgotten -f or an unset variable can take a volume away from a database, so the deploy asks first.
+
+import { InvariantViolation } from "../../../core/errors.ts"
+import { cleanPath } from "../../../core/go/path.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { descope } from "../../../core/model/stack.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { type DataFinding, takesData } from "../../../scheduler/data/finding.ts"
+import type { DataFacts } from "../../../scheduler/data/known-data.ts"
+import { type DeployableProject, refusalAt } from "../load.ts"
+import { type PathRefusal, undecided } from "../path-error.ts"
+import { rememberedPaths } from "../path-labels.ts"
+import { type Answers, pathName } from "../paths.ts"
+
+interface Facts extends Pick<DataFacts, "volumes" | "unrecorded"> {
+  readonly loaded: DeployableProject
+  readonly deployed: ReadonlyArray<ServiceSpec>
+  readonly flagged: Answers
+}
+
+/** The questions that no --path has answered. */
+export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts): ReadonlyArray<PathRefusal> {
+  const { loaded, deployed, volumes, unrecorded, flagged } = facts
+  // The flag reads a volume's name as a path.
+  const asPath = (name: string): string => pathName(loaded.directory, resolve(loaded.directory, name))
+  const paths = [...rememberedPaths(loaded, deployed)]
+
+  return findings.filter(takesData).flatMap((finding) => {
+    const { Target, Volume, Stake } = finding
+    if (Stake !== "data") return []
+    if (Volume === undefined) throw new InvariantViolation("data is at stake, but no volume has it", finding)
+
+    const service = descope(loaded.project.name, finding.Service)
+    const origin = volumes.find(({ Name }) => Name === Volume)?.Origin
+    const shared = origin?.Kind === "path" ? origin.Path : Volume
+    const [path] = paths.find(([, { volume }]) => volume === shared) ?? []
+    const name = path ?? Volume
+    if (flagged.get(asPath(name)) === "detach") return []
+
+    // What becomes of a path of the project has been decided already.
+    const binds = loaded.binds.filter((bind) => bind.service === service && bind.isOfProject)
+    const successor = binds.find(({ mount }) => cleanPath(mount.target ?? "") === Target)?.source
+    if (successor && (asPath(successor) === asPath(name) || flagged.has(asPath(successor)))) return []
+
+    const replacement =
+      finding.Kind === "swaps" ? `, and get ${successor ? asPath(successor) : finding.With} there` : ""
+    const isUnrecorded = unrecorded.some(({ Name }) => Name === Volume)
+    const unchanged = finding.Kind === "swaps" ? "without the new mount" : "with the old mount"
+    const isDropped = finding.Kind === "loses" && origin?.Kind === "anonymous"
+    const mount = isDropped ? `add ${Target} to its volumes` : howToMount(name, path !== undefined)
+    const advice = isUnrecorded ? `first deploy once ${unchanged}` : mount
+    const loss = `${service} would lose its data in ${Target}${replacement}. To keep it, ${advice}`
+    const { message, hint, question } = undecided(name, loss, ["detach"])
+    return { ...refusalAt(loaded, ["services", service, "volumes"], message, hint), question }
+  })
+}
+
+const howToMount = (name: string, isOfProject: boolean): string =>
+  isOfProject || name.startsWith("/") ? `mount ${name} there again` : `mount a volume with 'name: ${name}' there`

@@ -1,0 +1,195 @@
+// Deploys a compose project. Nothing here knows of flags or of a terminal.
+
+import { droppedText } from "../../compose/convert/project/target.ts"
+import type { StackSpecs } from "../../compose/convert.ts"
+import { checkLabel } from "../../core/model/check.ts"
+import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
+import type { Deployed } from "../../nodes/protocol/release.ts"
+import * as api from "../api/index.ts"
+import { overlay } from "../caller.ts"
+import { CliError, ifAnswered, interrupted } from "../errors.ts"
+import { linesOf } from "../output.ts"
+import { checkPlan } from "../release/commit.ts"
+import { Deadline, timeout_ms_default } from "../release/deadline.ts"
+import { type SubmitOptions, submitStack } from "../release/submit.ts"
+import { waitForRelease } from "../release/wait.ts"
+import { findAddresses } from "./addresses.ts"
+import { warnOfLateData } from "./data/empty-volumes.ts"
+import { checkImageVolumes } from "./data/image-volumes.ts"
+import { importNewSeeds, warnOfSetAside } from "./data/path-volumes.ts"
+import { findDataWaits } from "./data/waits.ts"
+import type { BuiltDeployment } from "./deployment.ts"
+import type { Deployer, DeployListener } from "./events.ts"
+import { buildAndShip } from "./images/shipments.ts"
+import type { DeployContext, DeployOptions, ProjectToDeploy } from "./options.ts"
+import { originOf } from "./origin.ts"
+import { prepareDeployment } from "./prepare.ts"
+
+export interface DeployResult {
+  readonly built: BuiltDeployment
+  /** What the leader has committed, or in a dry run what it would commit. */
+  readonly release: Deployed
+}
+
+/**
+ * Builds a project, ships it, commits it as one release, and waits for the leader's verdict.
+ *
+ * @throws CliError with the exit code of `drydock deploy`. After a bad verdict it has no message: the events say why.
+ */
+export async function deploy(
+  context: DeployContext,
+  project: ProjectToDeploy,
+  options: DeployOptions & DeployListener = {},
+): Promise<DeployResult> {
+  const { dryRun = false, timeout_ms = timeout_ms_default } = options
+  const caller = deployerOf(context, options)
+
+  const deployment = await prepareDeployment(caller, project, options)
+  const origin = await originOf(caller.env, project.directory)
+  const built = await buildAndShip(caller, deployment, { dryRun, timeout_ms })
+  const empty = [...built.empty, ...(built.failure ? [] : await checkImageVolumes(caller, built))]
+  caller.err(droppedText(built.specs.dropped?.filter(({ key }) => key === checkLabel) ?? []))
+
+  const submission: SubmitOptions = {
+    ...(options.rerunJobs && { rerunJobs: true }),
+    ...(options.stopMigrations && { stopMigrations: true }),
+    undo: true,
+    ...(options.skipChecks && { skipChecks: true }),
+    ...submitOptions(built, options),
+    ...origin,
+  }
+  if (dryRun) return { built, release: await finishDryRun(caller, built, submission, timeout_ms) }
+
+  await importNewSeeds(caller, built)
+  return Deadline.within(caller, timeout_ms, async (deadline) => {
+    const { detach = false } = options
+    const release = await commitProject(deadline, built, submission)
+    await waitForProject(deadline, built, release, detach)
+
+    caller.emit({ type: "data-waits", waits: await findDataWaits(caller, built, release) })
+    await warnOfLateData(caller, empty, detach)
+    await warnOfSetAside(deadline.caller, built.namespace, built.volumes)
+    caller.emit({ type: "addresses", addresses: await findAddresses(deadline.caller, built.namespace) })
+    return { built, release }
+  })
+}
+
+/** Only what a deploy would change. It builds, but unlike a dry run it pulls nothing, and stops at a failed build. */
+export async function planDeploy(
+  context: DeployContext,
+  project: ProjectToDeploy,
+  options: DeployOptions & DeployListener,
+): Promise<DeployResult> {
+  const { timeout_ms = timeout_ms_default } = options
+  const caller = deployerOf(context, options)
+  const deployment = await prepareDeployment(caller, project, options)
+  const built = await buildAndShip(caller, deployment, { dryRun: true, timeout_ms })
+  if (built.failure) throw built.failure
+
+  const release = await Deadline.within(caller, timeout_ms, (deadline) =>
+    submitStack(deadline, built.specs, { ...submitOptions(built, options), preview: "effects" }),
+  )
+  checkPlan(caller, release)
+  return { built, release }
+}
+
+function deployerOf(context: DeployContext, { onEvent: emit = () => {}, ask }: DeployListener): Deployer {
+  const err: Deployer["err"] = (text) => {
+    if (text.length > 0) emit({ type: "notice", text })
+  }
+  const onInterrupt: Deployer["onInterrupt"] = (act) => context.onInterrupt?.(act) ?? (() => {})
+  return overlay(context, { emit, ask, err, onInterrupt })
+}
+
+const submitOptions = ({ held, after }: BuiltDeployment, { prune = false }: DeployOptions): SubmitOptions => ({
+  prune,
+  rotate: true,
+  resolveImage: "always",
+  isManagerChecked: true,
+  held,
+  registryAuth: true,
+  // A slow build must not replace a release that was committed meanwhile.
+  after,
+})
+
+/** A failed build decides the exit code, also if no plan could be made. */
+async function finishDryRun(
+  caller: Deployer,
+  built: BuiltDeployment,
+  submission: SubmitOptions,
+  timeout_ms: number,
+): Promise<Deployed> {
+  const { specs, failure } = built
+  const planned = await Deadline.within(caller, timeout_ms, async (deadline) => {
+    const plan = await submitStack(deadline, specs, { ...submission, preview: "effects" })
+    checkPlan(caller, plan)
+    caller.emit({ type: "planned", built, plan })
+    caller.emit({ type: "data-waits", waits: await findDataWaits(caller, built, plan, true) })
+    caller.emit({ type: "dry-run-ended", plan })
+    return plan
+  }).catch((error: unknown) => {
+    if (!failure || !(error instanceof CliError) || error.exitCode === interrupted) throw error
+    caller.err(`${error.message}\n`)
+    throw failure
+  })
+  if (failure) throw failure
+  return planned
+}
+
+async function commitProject(
+  deadline: Deadline<Deployer>,
+  built: BuiltDeployment,
+  submission: SubmitOptions,
+): Promise<Deployed> {
+  const { caller } = deadline
+  const release = await submitStack(deadline, built.specs, {
+    ...submission,
+    onSteps: (steps) => caller.emit({ type: "steps", steps }),
+    async onPlan(preview) {
+      const plan = await preview(previewFor(built.specs))
+      // The answer to the commit has the same warnings.
+      if (plan.Refusals.length > 0) checkPlan(caller, plan)
+      caller.emit({ type: "planned", built, plan })
+    },
+  })
+  caller.emit({ type: "committed", stack: built.namespace, release })
+  return release
+}
+
+/** The scheduler's preview copies the cluster, and is needed only to tell where there is no room. */
+const previewFor = ({ services }: StackSpecs): "steps" | "effects" =>
+  services.some(({ Labels }) => Labels?.[mayStopFirstLabel]) ? "effects" : "steps"
+
+/** If the wait ends before the release does, it says who undoes a failure. */
+async function waitForProject(
+  deadline: Deadline<Deployer>,
+  { namespace: stack, specs, after }: BuiltDeployment,
+  release: Deployed,
+  detach: boolean,
+): Promise<void> {
+  const { caller } = deadline
+  const canBeUndone = after > 0 && (release.Release ?? 0) > after
+  try {
+    await waitForRelease(deadline, release, {
+      stack,
+      detach,
+      specs: specs.services,
+      failsFast: true,
+      onEvent: caller.emit,
+    })
+    if (canBeUndone && detach) await sayWhoUndoes(caller, stack)
+  } catch (error) {
+    if (canBeUndone && error instanceof CliError) await sayWhoUndoes(caller, stack)
+    throw error
+  }
+}
+
+async function sayWhoUndoes({ engine, err }: Deployer, stack: string): Promise<void> {
+  const history = await ifAnswered(api.listReleases(engine, stack))
+  const last = history?.Releases.at(-1)
+  if (history && !history.IsSupervised) {
+    const advice = `To undo the whole release: drydock stack rollback ${stack}`
+    err(linesOf([`A manager with Drydock 0.5.0 rolls back only the service that fails. ${advice}`]))
+  } else if (last?.Action === "deploy" && last.Outcome?.State === "deploying")
+    err(linesOf([`If the release fails, the managers undo it. To see how it ends: drydock stack history ${stack}`]))
+}

@@ -1,0 +1,75 @@
+// What `deploy` reports to its caller.
+
+import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
+import type { Caller } from "../caller.ts"
+import type { ReleaseEvent } from "../release/events.ts"
+import type { ShipOptions, Shipped } from "../shipping/ship.ts"
+import type { BuiltDeployment } from "./deployment.ts"
+import type { Ask, DeployContext } from "./options.ts"
+
+/** Of a build, an image or a path, such as "build web, worker". Services with the same build share one. */
+type Title = string
+
+/** In the order in which they first occur, but for `notice`. Whatever has started also ends, even after an error. */
+export type DeployEvent =
+  /** Whole lines with a warning or a remark. */
+  | { readonly type: "notice"; readonly text: string | Uint8Array }
+  /** A series of questions is over. Another may follow the build. */
+  | { readonly type: "questions-ended" }
+  /** `titles`: by service. */
+  | { readonly type: "build-started"; readonly titles: ReadonlyMap<string, Title> }
+  /** The output that follows belongs to this service. BuildKit builds all at once, and has no such event. */
+  | { readonly type: "build-turn"; readonly service: string }
+  | { readonly type: "build-output"; readonly text: string | Uint8Array }
+  | { readonly type: "build-ended"; readonly outcome: BuildOutcome }
+  | { readonly type: "upload-started"; readonly title: Title }
+  | { readonly type: "upload-progress"; readonly title: Title; readonly progress: UploadProgress }
+  | { readonly type: "upload-ended"; readonly title: Title }
+  /** `uploads` is empty if no selected service has got the image. */
+  | { readonly type: "image-shipped"; readonly title: Title; readonly uploads: ReadonlyArray<Shipped> }
+  | { readonly type: "path-shipped"; readonly title: Title }
+  /** The manager pulls an image, to learn which volumes it declares. */
+  | { readonly type: "pull-started" | "pull-ended"; readonly title: Title }
+  /** A volume whose data was lost has got a new seed. `report`: lines that say where it is. */
+  | { readonly type: "seeded"; readonly volume: string; readonly report: string }
+  /** No service has changed yet. */
+  | { readonly type: "planned"; readonly built: BuiltDeployment; readonly plan: Deployed }
+  /** Only of a release that is too large for one request. */
+  | { readonly type: "steps"; readonly steps: ReadonlyArray<ShownStep> }
+  | { readonly type: "committed"; readonly stack: string; readonly release: Deployed }
+  | ReleaseEvent
+  | { readonly type: "data-waits"; readonly waits: ReadonlyArray<DataWait> }
+  | { readonly type: "addresses"; readonly addresses: ReadonlyArray<Address> }
+  | { readonly type: "dry-run-ended"; readonly plan: Deployed }
+
+/** `cancelled`: it was interrupted, or the builder was never asked. */
+export type BuildOutcome = "built" | "failed" | "cancelled"
+
+export type UploadProgress = Parameters<NonNullable<ShipOptions["onProgress"]>>[0]
+
+/** A service that stops with its node, because it waits for its data there. */
+export interface DataWait {
+  readonly key: string
+  readonly data: ReadonlyArray<string>
+  /** No node has its image yet. */
+  readonly mayDeclare: boolean
+}
+
+export interface Address {
+  readonly service: string
+  /** The URL of a published port, or why it has none. That of a single host is followed by the node's name. */
+  readonly text: string
+}
+
+/** Whoever follows a deploy. */
+export interface DeployListener {
+  readonly onEvent?: (event: DeployEvent) => void
+  /** Absent: a question refuses the deploy. */
+  readonly ask?: Ask | undefined
+}
+
+/** The caller, as the steps of a deploy see it. What they pass to `err` becomes a notice. */
+export interface Deployer extends Omit<DeployContext, "onInterrupt">, Pick<Caller, "err" | "onInterrupt"> {
+  readonly emit: (event: DeployEvent) => void
+  readonly ask: Ask | undefined
+}

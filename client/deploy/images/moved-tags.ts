@@ -1,0 +1,147 @@
+// Finds out which held tags have moved. The user's own application follows its tag, and any other image is named.
+
+import { listed } from "../../../core/counted.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { descope } from "../../../core/model/stack.ts"
+import type { NodeImage } from "../../../nodes/protocol/node-image.ts"
+import * as api from "../../api/index.ts"
+import { CliError, ifAnswered, ResponseError } from "../../errors.ts"
+import { linesOf } from "../../output.ts"
+import { credentialsFor, registryAuth } from "../../registry-auth.ts"
+import { Deadline } from "../../release/deadline.ts"
+import { lookup_ms_max } from "../../release/images.ts"
+import type { Node } from "../../types.ts"
+import { imageOf } from "../convert.ts"
+import type { Deployer } from "../events.ts"
+import { type HeldTags, serviceKeyOf, tagOf } from "./held-tags.ts"
+
+const nodesAskedAtOnce = 16
+
+interface Facts {
+  readonly namespace: string
+  readonly nodes: ReadonlyArray<Node>
+  readonly held: HeldTags
+}
+
+/** What a registry says of a tag, compared with what is deployed. */
+type Finding =
+  | { readonly state: "unchanged" | "unanswered" | "own" }
+  | { readonly state: "moved"; readonly images: ReadonlyArray<string>; readonly reason: string }
+
+/** Returns the services that still keep their version, and warns of those that miss a new one. */
+export async function withoutOwnImages(caller: Deployer, { namespace, nodes, held }: Facts): Promise<HeldTags> {
+  const tags = [...new Set([...held.values()].map(tagOf))]
+  const usersOf = (tag: string) => [...held].filter(([, spec]) => tagOf(spec) === tag)
+  const findings = await Promise.all(
+    tags.map((tag) => examineTag(caller, tag, [...new Set(usersOf(tag).map(([, spec]) => imageOf(spec)))], nodes)),
+  )
+
+  const remaining = new Map<string, ServiceSpec>(held)
+  for (const [index, tag] of tags.entries()) {
+    const finding = findings[index]
+    const users = usersOf(tag)
+    if (finding?.state === "own") for (const [name] of users) remaining.delete(name)
+
+    // A tag that has never had a digest was named when it was first deployed.
+    if (finding?.state === "unanswered" && users.some(([, spec]) => imageOf(spec) !== tag))
+      caller.err(linesOf([`could not resolve the digest of ${tag}: the version that is deployed stays`]))
+
+    if (finding?.state === "moved") {
+      const behind = users.filter(([, spec]) => finding.images.includes(imageOf(spec)))
+      const keys = [...new Set(behind.map(([name]) => serviceKeyOf(descope(namespace, name))))].sort()
+      const kept = `the deployed version stays in ${listed(keys)}, ${finding.reason}`
+      caller.err(
+        linesOf([`The tag ${tag} has moved, but ${kept}. To update it, deploy with: --pull ${keys.join(" ")}`]),
+      )
+    }
+  }
+  return remaining
+}
+
+/** `deployed`: the images that services have for this tag, as a rule with a digest. */
+async function examineTag(
+  caller: Deployer,
+  tag: string,
+  deployed: ReadonlyArray<string>,
+  nodes: ReadonlyArray<Node>,
+): Promise<Finding> {
+  const headers = registryAuth(caller, tag)
+  const found = await ask(caller, (engine) => api.inspectDistribution(engine, tag, { headers }))
+  const digest = found?.Descriptor?.digest
+  if (!digest) return { state: "unanswered" }
+
+  const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)
+  const others = deployed.filter((image) => !isPresent(image))
+  if (others.length === 0) return { state: "unchanged" }
+
+  const images: Array<string> = []
+  for (const image of others) {
+    // Without a digest in the spec, only a node knows which version it has pulled.
+    const pulled = image === tag ? (await findOnNodes(caller, [image], nodes)).get(image) : undefined
+    if (image !== tag || pulled?.RepoDigests.some(isPresent) === false) images.push(image)
+  }
+  // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
+  const keptFor = (reason: string): Finding =>
+    images.length > 0 ? { state: "moved", images, reason } : { state: "unchanged" }
+
+  const mayHaveData = keptFor("which may have data")
+  if (!(await needsLogin(caller, tag))) return mayHaveData
+
+  // A database in a private mirror needs a login too, but declares the folder of its data.
+  const known = [...(await findOnNodes(caller, others, nodes)).values()]
+  if (known.length === 0) return keptFor("as no node can tell whether that declares a volume")
+  return known.some(({ Volumes }) => Volumes.length > 0) ? mayHaveData : { state: "own" }
+}
+
+/** For a tag that the registry has just served. A rate limit or an outage is no refusal. */
+async function needsLogin(caller: Deployer, tag: string): Promise<boolean> {
+  if (credentialsFor(caller, tag) === undefined) return false
+  const isRefused = await ask(caller, (engine) =>
+    api.inspectDistribution(engine, tag).then(
+      () => false,
+      (error: unknown) => {
+        if (!(error instanceof CliError)) throw error
+        return error instanceof ResponseError && isRefusal(error)
+      },
+    ),
+  )
+  return isRefused === true
+}
+
+/** Some registries hide a private repository behind 404. For one that asks for a password, Docker answers 500. */
+const isRefusal = ({ status, message }: ResponseError): boolean =>
+  [401, 403, 404].includes(status) || message.includes("no basic auth credentials")
+
+/** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
+export async function findOnNodes(
+  caller: Deployer,
+  images: ReadonlyArray<string>,
+  nodes: ReadonlyArray<Node>,
+): Promise<ReadonlyMap<string, NodeImage>> {
+  const found = new Map<string, NodeImage>()
+  const ready = nodes.filter(({ Status }) => Status.State === "ready")
+  for (let start = 0; start < ready.length; start += nodesAskedAtOnce) {
+    const batch = ready.slice(start, start + nodesAskedAtOnce)
+    const missing = [...new Set(images)].filter((image) => !found.has(image))
+    if (missing.length === 0) break
+
+    await ask(caller, (engine) =>
+      Promise.all(
+        missing.map(async (image) => {
+          const answers = await Promise.all(batch.map(({ ID }) => ifAnswered(api.inspectNodeImage(engine, ID, image))))
+          const answer = answers.find((described) => described !== undefined)
+          if (answer) found.set(image, answer)
+        }),
+      ),
+    )
+  }
+  return found
+}
+
+/** Undefined after an error or a long silence. Only ctrl-C ends the command. */
+const ask = <A>(caller: Deployer, request: (engine: Deployer["engine"]) => Promise<A>): Promise<A | undefined> =>
+  Deadline.within(caller, lookup_ms_max, async (deadline) => {
+    const answer = await ifAnswered(request(deadline.caller.engine))
+    deadline.checkInterrupt()
+    return answer
+  })

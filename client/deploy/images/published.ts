@@ -1,0 +1,136 @@
+// Decides which services run their published image although they have the key build.
+
+import { imageOf, mapServices } from "../../../compose/engine/project.ts"
+import type { ComposeError } from "../../../compose/errors.ts"
+import type { Service } from "../../../compose/spec/types.ts"
+import { taggedImage } from "../../../core/image-name.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isShipped } from "../../../core/model/shipped-image.ts"
+import { scope } from "../../../core/model/stack.ts"
+import { registryAuth } from "../../registry-auth.ts"
+import type { Deadline } from "../../release/deadline.ts"
+import { lookUpBriefly } from "../../release/images.ts"
+import { imageOf as deployedImage } from "../convert.ts"
+import { type DeployableProject, refusalAt } from "../load.ts"
+import { type PlatformFacts, platformName, platformsFor } from "./platforms.ts"
+
+/**
+ * Marks a service that its policy has pulled since it was new. Its image cannot show that: a service that is usually
+ * built has a pulled one too, after --no-build or `service update --image`.
+ */
+const pulledLabel = "drydock.pulled"
+
+/**
+ * - `pulled`: by its policy.
+ * - `not-built`: because of --no-build, for this deploy only.
+ * - `unpublished`: built in spite of its policy, because no registry has the image.
+ * - `still-built`: built in spite of its policy, because it is not new.
+ */
+export type BuildChoice = "pulled" | "not-built" | "unpublished" | "still-built"
+
+/** By service. One that is simply built has no entry. */
+export type BuildChoices = ReadonlyMap<string, BuildChoice>
+
+interface Facts extends PlatformFacts {
+  readonly selected: ReadonlyArray<string>
+  readonly noBuild: boolean
+}
+
+export const asksForPull = ({ image, pull_policy = "" }: Service = {}): boolean =>
+  image !== undefined && ["always", "missing", "if_not_present"].includes(pull_policy)
+
+/** Services that name one image get one answer, so that a migration has the same code as its application. */
+export async function chooseBuilds(
+  deadline: Deadline,
+  facts: Facts,
+  refusals: Array<ComposeError>,
+): Promise<BuildChoices> {
+  const { loaded, selected, noBuild } = facts
+  const { services } = loaded.project
+  const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
+  const withBuild = [...services.keys()].filter((key) => services.get(key)?.build)
+
+  const choices = new Map<string, BuildChoice>()
+  for (const image of new Set(withBuild.map(nameOf))) {
+    const users = [...services.keys()].filter((key) => nameOf(key) === image)
+    const builders = users.filter((key) => withBuild.includes(key))
+    const byPolicy = await chooseByPolicy(deadline, { image, users, builders }, facts)
+    const isSkipped = noBuild && byPolicy !== "pulled" && users.some((key) => selected.includes(key))
+    const choice = isSkipped ? "not-built" : byPolicy
+    if (choice === undefined) continue
+
+    for (const key of builders) {
+      if (services.get(key)?.image === undefined) {
+        refusals.push(nothingToPull(loaded, key))
+        continue
+      }
+      choices.set(key, choice)
+      // The builder or a node may have an old build under that name.
+      const mustPull = isSkipped && services.get(key)?.pull_policy !== "never"
+      if (mustPull && !(await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))))
+        refusals.push(notPublished(loaded, key, image))
+    }
+  }
+  return choices
+}
+
+const nothingToPull = (loaded: DeployableProject, key: string): ComposeError =>
+  refusalAt(
+    loaded,
+    ["services", key, "build"],
+    `service ${key} has no image that --no-build could pull`,
+    "add the key image, name only the other services, or deploy without --no-build",
+  )
+
+const notPublished = (loaded: DeployableProject, key: string, image: string): ComposeError =>
+  refusalAt(
+    loaded,
+    ["services", key, "image"],
+    `service ${key}: no registry offers ${image}, so --no-build cannot pull it`,
+    "push it, or deploy without --no-build. To ship your engine's image as it is, write pull_policy: never",
+  )
+
+interface SharedImage {
+  readonly image: string
+  readonly users: ReadonlyArray<string>
+  /** The users that have the key build. */
+  readonly builders: ReadonlyArray<string>
+}
+
+async function chooseByPolicy(
+  deadline: Deadline,
+  { image, users, builders }: SharedImage,
+  facts: Facts,
+): Promise<BuildChoice | undefined> {
+  const { project } = facts.loaded
+  if (!builders.every((key) => asksForPull(project.services.get(key)))) return undefined
+
+  // The registry's image may be older than the sources that such a service has run.
+  const specsOf = (keys: ReadonlyArray<string>): ReadonlyArray<ServiceSpec> =>
+    facts.deployed.filter(({ Name }) => keys.some((key) => Name === scope(project.name, key)))
+  const running = specsOf(users).map(deployedImage)
+  if (running.some(isShipped) || specsOf(builders).some(({ Labels }) => !Labels?.[pulledLabel])) return "still-built"
+
+  // A registry that is down for a moment must not turn a pulled service into a built one.
+  if (running.some((name) => name === image || name.startsWith(`${image}@`))) return "pulled"
+  if (!users.some((key) => facts.selected.includes(key))) return undefined
+
+  const found = await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))
+  if (found === undefined) return "unpublished"
+  const offered = (found.Platforms ?? []).map(({ os = "", architecture = "" }) =>
+    platformName({ OS: os, Architecture: architecture }),
+  )
+  const fits = (key: string): boolean => platformsFor(key, facts).some((name) => offered.includes(name))
+  return offered.length === 0 || users.every(fits) ? "pulled" : "unpublished"
+}
+
+/** Takes the key build from the services that are not built. `whole` keeps it, for builds that use them as a base. */
+export function withoutSkippedBuilds(loaded: DeployableProject, choices: BuildChoices): DeployableProject {
+  const project = mapServices(loaded.project, (service, key) => {
+    const { build: _, ...rest } = service
+    if (choices.get(key) === "not-built") return rest
+    if (choices.get(key) !== "pulled") return service
+    return { ...rest, deploy: { ...rest.deploy, labels: new Map(rest.deploy?.labels).set(pulledLabel, "true") } }
+  })
+  return { ...loaded, project }
+}

@@ -1,0 +1,168 @@
+// Builds a project's images, and uploads them and its files to the managers.
+
+import { imageOf } from "../../../compose/engine/project.ts"
+import { taggedImage } from "../../../core/image-name.ts"
+import { pathKey } from "../../../core/model/project-files.ts"
+import { isShipped, unbuiltImage } from "../../../core/model/shipped-image.ts"
+import { scope } from "../../../core/model/stack.ts"
+import { reporting } from "../../../core/unexpected.ts"
+import * as api from "../../api/index.ts"
+import { overlay } from "../../caller.ts"
+import { CliError, ifAnswered, interrupted } from "../../errors.ts"
+import { interruptible } from "../../interruptible.ts"
+import { Deadline } from "../../release/deadline.ts"
+import { stackFilter } from "../../release/namespace.ts"
+import { allowHeapToGrow } from "../../shipping/heap.ts"
+import { importImage } from "../../shipping/import.ts"
+import { removeOldBuilds } from "../../shipping/old-builds.ts"
+import { inspectForPlatform } from "../../shipping/platform.ts"
+import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
+import type { BuiltDeployment, Deployment } from "../deployment.ts"
+import type { Deployer } from "../events.ts"
+import { shippedFiles, specsOf } from "../prepare.ts"
+import { type BuildFailure, build, titleOf } from "./build.ts"
+import { platformName } from "./platforms.ts"
+
+interface Options {
+  readonly dryRun: boolean
+  readonly timeout_ms: number
+}
+
+/** A cancelled CI job must remove its temporary tags too: they would keep their images from being pruned. */
+function interruptedByTermination(caller: Deployer): Deployer {
+  const { signals } = caller
+  if (signals === undefined) return caller
+  const onInterrupt: Deployer["onInterrupt"] = (act) => {
+    const listeners = [caller.onInterrupt(act), signals.on(["SIGTERM"], act)]
+    return () => {
+      for (const forget of listeners) forget()
+    }
+  }
+  return overlay(caller, { onInterrupt })
+}
+
+export async function buildAndShip(
+  given: Deployer,
+  deployment: Deployment,
+  options: Options,
+): Promise<BuiltDeployment> {
+  const caller = interruptedByTermination(given)
+  const { loaded, images, contents, paths, namespace } = deployment
+  const builder = overlay(caller, images.builder ?? {})
+  const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
+  // A service may name the image that another one builds.
+  const needed = deployment.selected.map(nameOf)
+  const built = [...loaded.project.services].flatMap(([key, { build }]) =>
+    build && needed.includes(nameOf(key)) ? key : [],
+  )
+  // Another deploy may build under the same names at the same time.
+  const ownTags = new Map(built.map((key) => [nameOf(key), `drydock-build:${crypto.randomUUID()}`]))
+  // On other systems, the engine behind a local socket is in a virtual machine.
+  const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
+  if (images.builder) allowHeapToGrow()
+  const upload = uploader(caller, namespace, options)
+  const shipped = {
+    images: new Map<string, { name: string; hasHealthCheck: boolean }>(),
+    files: new Map(deployment.seeds),
+  }
+  const inspected = new Map<string, api.InspectedImage>()
+  const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
+  const results = new Map<string, ReadonlySet<Shipped>>()
+  let failure: BuildFailure | undefined
+  try {
+    if (built.length > 0) failure = await build(builder, deployment, built, (key) => ownTags.get(nameOf(key)))
+    if (failure && !options.dryRun) throw failure
+
+    for (const key of deployedFirst(deployment)) {
+      if (failure && ownTags.has(nameOf(key))) {
+        shipped.images.set(key, { name: unbuiltImage, hasHealthCheck: startsFirst(deployment, key) })
+        continue
+      }
+
+      const platform = images.platforms.get(key)
+      const reference = ownTags.get(nameOf(key)) ?? nameOf(key)
+      const asked = inspectForPlatform(builder.engine, reference, platform)
+      const image = await (platform ? asked : ifAnswered(asked))
+      if (image) inspected.set(key, image)
+      if (!image || !platform) continue
+      // An engine loads an image of another platform without a word.
+      const actual = platformName({ OS: image.Os, Architecture: image.Architecture })
+      if (actual !== platformName(platform))
+        throw new CliError(
+          `the image of ${key} was built for ${actual}, not ${platformName(platform)}. Choose another engine with --build-on`,
+        )
+
+      // New services with one image share the name of the first. A deployed one keeps its name, or it would restart.
+      const kept = deployedRepository(deployment, key)
+      const id = `${image.Id} ${actual}`
+      const earlier = uploads.find((done) => done.id === id && (kept === undefined || done.name === kept))
+      const name = kept ?? key
+      const sent =
+        earlier?.sent ??
+        (await upload(titleOf(deployment, key), name, (how) =>
+          images.builder
+            ? shipImage(builder.engine, reference, { ...how, isLocal, usesThreads: true, platform })
+            : importImage(reference, { ...how, platform }),
+        ))
+      if (!earlier) uploads.push({ id, name, sent })
+
+      results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))
+      const [check = "NONE"] = image.Config?.Healthcheck?.Test ?? []
+      shipped.images.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
+    }
+  } finally {
+    for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
+  }
+  const unused = built.map((key) => titleOf(deployment, key)).filter((title) => !results.has(title))
+  for (const title of new Set([...unused, ...results.keys()]))
+    caller.emit({ type: "image-shipped", title, uploads: [...(results.get(title) ?? [])] })
+
+  const replaced = options.dryRun ? [] : built.flatMap((key) => shipped.images.get(key)?.name ?? [])
+  await removeOldBuilds(builder.engine, caller.engine, replaced).catch(reporting("cannot remove old builds"))
+
+  for (const path of paths) {
+    const { tar } = contents.get(path.name) ?? {}
+    if (tar === undefined) continue
+    const { image } = await upload(path.name, `files-${pathKey(path.name)}`, (how) => shipFiles(tar, how))
+    caller.emit({ type: "path-shipped", title: path.name })
+    shipped.files.set(path.name, shippedFiles(path, image))
+  }
+
+  // Somebody may have scaled a service during the build.
+  const services = await Deadline.within(caller, options.timeout_ms, ({ caller: { engine } }) =>
+    api.listServices(engine, { filters: [stackFilter(namespace)] }),
+  )
+  const current = { ...deployment, deployed: services.map(({ Spec }) => Spec) }
+  return { ...current, shipped, inspected, failure, specs: specsOf(current, shipped) }
+}
+
+/** An image's health check decides the order of updates. Without the image, the plan assumes that the order stays. */
+const startsFirst = ({ deployed, namespace }: Deployment, key: string): boolean =>
+  deployed.some(({ Name, UpdateConfig }) => Name === scope(namespace, key) && UpdateConfig?.Order === "start-first")
+
+function deployedFirst(deployment: Deployment): ReadonlyArray<string> {
+  const rank = (key: string): number => (deployedRepository(deployment, key) === undefined ? 1 : 0)
+  return deployment.selected.toSorted().sort((a, b) => rank(a) - rank(b))
+}
+
+/** The NAME of the shipped image that a service has now. */
+function deployedRepository({ deployed, namespace }: Deployment, key: string): string | undefined {
+  const image = deployed.find(({ Name }) => Name === scope(namespace, key))?.TaskTemplate.ContainerSpec?.Image ?? ""
+  return isShipped(image) ? image.replace(/^.*\/|:.*$/g, "") : undefined
+}
+
+type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
+
+function uploader(caller: Deployer, stack: string, { dryRun }: Options): Upload {
+  return async (title, name, ship) => {
+    const onProgress: ShipOptions["onProgress"] = (progress) =>
+      caller.emit({ type: "upload-progress", title, progress })
+    let shipped: Shipped | undefined
+    caller.emit({ type: "upload-started", title })
+    await interruptible(caller, async (signal) => {
+      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress })
+    }).finally(() => caller.emit({ type: "upload-ended", title }))
+    if (shipped === undefined) throw new CliError("interrupted", interrupted)
+    return shipped
+  }
+}

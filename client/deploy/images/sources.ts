@@ -1,0 +1,123 @@
+// Decides which images are shipped, for which platform, and which engine has or builds them.
+
+import { imageOf } from "../../../compose/engine/project.ts"
+import type { ComposeError } from "../../../compose/errors.ts"
+import { taggedImage } from "../../../core/image-name.ts"
+import type { Platform } from "../../../core/model/node.ts"
+import { imageLabel } from "../../../core/model/stack.ts"
+import { encodeAuth } from "../../../core/registry-auth.ts"
+import { architecture } from "../../../scheduler/placement/filters.ts"
+import * as api from "../../api/index.ts"
+import { isSimulated } from "../../compose/state.ts"
+import type { Endpoint, Env } from "../../context.ts"
+import { lookUpImage } from "../../distribution.ts"
+import { namedEndpoint } from "../../endpoint.ts"
+import type { Engine } from "../../engine-client.ts"
+import { ifAnswered } from "../../errors.ts"
+import { httpEngine } from "../../http.ts"
+import { localEngines } from "../../local-engines.ts"
+import { credentialsFor } from "../../registry-auth.ts"
+import { inspectForPlatform } from "../../shipping/platform.ts"
+import type { Builder, ImageSources } from "../deployment.ts"
+import type { Deployer } from "../events.ts"
+import { refusalAt } from "../load.ts"
+import type { PresentService } from "../present.ts"
+import { type PlatformFacts, parsePlatform, platformName, platformsFor } from "./platforms.ts"
+import type { BuildChoices } from "./published.ts"
+
+interface Facts extends PlatformFacts {
+  readonly builds: BuildChoices
+  readonly present: ReadonlyArray<PresentService>
+  readonly selected: ReadonlyArray<string>
+  readonly buildOn: string
+}
+
+export async function planImages(caller: Deployer, facts: Facts, refusals: Array<ComposeError>): Promise<ImageSources> {
+  const { loaded } = facts
+  const { project, env } = loaded
+  const byImage = new Map<string, Platform>()
+  const nameOf = (key: string): string => taggedImage(imageOf(project, key))
+  for (const [key, { build, platform = env.DOCKER_DEFAULT_PLATFORM }] of project.services)
+    if (build) byImage.set(nameOf(key), parsePlatform(platform || platformsFor(key, facts)[0] || "amd64"))
+  const builder = await chooseBuilder(caller, facts.buildOn, [...byImage.values()])
+
+  const platforms = new Map<string, Platform>()
+  const unpublished: Array<string> = []
+  const pulled = [...facts.builds].flatMap(([key, choice]) => (choice === "pulled" ? nameOf(key) : []))
+  for (const key of facts.selected) {
+    // What the builder has under such a name may be an old build.
+    if (pulled.includes(nameOf(key))) continue
+    // A service may name the image that another one builds.
+    const built = byImage.get(nameOf(key))
+    const platform = built ?? (await platformIfUnpublished(caller, builder?.engine ?? caller.engine, key, facts))
+    if (platform === undefined) continue
+    platforms.set(key, platform)
+    if (!built) unpublished.push(key)
+    const offered = platformsFor(key, facts)
+    if (offered.includes(platformName(platform))) continue
+    const message = `service ${key}: its image is for ${platformName(platform)}, and its nodes have ${offered.join(", ")}`
+    const hint = built
+      ? "remove the key platform, or unset DOCKER_DEFAULT_PLATFORM"
+      : "no registry has answered for it. Push it, or add the key build"
+    refusals.push(refusalAt(loaded, ["services", key, "platform"], message, hint))
+  }
+  return { builder, platforms, unpublished }
+}
+
+/** A local engine that takes longer is starting or hangs. */
+const probe_ms = 5_000
+
+async function chooseBuilder(
+  caller: Deployer,
+  buildOn: string,
+  platforms: ReadonlyArray<Platform>,
+): Promise<Builder | undefined> {
+  // A simulated cluster runs only the images that it has built itself.
+  if (buildOn === "manager" || (buildOn === "" && (await isSimulated(caller)))) return undefined
+  // These describe the way to the manager.
+  const env = { ...caller.env, DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
+  if (buildOn !== "") {
+    const own = buildOn.startsWith("tcp://") ? caller.env : env
+    const named = connect(namedEndpoint(buildOn, own), { ...own, DOCKER_CONTEXT: buildOn.includes(":") ? "" : buildOn })
+    await api.getInfo(named.engine)
+    return named
+  }
+
+  for (const host of localEngines(caller.env, [caller.host, ...(caller.others ?? [])])) {
+    const local = connect({ host, tls: undefined }, env)
+    const info = await ifAnswered(api.getInfo(local.engine, { signal: AbortSignal.timeout(probe_ms) }))
+    if (info === undefined) continue
+    const fits = ({ Architecture = "" }: typeof info): boolean =>
+      platforms.every((platform) => architecture(platform) === architecture({ Architecture }))
+    // If neither has the platform, the local engine is more likely to emulate it.
+    return fits(info) || !fits(await api.getInfo(caller.engine)) ? local : undefined
+  }
+  return undefined
+}
+
+function connect({ host, tls }: Endpoint, env: Env): Builder {
+  return { host, tls, env, engine: httpEngine(host, "drydock", tls) }
+}
+
+/** The platform of an image that the builder has, and that nodes could not pull. Undefined for any other. */
+async function platformIfUnpublished(
+  caller: Deployer,
+  builder: Engine,
+  key: string,
+  facts: Facts,
+): Promise<Platform | undefined> {
+  const { image = "", pull_policy, platform } = facts.loaded.project.services.get(key) ?? {}
+  const mayPull = pull_policy !== "never"
+  // A registry that is down for a moment must not restart a service.
+  const wasPulled = ({ spec, hasStarted, wasRejected }: PresentService): boolean =>
+    spec.Labels?.[imageLabel] === image &&
+    (spec.TaskTemplate.ContainerSpec?.Image?.includes("@") || (hasStarted && !wasRejected))
+  if (mayPull && facts.present.some(wasPulled)) return undefined
+  const wanted = parsePlatform(platform || platformsFor(key, facts)[0] || "amd64")
+  const local = await ifAnswered(inspectForPlatform(builder, image, wanted))
+  if (local === undefined) return undefined
+  const login = credentialsFor(caller, image)
+  if (mayPull && (await lookUpImage(caller, taggedImage(image), login ? { "X-Registry-Auth": encodeAuth(login) } : {})))
+    return undefined
+  return { OS: local.Os, Architecture: local.Architecture }
+}

@@ -1,0 +1,48 @@
+// What a caller gives to `deploy`.
+
+import type { ProjectInput } from "../../compose/spec/load.ts"
+import type { Caller } from "../caller.ts"
+import type { DeployableProject } from "./load.ts"
+import type { Answer, Question } from "./path-error.ts"
+
+/** The manager to deploy to, and the machine that deploys. */
+export interface DeployContext extends Pick<Caller, "engine" | "host" | "tls" | "env" | "cwd" | "now" | "sleep"> {
+  /** The addresses of the other managers. None of them is taken for a local builder. */
+  readonly others?: ReadonlyArray<string>
+  /** Absent: nobody can stop the deploy. */
+  readonly onInterrupt?: Caller["onInterrupt"]
+  /** The signals of a real process. SIGTERM then interrupts a build, which cleans up. */
+  readonly signals?: { on(names: ReadonlyArray<string>, act: () => void): () => void }
+}
+
+export interface ProjectToDeploy extends DeployableProject {
+  /** What it was loaded from, to find data under a name that an earlier release gave it. */
+  readonly input?: ProjectInput
+}
+
+/** `reason`: why the deploy cannot decide this itself. Without an answer, it is refused. */
+export type Ask = (question: Question, reason: string) => Promise<Answer | undefined>
+
+export interface DeployOptions {
+  /** The services to deploy. None means all. */
+  readonly services?: ReadonlyArray<string>
+  /** What mounted paths become. Like those in the file, they begin at the project's folder. */
+  readonly paths?: ReadonlyArray<readonly [path: string, answer: Answer]>
+  /** "manager", a docker context or an address. Default: the local engine, if it has the nodes' platform. */
+  readonly buildOn?: string
+  /** Pulls the image of each service that has both `image` and `build`. */
+  readonly noBuild?: boolean
+  /** Gets the present version of every tag, also for services with data. */
+  readonly pull?: boolean
+  /** Removes the services that the project no longer has. */
+  readonly prune?: boolean
+  readonly rerunJobs?: boolean
+  readonly stopMigrations?: boolean
+  readonly skipChecks?: boolean
+  /** Builds and plans, but uploads and changes nothing. */
+  readonly dryRun?: boolean
+  /** Returns as soon as the release is committed. */
+  readonly detach?: boolean
+  /** For each wait on the cluster. Builds, uploads and questions do not count. 0: no limit. Default: ten minutes. */
+  readonly timeout_ms?: number
+}

@@ -1,0 +1,251 @@
+// Compares a project with its cluster, and finds every refusal before anything is built.
+
+import type { StackSpecs } from "../../compose/convert.ts"
+import { renderErrors } from "../../compose/render.ts"
+import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
+import { scope } from "../../core/model/stack.ts"
+import * as worked from "../../core/model/worked.ts"
+import { versionOfLabel } from "../../nodes/protocol/release.ts"
+import { takesData } from "../../scheduler/data/finding.ts"
+import { dataFindings } from "../../scheduler/data/findings.ts"
+import * as api from "../api/index.ts"
+import { checkFormerName } from "../compose/former-name.ts"
+import { projectContainers } from "../compose/state.ts"
+import { CliError } from "../errors.ts"
+import { readFile } from "../files/read.ts"
+import { nameHint } from "../name-hint.ts"
+import { Deadline, timeout_ms_default } from "../release/deadline.ts"
+import { stackFilter } from "../release/namespace.ts"
+import { checkNotInDockerSwarm, submitStack } from "../release/submit.ts"
+import { checkShipping } from "../shipping/ship.ts"
+import { stackTarget } from "../stack-target.ts"
+import { volumesIfKnown } from "../volumes.ts"
+import { withProjectPaths } from "./absolute-paths.ts"
+import type { Shipments } from "./adapt.ts"
+import { Unanswered, withAnswers } from "./answers.ts"
+import { singleFile } from "./contents.ts"
+import { type ConvertedProject, convertProject, imageOf, type ProjectOptions } from "./convert.ts"
+import { sortOutEmptyVolumes } from "./data/empty-volumes.ts"
+import { dataQuestions } from "./data/questions.ts"
+import type { Deployment } from "./deployment.ts"
+import type { Deployer } from "./events.ts"
+import { heldTags } from "./images/held-tags.ts"
+import { withoutOwnImages } from "./images/moved-tags.ts"
+import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
+import { planImages } from "./images/sources.ts"
+import type { DeployableProject } from "./load.ts"
+import type { ShippedFiles } from "./mounts.ts"
+import { ownerLabels } from "./mounts.ts"
+import { invalidNames } from "./names.ts"
+import type { DeployOptions, ProjectToDeploy } from "./options.ts"
+import type { PathRefusal } from "./path-error.ts"
+import type { Answers, ProjectPath } from "./paths.ts"
+import { answersIn, planPaths } from "./plan-paths.ts"
+import { mayHaveRun, type PresentService, presentService } from "./present.ts"
+import { separatedGroups } from "./proxies.ts"
+import { readRanges } from "./read-ranges.ts"
+import { withKeptReplicas } from "./replicas.ts"
+import { checkPrune, selectedSpecs, selectionRefusals } from "./selection.ts"
+import { umaskLabels, umasksOf } from "./umask.ts"
+
+export async function prepareDeployment(
+  caller: Deployer,
+  { input, ...loaded }: ProjectToDeploy,
+  request: DeployOptions,
+): Promise<Deployment> {
+  const { services = [], timeout_ms = timeout_ms_default } = request
+  checkPrune(request)
+  if (loaded.project.services.size === 0) throw new CliError("no service selected")
+  const keys = [...loaded.project.services.keys(), ...loaded.disabled.keys()]
+  const unknown = services.find((key) => !loaded.project.services.has(key))
+  if (unknown !== undefined) throw new CliError(`no such service: ${unknown}${nameHint(unknown, keys)}`)
+
+  // The time that the user takes to answer does not count.
+  const deployment = await withAnswers(caller, answersIn(request, loaded.directory), (flagged) =>
+    Deadline.within(caller, timeout_ms, async (deadline) => {
+      if (input) await checkFormerName(deadline.caller, input, loaded.project.name)
+      return prepare(deadline, loaded, request, flagged)
+    }),
+  )
+  return { ...deployment, held: await withoutOwnImages(caller, deployment) }
+}
+
+async function prepare(
+  deadline: Deadline<Deployer>,
+  given: DeployableProject,
+  { services = [], buildOn = "", noBuild = false, prune = false, pull = false }: DeployOptions,
+  flagged: Answers,
+): Promise<Deployment> {
+  const { caller } = deadline
+  const namespace = given.project.name
+  const info = await api.getInfo(caller.engine)
+  checkNotInDockerSwarm(info)
+  if (!info.Swarm?.ControlAvailable)
+    throw new CliError(
+      `${caller.host} is not a swarm manager. Name one with -H or DOCKER_HOST, such as ssh://root@HOST/run/drydock.sock`,
+    )
+  await checkShipping(caller.engine)
+
+  // An older leader would accept the specs, but neither keep their data nor undo a failure.
+  const { Releases, IsSupervised, PathAnswers: lastAnswers = {} } = await api.listReleases(caller.engine, namespace)
+  if (!IsSupervised)
+    throw new CliError(
+      "drydock deploy needs Drydock 0.6.0 on all nodes. Upgrade them, or deploy with the version that they run. Nothing was built or changed.",
+    )
+
+  const after = Releases.at(-1)?.Number ?? 0
+  const nodes = await api.listNodes(caller.engine)
+  const present = await presentServices(caller, namespace)
+  const deployed = present.map(({ spec }) => spec)
+  const { Volumes: volumes = [], Unrecorded: unrecorded = [] } = (await volumesIfKnown(caller, namespace)) ?? {}
+
+  const withPaths = withProjectPaths(
+    given,
+    present,
+    volumes.map(({ Name }) => Name),
+  )
+  const selected = [...new Set(services.length > 0 ? services : given.project.services.keys())]
+  const refusals: Array<PathRefusal> = []
+  const builds = await chooseBuilds(deadline, { loaded: withPaths, nodes, deployed, selected, noBuild }, refusals)
+  const loaded = withoutSkippedBuilds(withPaths, builds)
+
+  const umasks = umasksOf(loaded.directory, deployed)
+  const facts = { loaded, namespace, nodes, present, deployed, selected, builds, umasks }
+  const planned = await planPaths(caller, { ...facts, volumes, flagged, lastAnswers }, refusals)
+  const images = await planImages(caller, { ...facts, buildOn }, refusals)
+
+  const target = stackTarget(nodes, deployed)
+  const options = {
+    ...facts,
+    ...planned,
+    readFile,
+    target,
+    platforms: images.platforms,
+    labels: { ...umaskLabels(facts.umasks), ...ownerLabels(loaded.directory, deployed) },
+  }
+  const uploads = planned.paths.filter(({ name }) => planned.contents.has(name))
+  const {
+    ignored,
+    specs,
+    refusals: more,
+  } = convertSelected(options, {
+    images: new Map([...images.platforms.keys()].map((key) => [key, { name: unbuiltImage }])),
+    files: new Map([
+      ...planned.seeds,
+      ...uploads.map((path) => [path.name, shippedFiles(path, unbuiltImage)] as const),
+    ]),
+  })
+
+  // The managers would refuse these too, but without a line or advice.
+  const misnamed = specs ? invalidNames(loaded, specs, deployed.length > 0) : []
+  if (misnamed.length > 0) throw new CliError(`${renderErrors(misnamed, "deploy")}\n\nNothing was built or changed.`)
+
+  const staying = deployed.filter(({ Name }) => !prune || specs?.services.some((spec) => spec.Name === Name))
+  const neverRan = present.filter((service) => !mayHaveRun(service)).map(({ spec }) => spec.Name)
+  const findings = specs ? dataFindings(specs.services, staying, { volumes, unrecorded, nodes, neverRan }) : []
+  const { atStake, empty } = await sortOutEmptyVolumes(caller, findings, volumes)
+  // A path that is refused is missing from the specs.
+  if (refusals.length === 0) refusals.push(...dataQuestions(atStake, { ...facts, volumes, unrecorded, flagged }))
+  const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
+  if (specs)
+    messages.push(
+      ...separatedGroups(specs.services, nodes),
+      ...findings.flatMap((finding) => (takesData(finding) ? [] : finding.Message)),
+      ...selectionRefusals(loaded, specs, planned.paths, deployed),
+      ...(await clusterRefusals(deadline, specs, prune)),
+    )
+  if (specs === undefined || messages.length > 0) {
+    const text = [...messages, "Nothing was built or changed."].join("\n\n")
+    const first = refusals.find(({ question }) => question)
+    throw first && more.length === 0 ? new Unanswered(text, first) : new CliError(text)
+  }
+
+  const held = heldTags(loaded.project, specs, pull ? [] : present, volumes)
+  const leakedSecrets = await storedBuildSecrets(caller, loaded)
+  const ranges = await readRanges(caller, specs)
+  deadline.checkInterrupt()
+  const hasWorked = Releases.some((Release) => worked.hasWorked({ Release }))
+  return {
+    ...options,
+    after,
+    hasWorked,
+    volumes,
+    empty,
+    flagged,
+    images,
+    held,
+    leakedSecrets,
+    ranges,
+    draft: specs,
+    ignored,
+  }
+}
+
+async function presentServices({ engine, now }: Deployer, stack: string): Promise<ReadonlyArray<PresentService>> {
+  const filters = [stackFilter(stack)]
+  const services = await api.listServices(engine, { filters })
+  const tasks = await api.listTasks(engine, { filters })
+  return services.map((service) => presentService(service, tasks, now()))
+}
+
+async function storedBuildSecrets(
+  { engine }: Deployer,
+  { project, whole }: DeployableProject,
+): Promise<ReadonlyArray<string>> {
+  const mounted = [...whole.services.values()].flatMap(({ secrets = [] }) => secrets.map(({ source }) => source))
+  const names = [...project.secrets].flatMap(([key, { name }]) => (!mounted.includes(key) && name) || [])
+  if (names.length === 0) return []
+  const stored = await api.listData(engine, "secret", { filters: [stackFilter(project.name)] })
+  return names.filter((name) => stored.some(({ Spec }) => Spec.Labels?.[versionOfLabel] === name))
+}
+
+type Conversion = Omit<ProjectOptions, "shipped"> & Pick<Deployment, "loaded" | "selected" | "deployed" | "otherPaths">
+
+/** The other services get what they run now, since a job's spec has a hash of those that wait for it. */
+function convertSelected(options: Conversion, shipped: Shipments): ConvertedProject {
+  const { loaded, namespace, selected, deployed, paths, otherPaths } = options
+  const images = new Map(shipped.images)
+  for (const [key, { build }] of loaded.project.services) {
+    if (selected.includes(key)) continue
+    const spec = deployed.find(({ Name }) => Name === scope(namespace, key))
+    if (spec && isShipped(imageOf(spec))) images.set(key, { name: imageOf(spec) })
+    else if (build && !spec) images.set(key, { name: unbuiltImage })
+  }
+  const files = new Map(shipped.files)
+  for (const path of otherPaths) if (path.earlier?.image) files.set(path.name, shippedFiles(path, path.earlier.image))
+
+  const converted = convertProject(withKeptReplicas(loaded, deployed, selected), {
+    ...options,
+    paths: [...paths, ...otherPaths],
+    shipped: { images, files },
+  })
+  return { ...converted, specs: converted.specs && selectedSpecs(converted.specs, selected) }
+}
+
+export function specsOf(deployment: Deployment, shipped: Shipments): StackSpecs {
+  const { specs, refusals } = convertSelected(deployment, shipped)
+  if (specs === undefined || refusals.length > 0) throw new CliError(renderErrors(refusals, "deploy"))
+  return specs
+}
+
+export const shippedFiles = ({ kind }: ProjectPath, image: string): ShippedFiles => ({
+  image,
+  subpath: kind === "file" ? singleFile : undefined,
+})
+
+async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boolean): Promise<ReadonlyArray<string>> {
+  const plan = await submitStack(deadline, specs, {
+    prune,
+    rotate: true,
+    resolveImage: "never",
+    preview: "steps",
+    isManagerChecked: true,
+  })
+  const refusals = plan.Refusals.map(({ Message }) => Message)
+  // Its volumes have the same names, so two databases could write to one folder.
+  const own = await projectContainers(deadline.caller, specs.namespace)
+  if (!own.some(({ State }) => State === "running")) return refusals
+  const advice =
+    "Stop it with 'docker compose down', move it with 'drydock migrate', or deploy under another name with -p"
+  return [...refusals, `docker compose runs the project ${specs.namespace} on the manager's engine. ${advice}`]
+}

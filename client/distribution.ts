@@ -1,0 +1,92 @@
+import { membersBeyond } from "../core/go/json/walk.ts"
+import { taggedImage } from "../core/image-name.ts"
+import { ServiceSpec } from "../core/model/service.ts"
+import { isShipped } from "../core/model/shipped-image.ts"
+import * as api from "./api/index.ts"
+import type { Caller } from "./caller.ts"
+import { CliError, ConnectionError } from "./errors.ts"
+import type { UpdatedService } from "./types.ts"
+
+export interface PreparedSpec {
+  readonly spec: ServiceSpec
+  /** The image whose digest no registry told: to be said once the service is there. */
+  readonly unpinned?: string
+}
+
+/**
+ * The spec with a tagged image and, with `query`, the registry's digest, so that all nodes run the same image. Prints a
+ * warning if the registry cannot be reached. `headers`: say who asks the registry.
+ */
+export async function prepareImage(
+  caller: Pick<Caller, "engine">,
+  spec: ServiceSpec,
+  query: boolean,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<PreparedSpec> {
+  const image = taggedImage(spec.TaskTemplate.ContainerSpec?.Image ?? "")
+  if (!query || image === "" || isShipped(image)) return { spec: withImageOf(spec, undefined) }
+  const found = await lookUpImage(caller, image, headers)
+  return { spec: withImageOf(spec, found), ...(found === undefined && { unpinned: image }) }
+}
+
+/** Undefined if the registry does not answer, or does not have the image. */
+export async function lookUpImage(
+  caller: Pick<Caller, "engine">,
+  image: string,
+  headers: Readonly<Record<string, string>>,
+): Promise<api.Distribution | undefined> {
+  try {
+    return await api.inspectDistribution(caller.engine, image, { headers })
+  } catch (error) {
+    // If the manager is what does not answer, nothing is known about the registry.
+    if (error instanceof ConnectionError || !(error instanceof CliError)) throw error
+    return undefined
+  }
+}
+
+/** The spec with a tagged image, and with the digest and platforms that a registry has named. */
+export function withImageOf(spec: ServiceSpec, found: api.Distribution | undefined): ServiceSpec {
+  const image = taggedImage(spec.TaskTemplate.ContainerSpec?.Image ?? "")
+  if (found === undefined) return withImage(spec, image)
+  return withPlatforms(withImage(spec, withDigest(image, found.Descriptor?.digest ?? "")), found)
+}
+
+const withDigest = (image: string, digest: string): string =>
+  digest === "" || image.includes("@") ? image : `${image}@${digest}`
+
+const withImage = (spec: ServiceSpec, image: string): ServiceSpec =>
+  spec.TaskTemplate.ContainerSpec === undefined || image === ""
+    ? spec
+    : {
+        ...spec,
+        TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Image: image } },
+      }
+
+/** The platforms that the image is made for bind its tasks to nodes of these. */
+function withPlatforms(spec: ServiceSpec, { Platforms: platforms }: api.Distribution): ServiceSpec {
+  if (platforms === undefined || platforms === null || platforms.length === 0) return spec
+  const Platforms = platforms.map(({ architecture = "", os = "" }) => ({ Architecture: architecture, OS: os }))
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate.Placement, Platforms } } }
+}
+
+/** Docker's warnings about missing digests, for a service. A stack has its own. */
+export const digestWarnings = ({ unpinned }: PreparedSpec): ReadonlyArray<string> =>
+  unpinned === undefined ? [] : [digestWarning(unpinned)]
+
+const digestWarning = (image: string): string =>
+  `image ${image} could not be accessed on a registry to record\n` +
+  `its digest. Each node will access ${image} independently,\n` +
+  "possibly leading to different nodes running different\nversions of the image.\n"
+
+/** The engine's warnings about a spec that it has taken, and one for each field that it is too old for: it drops those silently. */
+export function specWarnings(
+  { engine }: Pick<Caller, "engine">,
+  spec: ServiceSpec,
+  { Warnings }: UpdatedService,
+): ReadonlyArray<string> {
+  const level = engine.apiVersion
+  const dropped = (level === undefined ? [] : membersBeyond(level, spec, ServiceSpec)).map(
+    ([name, { since }]) => `${name} was ignored: it requires API version ${since}, but the engine has ${level}`,
+  )
+  return [...(Warnings ?? []), ...new Set(dropped)]
+}

@@ -1,0 +1,73 @@
+import { type ShownEvent, sentence } from "../../nodes/protocol/history.ts"
+import * as api from "../api/index.ts"
+import type { Engine } from "../engine-client.ts"
+import { CliError, isUnknownRoute } from "../errors.ts"
+import { isOver } from "../task-states.ts"
+import type { Service, Task } from "../types.ts"
+
+/** Tasks that are named for one kind of failure. With a hundred replicas, the others would say the same. */
+const tasksPerCause_max = 3
+
+/** Follows the cluster's history while a command waits for a service, to report what goes wrong as it happens. */
+export class CauseFeed {
+  readonly #engine: Engine
+  /** When the change that is waited for was made, by the managers' clock. */
+  #since: string | undefined
+  /** What the service's tasks looked like when the history was last read. */
+  #seen = ""
+  #isSupported = true
+  /** The tasks that were named for each kind of failure. */
+  readonly #reported = new Map<string, Set<string>>()
+  /** The latest cause, as a sentence. */
+  latest: string | undefined
+
+  constructor(engine: Engine) {
+    this.#engine = engine
+  }
+
+  /** Returns the new causes. `tasks`: those of the service's present spec. */
+  async read(service: Service, tasks: ReadonlyArray<Task>): Promise<ReadonlyArray<ShownEvent>> {
+    this.#since ??= service.UpdateStatus?.StartedAt ?? service.UpdatedAt
+    // Most deploys go well, and need no further request.
+    const state = troubleIn(service, tasks)
+    if (!this.#isSupported || state === this.#seen) return []
+    const events = await this.#events(service.ID, this.#since)
+    if (events === undefined) return []
+    this.#seen = state
+    const failures = events.filter(({ Level }) => Level === "warning")
+    const last = failures.at(-1)
+    if (last) this.latest = sentence(last)
+    return failures.filter((event) => this.#isNew(event))
+  }
+
+  /** Undefined if the cluster does not say. The wait goes on without causes then. */
+  async #events(service: string, since: string): Promise<ReadonlyArray<ShownEvent> | undefined> {
+    try {
+      const query = { service, since: (Date.parse(since) / 1_000).toFixed(3) }
+      return (await api.listHistory(this.#engine, { query })).Events
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      if (isUnknownRoute(error)) this.#isSupported = false
+      return undefined
+    }
+  }
+
+  #isNew(event: ShownEvent): boolean {
+    const { Kind, Task = event.What, Cause } = event
+    const key = `${Kind} ${Cause?.Type} ${Cause?.ExitCode}`
+    const named = this.#reported.get(key) ?? new Set()
+    if (named.has(Task) || named.size >= tasksPerCause_max) return false
+    this.#reported.set(key, named.add(Task))
+    return true
+  }
+}
+
+/** Changes whenever a task is given up or an update fails. Empty while nothing has gone wrong. */
+function troubleIn({ UpdateStatus }: Service, tasks: ReadonlyArray<Task>): string {
+  // A task that waits in "ready" replaces another one, which the cluster may not have kept.
+  const replaced = tasks.filter(({ DesiredState }) => isOver(DesiredState) && DesiredState !== "complete")
+  const waiting = UpdateStatus ? [] : tasks.filter(({ DesiredState }) => DesiredState === "ready")
+  const state = UpdateStatus?.State ?? ""
+  const failedState = /paused|rollback/.test(state) ? [state] : []
+  return [...failedState, ...[...replaced, ...waiting].map(({ ID }) => ID)].join(" ")
+}

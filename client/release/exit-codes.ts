@@ -1,0 +1,41 @@
+import type { ServiceFailure } from "../../core/model/stack.ts"
+
+/** How a deploy or rollback ends. Exit code 1 is none of these: it means that nothing was changed. */
+export const exitCodes = {
+  converged: 0,
+  completed: 0,
+  failed: 2,
+  paused: 3,
+  "rolled back": 4,
+  "timed out": 5,
+  superseded: 6,
+  unknown: 7,
+  interrupted: 130,
+} as const
+
+/** Outcome of a deploy, for one service or the whole stack. */
+export type Verdict = keyof typeof exitCodes
+
+/** The worst comes first. */
+const order: ReadonlyArray<Verdict> = [
+  "superseded",
+  "failed",
+  "rolled back",
+  "paused",
+  "unknown",
+  "timed out",
+  "interrupted",
+  "converged",
+  "completed",
+]
+
+/** Outcome of a stack: the worst of its services'. `completed` only if all have completed. */
+export const worst = (verdicts: ReadonlyArray<Verdict>): Verdict =>
+  order.find((verdict) => verdicts.includes(verdict)) ?? "converged"
+
+/** The services of such a release have converged. */
+export const failsOnlyChecks = (failures: ReadonlyArray<ServiceFailure> = []): boolean =>
+  failures.length > 0 && failures.every(({ IsCheck }) => IsCheck)
+
+export const notTheCause =
+  "The restored release fails its checks too, so the release that was undone may not be the cause, and nothing more is undone"

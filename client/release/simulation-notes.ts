@@ -1,0 +1,22 @@
+import type { Why } from "../../nodes/protocol/history.ts"
+import * as api from "../api/index.ts"
+import { isSimulated } from "../compose/state.ts"
+import { linesOf } from "../output.ts"
+import type { ReleaseCaller } from "./deadline.ts"
+
+const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why> =>
+  (await isSimulated(caller)) ? api.explainState(caller.engine, stack) : { Statements: [] }
+
+/** Says which parts of a stack a simulated cluster could not judge, and which ports it could not open. */
+export async function showSimulationNotes(caller: ReleaseCaller, stack: string): Promise<void> {
+  const { Statements, Problems = [] } = await askSimulation(caller, stack)
+  caller.err(linesOf(Statements.filter(({ IsPlaceholder }) => IsPlaceholder).map(({ What }) => What)))
+  for (const { ClosedPort, Cause, Advice } of Problems)
+    if (ClosedPort !== undefined) caller.err(linesOf([`Warning: ${Cause}`, `  fix: ${Advice}`]))
+}
+
+/** The stack's published TCP ports that do not lead to it, because a simulation could not open them. */
+export async function closedPortsOf(caller: ReleaseCaller, stack: string): Promise<ReadonlyArray<number>> {
+  const { Problems = [] } = await askSimulation(caller, stack)
+  return Problems.flatMap(({ ClosedPort }) => ClosedPort ?? [])
+}

@@ -1,0 +1,173 @@
+import * as Result from "effect/Result"
+import { serviceWithIds } from "../../core/model/reference-ids.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { noLogin } from "../../core/registry-auth.ts"
+import { rotateHint } from "../../nodes/manager/stacks/plan-files.ts"
+import { withForcedUpdates } from "../../nodes/manager/stacks/plan-services.ts"
+import type { ClusterState } from "../../nodes/manager/stacks/state.ts"
+import { type FileStep, failedTo, type ServiceStep, type Step, shownStep } from "../../nodes/manager/stacks/steps.ts"
+import { changesStack, type FileKind } from "../../nodes/protocol/release.ts"
+import { specDigest } from "../../scheduler/spec-diff.ts"
+import * as api from "../api/index.ts"
+import { specWarnings } from "../distribution.ts"
+import { at, isOlder } from "../engine-client.ts"
+import { CliError, isImmutable, isOutOfSequence } from "../errors.ts"
+import { linesOf } from "../output.ts"
+import { unfinishedTasks } from "../task-states.ts"
+import type { Service } from "../types.ts"
+import type { Deadline, ReleaseCaller } from "./deadline.ts"
+import type { OnSteps } from "./events.ts"
+import { type Logins, loginHeader } from "./images.ts"
+
+export interface SenderOptions extends Pick<ClusterState, "files"> {
+  readonly stack: string
+  /** As the plan saw them. */
+  readonly services: ReadonlyArray<Service>
+  readonly logins: Logins
+  /** Absent in a dry run, whose requests are only recorded. */
+  readonly deadline?: Deadline
+  /** Whether any step changes the stack. */
+  readonly isChange?: boolean
+  readonly onSteps?: OnSteps | undefined
+}
+
+export function failureOf(step: Step, error: CliError): string {
+  const hint = isImmutable(error) ? `\n  hint: ${rotateHint}` : ""
+  return `${failedTo(step)}: ${error.message}${hint}`
+}
+
+const isAtRest = ({ UpdateStatus, JobStatus }: Service): boolean =>
+  !JobStatus && (UpdateStatus?.State ?? "completed").endsWith("completed")
+
+const attempts_max = 5
+const poll_ms = 200
+
+/** Sends the steps of a plan as requests of the Engine API. */
+export class StepSender {
+  readonly #caller: ReleaseCaller
+  readonly #options: SenderOptions
+  /** IDs of the secrets and configs that were created, by kind and name. */
+  readonly #created = new Map<string, string>()
+  #hasChanged = false
+
+  constructor(caller: ReleaseCaller, options: SenderOptions) {
+    this.#caller = caller
+    this.#options = options
+  }
+
+  get hasChanged(): boolean {
+    return this.#hasChanged
+  }
+
+  /** Secrets cannot be read. An update that changes nothing tells whether one still has the file's content. */
+  async checkSecrets(steps: ReadonlyArray<Step>): Promise<void> {
+    for (const step of steps) {
+      if (step.Kind !== "secret" || step.Action === "create" || step.Action === "remove") continue
+      const { Labels = {} } = this.#options.files.secret.find(({ ID }) => ID === step.ID)?.Spec ?? {}
+      await this.#putFile({ ...step, Action: "update", Spec: { ...step.Spec, Labels } }).catch((error: unknown) => {
+        throw error instanceof CliError ? new CliError(failureOf(step, error)) : error
+      })
+    }
+  }
+
+  /** Returns a service as the step leaves it. */
+  async send(step: Step): Promise<Service | undefined> {
+    const { engine } = this.#caller
+    if (step.Kind === "service" && step.Action !== "remove") return this.#putService(step)
+    this.#announce(step)
+    if (step.Action === "remove") await engine.delete(at(`${step.Kind}s`, step.ID))
+    else if (step.Kind === "network") {
+      // From 1.44 on, engines refuse a second network of a name by themselves.
+      const check = isOlder(engine.apiVersion ?? "1.44", "1.44") && { CheckDuplicate: true }
+      const { Warning } = await api.createNetwork(engine, { body: { ...step.Spec, ...check } })
+      if (Warning) this.#caller.err(`WARNING: ${Warning}\n`)
+    } else await this.#putFile(step)
+    this.#hasChanged ||= changesStack(step)
+    return undefined
+  }
+
+  #announce(step: Step): void {
+    this.#options.onSteps?.([shownStep(step)])
+  }
+
+  async #putFile(step: FileStep): Promise<void> {
+    const { engine } = this.#caller
+    const { Kind, Name, Spec: body } = step
+    if (step.Action === "create")
+      this.#created.set(`${Kind} ${Name}`, (await api.createData(engine, Kind, { body })).ID)
+    else if (step.Action === "update") {
+      const { Version } = await api.inspectData(engine, Kind, step.ID)
+      await engine.post(at(`${Kind}s`, step.ID, "/update"), { query: { version: Version.Index }, body })
+    }
+  }
+
+  async #putService(step: ServiceStep): Promise<Service | undefined> {
+    const { services, logins, deadline } = this.#options
+    const present = services.find(({ Spec }) => Spec.Name === step.Name)
+    if (present && step.Action === "retry" && !present.JobStatus) {
+      const reason = "resuming its update here would forget the spec that a rollback returns to"
+      this.#caller.err(
+        linesOf([`${step.Name} stays paused: ${reason}. To resume it: drydock service update ${step.Name}`]),
+      )
+      return present
+    }
+    this.#announce(step)
+    if (present && step.Action === "keep" && !this.#renewsLogin(present)) {
+      // As in docker, so that its rollback does not undo an earlier deploy.
+      if (this.#options.isChange && isAtRest(present)) await this.#update(present, this.#withIds(step.Spec), {})
+      return present
+    }
+    const spec = this.#withIds(step.Spec)
+    const headers = loginHeader(logins, step.Name)
+    if (step.Action === "replace") await this.#removeFirst(step.ID)
+    const answer =
+      present && step.Action !== "replace"
+        ? { ID: present.ID, ...(await this.#update(present, spec, headers)) }
+        : await api.createService(this.#caller.engine, { body: spec, headers })
+    this.#hasChanged = true
+    this.#caller.err(linesOf(specWarnings(this.#caller, spec, answer)))
+    return deadline && api.inspectService(this.#caller.engine, answer.ID)
+  }
+
+  /**
+   * A service's login cannot be read, and only an update renews it. That forgets the previous spec, so it is left out
+   * while an update is under way, and it would run a job again.
+   */
+  #renewsLogin(service: Service): boolean {
+    return (this.#options.logins[service.Spec.Name] ?? noLogin) !== noLogin && isAtRest(service)
+  }
+
+  #withIds(spec: ServiceSpec): ServiceSpec {
+    const { files, stack } = this.#options
+    const idOf = (kind: FileKind) => (name: string) =>
+      this.#created.get(`${kind} ${name}`) ?? files[kind].find(({ Spec }) => Spec.Name === name)?.ID
+    return Result.getOrThrow(serviceWithIds(spec, stack, { secret: idOf("secret"), config: idOf("config") }))
+  }
+
+  /** The last task of a replaced service must not run beside the first of the new one. */
+  async #removeFirst(id: string): Promise<void> {
+    const { deadline, stack } = this.#options
+    await this.#caller.engine.delete(at("services", id))
+    this.#hasChanged = true
+    while (deadline && (await unfinishedTasks(this.#caller, stack)).some(({ ServiceID }) => ServiceID === id)) {
+      if (deadline.isOver) throw new CliError("it was removed, and its tasks have not stopped yet")
+      await this.#caller.sleep(poll_ms)
+    }
+  }
+
+  /** Managers write to a service too, as its update proceeds. Only a change of its spec outdates the plan. */
+  async #update(planned: Service, spec: ServiceSpec, headers: Readonly<Record<string, string>>) {
+    const { engine } = this.#caller
+    let service = planned
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const body = withForcedUpdates(spec, service.Spec)
+        return await api.updateService(engine, service.ID, { query: { version: service.Version.Index }, body, headers })
+      } catch (error) {
+        if (!isOutOfSequence(error) || attempt === attempts_max) throw error
+        service = await api.inspectService(engine, planned.ID)
+        if (specDigest(service.Spec) !== specDigest(planned.Spec)) throw error
+      }
+    }
+  }
+}

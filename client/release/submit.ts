@@ -1,0 +1,135 @@
+import type { StackSpecs } from "../../compose/index.ts"
+import { limits } from "../../core/limits.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import {
+  contentDigest,
+  type Deployed,
+  type PlanOptions,
+  type ReleaseOptions,
+  versionOfLabel,
+  type WantedFile,
+  type WantedStack,
+} from "../../nodes/protocol/release.ts"
+import * as api from "../api/index.ts"
+import { at } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import { wantedStack } from "../wanted-stack.ts"
+import { askForPreview, checkPlan, commit, isUncertain, lastRelease } from "./commit.ts"
+import type { Deadline, ReleaseCaller } from "./deadline.ts"
+import type { OnSteps } from "./events.ts"
+import { exitCodes } from "./exit-codes.ts"
+import { type Logins, loginsFor, type ResolveImage, resolveImages } from "./images.ts"
+
+export interface SubmitOptions
+  extends Pick<PlanOptions, "prune" | "rotate" | "rerunJobs">,
+    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations" | "skipChecks"> {
+  readonly resolveImage: ResolveImage
+  /** The caller knows that its engine is a manager. */
+  readonly isManagerChecked?: boolean
+  /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
+  readonly held?: ReadonlyMap<string, ServiceSpec>
+  /** Sends the client's logins for the registries along. */
+  readonly registryAuth?: boolean
+  /** Gets the steps as they are taken. */
+  readonly onSteps?: OnSteps
+  /** Is called before anything is changed. `onSteps` then gets nothing of a release that is sent in one request. */
+  readonly onPlan?: (preview: (kind: "steps" | "effects") => Promise<Deployed>) => Promise<void>
+}
+
+/**
+ * Deploys a stack without waiting for its tasks. A refusal throws. With `preview` it only
+ * returns the plan, refused or not.
+ */
+export async function submitStack(deadline: Deadline, specs: StackSpecs, options: SubmitOptions): Promise<Deployed> {
+  const { caller } = deadline
+  const { resolveImage, registryAuth, held, onPlan, onSteps, isManagerChecked, ...rest } = options
+  if (!isManagerChecked) await checkManager(caller)
+  const after = options.after ?? (await lastRelease(caller, specs.namespace))
+  const logins = registryAuth ? loginsFor(caller, wantedStack(specs)) : {}
+  const stack = await resolveImages(deadline, wantedStack(specs), resolveImage, logins, held)
+  const how = { ...rest, keepImages: resolveImage !== "always" }
+  const sent = fits(stack, logins) ? stack : withoutContent(stack)
+  if (after === undefined || !fits(sent, logins)) {
+    if (after !== undefined) caller.err(tooLarge)
+    // Most deploys do not need the planner in this process.
+    const { deployStepByStep } = await import("./step-by-step.ts")
+    await onPlan?.((preview) => deployStepByStep(deadline, stack, logins, { ...how, preview }))
+    return deployStepByStep(deadline, stack, logins, how, onSteps)
+  }
+  const send = (preview = how.preview): Promise<Deployed> =>
+    api.deployRelease(caller.engine, stack.Name, {
+      body: bodyOf(sent, logins),
+      query: { ...how, after, preview, timeout: deadline.left_ms },
+    })
+  if (how.preview) return send()
+  await onPlan?.((preview) => askForPreview(deadline, () => send(preview)))
+
+  const isWhole = sent === stack
+  const deployed = await (isWhole
+    ? commit(deadline, stack.Name, send)
+    : commitAfterFiles(deadline, stack, send, onSteps))
+  if (!isWhole || !onPlan) onSteps?.(deployed.Steps)
+  return deployed
+}
+
+const tooLarge = `Warning: the services have more than the ${limits.releaseBytes / 2 ** 20} MiB of a release, so they are sent step by step\n`
+
+const bodyOf = ({ Name: _, ...stack }: WantedStack, Logins: Logins): object => ({ ...stack, Logins })
+
+const fits = (stack: WantedStack, logins: Logins): boolean =>
+  JSON.stringify(bodyOf(stack, logins)).length <= limits.releaseBytes
+
+function withoutContent(stack: WantedStack): WantedStack {
+  const digested = ({ Data, ...file }: WantedFile): WantedFile =>
+    Data ? { ...file, Digest: contentDigest({ ...file, Data }) } : file
+  return { ...stack, Secrets: stack.Secrets.map(digested), Configs: stack.Configs.map(digested) }
+}
+
+/** Uploads secrets and configs that are too large for one request. No service uses them until the release is committed. */
+async function commitAfterFiles(
+  deadline: Deadline,
+  stack: WantedStack,
+  send: (preview?: "steps") => Promise<Deployed>,
+  onSteps: OnSteps | undefined,
+): Promise<Deployed> {
+  const { caller } = deadline
+  const plan = await send("steps")
+  if (plan.Refusals.length > 0) checkPlan(caller, plan)
+  const uploaded: Array<string> = []
+  try {
+    for (const step of plan.Steps) {
+      const { Action, Kind, Name, Labels } = step
+      if (Action !== "create" || Kind === "service" || Kind === "network") continue
+      const files = Kind === "secret" ? stack.Secrets : stack.Configs
+      const file = files.find((one) => one.Name === (Labels?.[versionOfLabel] ?? Name))
+      deadline.checkInterrupt()
+      onSteps?.([step])
+      const { ID } = await api.createData(caller.engine, Kind, { body: { ...file, Name, Labels } })
+      uploaded.push(at(`${Kind}s`, ID))
+    }
+    return await commit(deadline, stack.Name, send)
+  } catch (error) {
+    if (!(error instanceof CliError) || error.exitCode === exitCodes.unknown) throw error
+    const removals = await Promise.allSettled(uploaded.map((path) => caller.engine.delete(path)))
+    const { message } = error
+    if (removals.every(({ status }) => status === "fulfilled") && !isUncertain(error)) throw error
+    throw new CliError(`${message}\nNo service was changed, but new secrets or configs may be left`, exitCodes.failed)
+  }
+}
+
+export async function checkManager(caller: ReleaseCaller): Promise<void> {
+  const info = await api.getInfo(caller.engine)
+  if (info.Swarm?.ControlAvailable === true) return
+  checkNotInDockerSwarm(info)
+  throw new CliError(
+    'this node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again',
+  )
+}
+
+/** sudo drops DOCKER_HOST, so `sudo docker swarm init` reaches the engine instead of the daemon. */
+export function checkNotInDockerSwarm(info: api.Info): void {
+  if (info.Swarm?.LocalNodeState === "inactive" && api.swarmModeWarningOf(info))
+    throw new CliError(
+      "this host is in Docker's own swarm, not in Drydock's. 'drydock migrate' moves its services.\nIf 'sudo docker swarm init' has made it by mistake: sudo docker swarm leave --force && sudo drydock swarm init",
+    )
+}

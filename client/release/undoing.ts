@@ -1,0 +1,66 @@
+import { kindOfWait, type StackHistory } from "../../nodes/protocol/release.ts"
+import * as api from "../api/index.ts"
+import { CliError } from "../errors.ts"
+import { type Deadline, silence_ms_max } from "./deadline.ts"
+import type { OnReleaseEvent, Undoing } from "./events.ts"
+import { failsOnlyChecks, notTheCause, type Verdict } from "./exit-codes.ts"
+
+export interface Undone {
+  readonly verdict: Verdict
+  /** Follows "Release 2 has failed, and". */
+  readonly ending: string
+}
+
+const poll_ms = 200
+
+/** Watches the leader undo a failed release. */
+export async function watchUndo(
+  deadline: Deadline,
+  stack: string,
+  release: number,
+  onEvent?: OnReleaseEvent,
+): Promise<Undone> {
+  const { caller } = deadline
+  const unfinished = "the managers go on rolling it back"
+  let answeredAt = caller.now()
+
+  for (; !deadline.isInterrupted; await caller.sleep(poll_ms)) {
+    try {
+      const history = await api.listReleases(caller.engine, stack, { query: { undone: release } })
+      answeredAt = caller.now()
+      onEvent?.({ type: "undoing", undoing: progressOf(history, release) })
+
+      const end = endOf(history, release)
+      if (end) return end
+      if (deadline.isOver && !deadline.isInterrupted) return { verdict: "timed out", ending: unfinished }
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      const givesUp = deadline.isOver || caller.now() - answeredAt >= silence_ms_max
+      if (givesUp && !deadline.isInterrupted) return { verdict: "unknown", ending: `then: ${error.message}` }
+    }
+  }
+  return { verdict: "interrupted", ending: unfinished }
+}
+
+function progressOf({ Releases, UndoneSteps = [] }: StackHistory, release: number): Undoing {
+  const { Restores, Copies = [] } = Releases.find(({ Undoes }) => Undoes === release) ?? {}
+  const migration = Releases.at(-1)?.WaitsFor?.find((wait) => kindOfWait(wait) === "migration")
+  return { restores: Restores, steps: UndoneSteps, copies: Copies, migration }
+}
+
+function endOf({ Releases }: StackHistory, release: number): Undone | undefined {
+  const replaced: Undone = { verdict: "superseded", ending: "another command has changed the stack since" }
+  const rollback = Releases.find(({ Undoes }) => Undoes === release)
+  if (rollback === undefined) {
+    const last = Releases.at(-1)
+    const { State, Undo } = (last?.Number === release ? last.Outcome : undefined) ?? {}
+    if (Undo?.State === "refused") return { verdict: "failed", ending: `could not be undone: ${Undo.Reason}` }
+    return State === "deploying" || Undo ? undefined : replaced
+  }
+
+  const { State, Reason, Failures } = rollback.Outcome ?? {}
+  if (State === "deploying") return undefined
+  if (State === "good") return { verdict: "rolled back", ending: "was rolled back" }
+  if (failsOnlyChecks(Failures)) return { verdict: "failed", ending: `was rolled back. ${notTheCause}: ${Reason}` }
+  return rollback.Failed ? { verdict: "failed", ending: `its rollback has not converged: ${Reason}` } : replaced
+}

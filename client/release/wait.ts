@@ -1,0 +1,115 @@
+import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
+import { notRunMessage } from "../../core/model/check.ts"
+import { nodeName } from "../../core/model/node.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
+import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
+import * as api from "../api/index.ts"
+import { CliError, ifAnswered } from "../errors.ts"
+import { linesOf } from "../output.ts"
+import { volumesIfKnown } from "../volumes.ts"
+import type { Deadline, ReleaseCaller } from "./deadline.ts"
+import { exitCodes, failsOnlyChecks, notTheCause, type Verdict, worst } from "./exit-codes.ts"
+import type { Followed, FollowOptions } from "./follow.ts"
+import { stackFilter } from "./namespace.ts"
+
+export interface WaitOptions extends FollowOptions {
+  readonly detach: boolean
+  /** The release's specs, if the caller has them. */
+  readonly specs?: ReadonlyArray<ServiceSpec>
+}
+
+/** Follows a release that was committed, and throws the exit code of a bad verdict. From here on that is never 1. */
+export async function waitForRelease(deadline: Deadline, deployed: Deployed, options: WaitOptions): Promise<void> {
+  const { caller } = deadline
+  const { stack, detach } = options
+  deadline.expectQuickAnswers()
+  if (deployed.Release !== undefined) caller.err(linesOf([`stack ${stack} is at release ${deployed.Release}`]))
+  const specs = options.specs ?? (await ifAnswered(specsOf(caller, stack))) ?? []
+  await ifAnswered(warnOfPausedNodes(caller, deployed, specs))
+  if (detach) return warnOfLeftData(caller, specs)
+
+  // The web page begins with a detached deploy, and does not load these for it.
+  const { follow } = await import("./follow.ts")
+  const { followed, release } = await follow(deadline, deployed, options)
+  const verdict = await conclude(deadline, options, specs, followed, release)
+  if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(caller, specs)
+  if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
+}
+
+/** A paused node gets no new task, so a global service converges without it. */
+async function warnOfPausedNodes(
+  caller: ReleaseCaller,
+  { Steps }: Deployed,
+  specs: ReadonlyArray<ServiceSpec>,
+): Promise<void> {
+  const updated = new Set(Steps.filter(({ Action }) => Action === "update").map(({ Name }) => Name))
+  if (!specs.some(({ Name, Mode }) => Mode?.Global && updated.has(Name))) return
+  const paused = (await api.listNodes(caller.engine)).filter(({ Spec }) => Spec.Availability === "pause")
+  caller.err(
+    linesOf(
+      paused.map((node) => `Warning: ${nodeName(node)} is paused, so its tasks of global services are not updated`),
+    ),
+  )
+}
+
+const specsOf = async (caller: ReleaseCaller, stack: string): Promise<ReadonlyArray<ServiceSpec>> =>
+  (await api.listServices(caller.engine, { filters: [stackFilter(stack)] })).map(({ Spec }) => Spec)
+
+/** Explains what went wrong, waits for a rollback, and returns the verdict on the whole stack. */
+async function conclude(
+  deadline: Deadline,
+  { stack, onEvent }: WaitOptions,
+  specs: ReadonlyArray<ServiceSpec>,
+  followed: ReadonlyArray<Followed>,
+  release: ShownRelease | undefined,
+): Promise<Verdict> {
+  const { caller } = deadline
+  const { explain } = await import("./failure.ts")
+  const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !isOptionalJob(specs, name))
+  let verdict = worst(counted.map((service) => service.verdict))
+  const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
+
+  const isUndone = release?.Outcome?.Undo !== undefined
+  // The rollback has cut the others short.
+  const isBlamed = ({ name }: Followed): boolean =>
+    release?.Outcome?.Failures?.some(({ Name }) => Name === name) ?? false
+  for (const service of isUndone ? unwell.filter(isBlamed) : unwell) {
+    const hasTasks = service.verdict !== "superseded" && service.verdict !== "unknown"
+    const brief = linesOf([[service.name, service.verdict, ...(service.reason ? [service.reason] : [])].join(": ")])
+    const report = (hasTasks && (await ifAnswered(explain(caller, service)))) || brief
+    onEvent?.({ type: "service-failed", name: service.name, verdict: service.verdict, report })
+  }
+
+  if (isUndone) {
+    const { watchUndo } = await import("./undoing.ts")
+    deadline.renew()
+    const undone = await watchUndo(deadline, stack, release.Number, onEvent)
+    caller.err(linesOf([`Release ${release.Number} has failed, and ${undone.ending}`]))
+    verdict = undone.verdict
+  } else if (release?.Restores && failsOnlyChecks(release.Outcome?.Failures)) caller.err(linesOf([notTheCause]))
+
+  for (const { name, isCheck, reason } of followed)
+    if (isCheck && reason?.startsWith(`${notRunMessage}: `))
+      caller.err(linesOf([`The check ${name} decides nothing, because it was ${reason}`]))
+
+  const { showSimulationNotes } = await import("./simulation-notes.ts")
+  if (verdict === "converged" || verdict === "timed out") await ifAnswered(showSimulationNotes(caller, stack))
+  onEvent?.({ type: "verdict", verdict, converged: followed.length - unwell.length, services: followed.length })
+  return verdict
+}
+
+/** Warns of the stack's services that run on another node than their data. */
+async function warnOfLeftData(caller: ReleaseCaller, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
+  if (specs.every((spec) => claimsOfSpec(spec).length === 0)) return
+  try {
+    const volumes = (await volumesIfKnown(caller))?.Volumes ?? []
+    for (const { Service, Message } of volumes.flatMap(({ WithoutData = [] }) => WithoutData))
+      if (specs.some(({ Name }) => Name === Service)) caller.err(`Warning: ${shownLine(Message)}\n`)
+  } catch (error) {
+    // The deploy has its outcome, which this must not change.
+    if (!(error instanceof CliError)) throw error
+    caller.err(`Warning: could not check whether the services have their data: ${shownLine(error.message)}\n`)
+  }
+}

@@ -1,0 +1,100 @@
+// Asks a cluster where its volumes are, and replaces their data.
+
+import type { Readable } from "node:stream"
+import { shownLine } from "../core/shown-text.ts"
+import type { ClusterVolumes, ShownVolume } from "../scheduler/volumes/view.ts"
+import * as api from "./api/index.ts"
+import type { Caller } from "./caller.ts"
+import { CliError, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
+
+const poll_ms = 250
+/** Requests that may fail in a row, as during an election. */
+const failures_max = 40
+
+/** Explains why a cluster cannot answer a request about the homes of volumes. */
+export async function needingHomes<A>(request: Promise<A>): Promise<A> {
+  try {
+    return await request
+  } catch (error) {
+    if (!isUnknownRoute(error)) throw error
+    throw new CliError("this cluster does not know where volumes are: that needs Drydock 0.4.0 or later")
+  }
+}
+
+/** Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
+export async function volumesIfKnown(
+  caller: Pick<Caller, "engine">,
+  stack?: string,
+): Promise<ClusterVolumes | undefined> {
+  try {
+    return await api.listClusterVolumes(caller.engine, stack ? { query: { stack } } : {})
+  } catch (error) {
+    if (isUnknownRoute(error) || (error instanceof ResponseError && error.status === 501)) return undefined
+    throw error
+  }
+}
+
+export async function findVolume(caller: Pick<Caller, "engine">, name: string): Promise<ShownVolume | undefined> {
+  return (await needingHomes(api.listClusterVolumes(caller.engine, { query: { name } }))).Volumes[0]
+}
+
+export const needingArchives = <A>(request: Promise<A>): Promise<A> =>
+  request.catch((error: unknown) => {
+    if (!isUnknownRoute(error)) throw error
+    throw new CliError("this host cannot export or import volumes: that needs a manager with Drydock 0.6.0 or later")
+  })
+
+/** Replaces a volume's data. Returns the lines that say where it is now, and where the old data is. */
+export async function importArchive(
+  caller: Pick<Caller, "engine" | "sleep">,
+  name: string,
+  body: Readable,
+  node?: string,
+): Promise<string> {
+  // A refusal comes before the upload.
+  const { NodeID } = await needingArchives(api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
+  const before = await findVolume(caller, name)
+  const { ID, Node } = await api.importVolume(caller.engine, name, { query: { node: NodeID }, body })
+  const volume = await awaitImport(caller, name, ID)
+
+  const lines = [`Imported ${name} on ${Node}.`, ...describeAside(volume)]
+  if (volume.Copies.some((copy) => copy.Node === before?.Home))
+    lines.push(`The copy on ${before?.Home} is kept until you remove it there.`)
+  if (before?.Policy !== volume.Policy)
+    lines.push(`Its policy is ${volume.Policy}, so its tasks run where the data is.`)
+  lines.push(...volume.Services.map((service) => `To check its service: drydock service ps ${service}`))
+  return `${lines.map(shownLine).join("\n")}\n`
+}
+
+export const describeAside = ({ LastImport }: ShownVolume): ReadonlyArray<string> =>
+  LastImport?.SetAside ? [`The files that were there are now in the volume ${LastImport.SetAside}.`] : []
+
+/** Waits until the leader has ended an import, and throws if it has failed. The import does not need this client. */
+export async function awaitImport(
+  caller: Pick<Caller, "engine" | "sleep">,
+  name: string,
+  id: string,
+): Promise<ShownVolume> {
+  for (let failures = 0; ; await caller.sleep(poll_ms)) {
+    let volume: ShownVolume | undefined
+    try {
+      volume = await findVolume(caller, name)
+      failures = 0
+    } catch (error) {
+      if (isTemporary(error) && ++failures < failures_max) continue
+      throw error
+    }
+
+    const { Import, LastImport } = volume ?? {}
+    if (Import?.ID === id && Import.IsStuck)
+      throw new CliError(shownLine(`${Import.To} is down. The data of ${name} is replaced when it is back`))
+    if (Import?.ID === id) continue
+    if (volume && LastImport?.ID === id && LastImport.Error === undefined) return volume
+    // The cluster forgets a volume that has never had a home, and the error with it.
+    const advice = volume
+      ? "see 'drydock volume ls --cluster'"
+      : "check that its node is up, and that the volume there has no running container, driver or options"
+    const reason = LastImport?.ID === id ? LastImport.Error : advice
+    throw new CliError(shownLine(`The data of ${name} was not replaced: ${reason}`))
+  }
+}
