@@ -35,7 +35,8 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
     const shared = origin?.Kind === "path" ? origin.Path : Volume
     const [path] = paths.find(([, { volume }]) => volume === shared) ?? []
     const name = path ?? Volume
-    if (flagged.get(asPath(name)) === "detach") return []
+    // The answer to a question comes under the name that it has asked about.
+    if (flagged.get(asPath(name)) === "detach" || flagged.get(name) === "detach") return []
 
     // What becomes of a path of the project has been decided already.
     const binds = loaded.binds.filter((bind) => bind.service === service && bind.isOfProject)
