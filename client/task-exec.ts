@@ -4,8 +4,9 @@ import type { ArchiveStart } from "../nodes/api/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
 import type { Caller } from "./caller.ts"
 import { at, type Engine } from "./engine-client.ts"
-import { CliError, ConnectionError, isUnknownRoute } from "./errors.ts"
+import { CliError, ConnectionError } from "./errors.ts"
 import type { ExecRequest } from "./exec.ts"
+import { explainMissingRoute } from "./missing-routes.ts"
 
 /** A command, the container's own process, or its files. */
 export type TaskRequest =
@@ -85,17 +86,11 @@ export async function runInTask(
 
 async function openSession(engine: Engine, taskId: string): Promise<Duplex> {
   const stream = await engine.hijack(at("drydock/tasks", taskId, "/exec")).catch((error: unknown) => {
-    throw explainMissingRoute(error)
+    throw explainMissingRoute("remote-tasks", error)
   })
   // Reading finds out about a broken connection.
   return stream.on("error", () => undefined)
 }
-
-/** Docker's swarm and Drydock 0.3.0 do not have the routes that reach other nodes. */
-export const explainMissingRoute = (error: unknown): unknown =>
-  isUnknownRoute(error)
-    ? new CliError("this manager cannot reach tasks on other nodes: that needs Drydock 0.4.0 or later")
-    : error
 
 /** Ends when the connection does, for whatever reason. */
 async function* readFrames(stream: Duplex): AsyncGenerator<ExecFrame, void> {

@@ -6,20 +6,11 @@ import type { ClusterVolumes, ShownVolume } from "../scheduler/volumes/view.ts"
 import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
 import { CliError, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
+import { needing } from "./missing-routes.ts"
 
 const poll_ms = 250
 /** Requests that may fail in a row, as during an election. */
 const failures_max = 40
-
-/** Explains why a cluster cannot answer a request about the homes of volumes. */
-export async function needingHomes<A>(request: Promise<A>): Promise<A> {
-  try {
-    return await request
-  } catch (error) {
-    if (!isUnknownRoute(error)) throw error
-    throw new CliError("this cluster does not know where volumes are: that needs Drydock 0.4.0 or later")
-  }
-}
 
 /** Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
 export async function volumesIfKnown(
@@ -35,14 +26,8 @@ export async function volumesIfKnown(
 }
 
 export async function findVolume(caller: Pick<Caller, "engine">, name: string): Promise<ShownVolume | undefined> {
-  return (await needingHomes(api.listClusterVolumes(caller.engine, { query: { name } }))).Volumes[0]
+  return (await needing("volumes", api.listClusterVolumes(caller.engine, { query: { name } }))).Volumes[0]
 }
-
-export const needingArchives = <A>(request: Promise<A>): Promise<A> =>
-  request.catch((error: unknown) => {
-    if (!isUnknownRoute(error)) throw error
-    throw new CliError("this host cannot export or import volumes: that needs a manager with Drydock 0.6.0 or later")
-  })
 
 /** Replaces a volume's data. Returns the lines that say where it is now, and where the old data is. */
 export async function importArchive(
@@ -52,7 +37,7 @@ export async function importArchive(
   node?: string,
 ): Promise<string> {
   // A refusal comes before the upload.
-  const { NodeID } = await needingArchives(api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
+  const { NodeID } = await needing("archives", api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
   const before = await findVolume(caller, name)
   const { ID, Node } = await api.importVolume(caller.engine, name, { query: { node: NodeID }, body })
   const volume = await awaitImport(caller, name, ID)

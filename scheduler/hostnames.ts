@@ -2,11 +2,12 @@
 
 import { scan, type Work } from "../core/files/work.ts"
 import { containerKeysOf } from "../core/model/carried/container-keys.ts"
+import { supports } from "../core/model/features.ts"
 import { hasKeepLabel } from "../core/model/kept-volumes.ts"
 import { type MountKind, useOf } from "../core/model/mounts.ts"
 import type { Node } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
-import { hostnamesFeature, type Task } from "../core/model/task.ts"
+import type { Task } from "../core/model/task.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { type Reader, specOf } from "../core/store/reader.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
@@ -59,7 +60,7 @@ export function keptHostname(service: Service | undefined, spec: TaskSpec, task:
 }
 
 /** An older node gives each container a new name. Once it is upgraded, the last of those names counts. */
-const keepsNames = (node: Node | undefined): boolean => node?.Features?.includes(hostnamesFeature) ?? false
+const keepsNames = (node: Node | undefined): boolean => supports(node, "hostnames")
 
 const replicaOf = ({ Slot, NodeID }: Task): string => String(Slot ?? NodeID)
 

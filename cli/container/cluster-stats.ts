@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, messageOf, ResponseError } from "../../client/errors.ts"
 import { findTarget, isNoManager, listLiveTasks, type Target } from "../../client/find-target.ts"
-import { explainMissingRoute } from "../../client/task-exec.ts"
+import { explainMissingRoute } from "../../client/missing-routes.ts"
 import type { Task } from "../../client/types.ts"
 import type { ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Cli } from "../cli.ts"
@@ -113,7 +113,7 @@ class ClusterStats {
             measured.set(`${nodeId} ${usage.ID}`, usage)
         } catch (error) {
           if (!(error instanceof ResponseError)) throw error
-          problems.add(messageOf(explainMissingRoute(error)))
+          problems.add(messageOf(explainMissingRoute("remote-tasks", error)))
         }
       }
     }

@@ -1,13 +1,13 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { quoteLog, readQuotes } from "../../client/problems/last-lines.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { describeLastLine, type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
-import { needingHistory } from "./supported.ts"
 
 /** A manager's explanation, with the errors from the logs that it refers to. */
 export async function askWhy(engine: Engine, name: string): Promise<Why> {
-  const { Statements, Problems } = await needingHistory(api.explainState(engine, name))
+  const { Statements, Problems } = await needing("history", api.explainState(engine, name))
 
   const read = async (problem: Problem): Promise<Problem> => ({ ...problem, ...(await readQuotes(engine, problem)) })
   const quoted = Problems && (await Promise.all(Problems.map(read)))

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { withHint } from "../../client/name-hint.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
@@ -8,7 +9,6 @@ import { timestamp } from "../args/timestamp.ts"
 import { command as define } from "../command.ts"
 import { withShortImagesIf } from "../format/short-images.ts"
 import { changeLine, fullTime, jsonText, statementLine } from "./format.ts"
-import { needingHistory } from "./supported.ts"
 
 export const command = define({
   usage: "[OPTIONS] [SERVICE]",
@@ -29,7 +29,7 @@ export const command = define({
       cli.engine,
       service,
       "service",
-      needingHistory(api.listHistory(cli.engine, { query })),
+      needing("history", api.listHistory(cli.engine, { query })),
     )
     if (flags.json) return cli.out(jsonText(history))
     if (history.Omitted > 0) cli.err(`${history.Omitted} earlier events are not shown; use --limit to see more\n`)

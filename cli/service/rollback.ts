@@ -1,9 +1,9 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { bool, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
-import { needingHistory } from "../history/supported.ts"
 import { waitOnService } from "./wait.ts"
 
 export const command = define({
@@ -21,7 +21,7 @@ export const command = define({
   async run(cli, { flags, args: [name = ""] }) {
     if (flags.to === 0) throw new CliError("--to must be at least 1")
     if (flags.to === undefined) await rollBackLast(cli, name)
-    else await needingHistory(api.restoreService(cli.engine, name, flags.to))
+    else await needing("history", api.restoreService(cli.engine, name, flags.to))
     cli.out(`${name}\n`)
     if (!flags.detach) await waitOnService(cli, name, flags.quiet)
   },

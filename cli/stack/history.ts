@@ -4,6 +4,7 @@ import { findHint } from "../../client/name-hint.ts"
 import { linesOf } from "../../client/output.ts"
 import { checkStackName } from "../../client/release/namespace.ts"
 import { displayName } from "../../core/image-name.ts"
+import { releaseFor } from "../../core/model/features.ts"
 import { describeCopy } from "../../core/model/rollback-copy.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownRelease, StackHistory } from "../../nodes/protocol/release.ts"
@@ -93,7 +94,7 @@ export const command = define({
 export async function readHistory(cli: Cli, stack: string): Promise<StackHistory> {
   const history = await api.listReleases(cli.engine, stack).catch((error: unknown) => {
     if (!isNotFound(error)) throw error
-    throw new CliError("this cluster keeps no releases: that needs managers with Drydock 0.5.0 or later")
+    throw new CliError(`this cluster keeps no releases: that needs managers with ${releaseFor("releases")} or later`)
   })
   if (history.Releases.length + history.ChangedSince.length === 0)
     throw new CliError(`nothing found in stack: ${stack}${await findHint(cli.engine, stack, "stack")}`)

@@ -2,6 +2,7 @@
 
 import * as api from "../../client/api/index.ts"
 import type { Node } from "../../client/types.ts"
+import { releaseFor, supports } from "../../core/model/features.ts"
 import { rollbackChoiceOf, rollbackLabel } from "../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
@@ -28,11 +29,13 @@ export function rollbackRows(
   const older = services.some(rollbackChoiceOf) ? nodes.filter(isOlderManager) : []
   if (older.length === 0) return rows
   const names = older.map(({ Description }) => Description.Hostname).join(", ")
-  return [...rows, ["warning", `a leader before Drydock 0.8.0 ignores ${rollbackLabel}. Upgrade ${names}`]]
+  return [
+    ...rows,
+    ["warning", `a leader before ${releaseFor("rollback-label")} ignores ${rollbackLabel}. Upgrade ${names}`],
+  ]
 }
 
-const isOlderManager = ({ Spec, Description }: Node): boolean =>
-  Spec.Role === "manager" && /^0\.[0-7]\./.test(Description?.Engine?.Labels?.["drydock.release"] ?? "")
+const isOlderManager = (node: Node): boolean => node.Spec.Role === "manager" && !supports(node, "rollback-label")
 
 /** The same for `stack deploy`, which prints no plan. */
 export async function rollbackNoteLines(

@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { needingHomes } from "../../client/volumes.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
@@ -21,7 +21,7 @@ const listing: Listing = {
 
 /** `volume ls --cluster`. */
 export async function showClusterVolumes(cli: Cli, style: ListStyle): Promise<void> {
-  const { Volumes } = await needingHomes(api.listClusterVolumes(cli.engine))
+  const { Volumes } = await needing("volumes", api.listClusterVolumes(cli.engine))
   const rows = Volumes.toSorted(byName(({ Name }) => Name)).map(
     ({ Name, Policy, Home = "", Services, Copies, Status }) => ({
       Name,

@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { needingHomes } from "../../client/volumes.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { command as define } from "../command.ts"
 
 export const command = define({
@@ -11,7 +11,8 @@ export const command = define({
     ["drydock volume default follow", "Move the data of such volumes when their node is drained"],
   ],
   async run(cli, { args: [policy] }) {
-    if (policy !== undefined) await needingHomes(cli.engine.post("/drydock/volume-default", { query: { policy } }))
-    cli.out(`${policy ?? (await needingHomes(api.listClusterVolumes(cli.engine))).Default}\n`)
+    if (policy !== undefined)
+      await needing("volumes", cli.engine.post("/drydock/volume-default", { query: { policy } }))
+    cli.out(`${policy ?? (await needing("volumes", api.listClusterVolumes(cli.engine))).Default}\n`)
   },
 })

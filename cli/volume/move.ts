@@ -1,8 +1,9 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted, isTemporary } from "../../client/errors.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { nodeReference } from "../../client/node-reference.ts"
-import { findVolume, needingHomes } from "../../client/volumes.ts"
+import { findVolume } from "../../client/volumes.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
@@ -30,7 +31,7 @@ export const command = define({
   async run(cli, { flags, changed, args: [name = "", reference] }) {
     if (flags.cancel) {
       if (changed.size > 1 || reference !== undefined) throw new CliError("--cancel takes no node and no other option")
-      await needingHomes(cli.engine.post(at("drydock/volumes", name, "/cancel")))
+      await needing("volumes", cli.engine.post(at("drydock/volumes", name, "/cancel")))
       return cli.out(`${shownLine(`The move of ${name} is cancelled`)}\n`)
     }
     const node = reference === undefined ? undefined : await nodeReference(cli.engine, reference)

@@ -2,6 +2,7 @@
 
 import type { StackSpecs } from "../../compose/convert.ts"
 import { renderErrors } from "../../compose/render.ts"
+import { releaseFor } from "../../core/model/features.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
 import { scope } from "../../core/model/stack.ts"
 import * as worked from "../../core/model/worked.ts"
@@ -90,7 +91,7 @@ async function prepare(
   const { Releases, IsSupervised, PathAnswers: lastAnswers = {} } = await api.listReleases(caller.engine, namespace)
   if (!IsSupervised)
     throw new CliError(
-      "drydock deploy needs Drydock 0.6.0 on all nodes. Upgrade them, or deploy with the version that they run. Nothing was built or changed.",
+      `drydock deploy needs ${releaseFor("keep")} on all nodes. Upgrade them, or deploy with the version that they run. Nothing was built or changed.`,
     )
 
   const after = Releases.at(-1)?.Number ?? 0

@@ -1,3 +1,4 @@
+import { releaseFor } from "../../core/model/features.ts"
 import type { FileListing } from "../../core/model/file-times.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { isCompressed, shippedPrefix } from "../../core/model/shipped-image.ts"
@@ -137,7 +138,7 @@ const findKnown = (
     findShippedImages(manager, { body: { Repository, Layers }, ...(signal && { signal }) }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error
       throw new CliError(
-        "this cluster cannot hold built images or project files: that needs Drydock 0.5.0 or later on all managers",
+        `this cluster cannot hold built images or project files: that needs ${releaseFor("shipped-images")} or later on all managers`,
       )
     }),
   )

@@ -7,9 +7,6 @@ export const keepLabel = "drydock.keep"
 
 export const hasKeepLabel = (labels: Labels | undefined): boolean => labels?.[keepLabel] === "true"
 
-/** In `Node.Features`: the node keeps and reports such volumes. */
-export const keepFeature = "keep"
-
 /** The label of a mount whose shipped files are writable. Mounts with the same value see the same files. */
 export const sharedPathLabel = "drydock.shared-path"
 

@@ -3,9 +3,6 @@
 
 import { shellWord } from "../shell-word.ts"
 
-/** In `Node.Features`: its agent makes the copies in `Task.CopyFirst`, and follows orders to discard them. */
-export const rollbackCopiesFeature = "rollback-copies"
-
 /** The rollback's own release. The cluster keeps a copy for as long as that. */
 export interface CopyKeeper {
   readonly Stack: string

@@ -30,9 +30,6 @@ export interface ShippedLayer extends ImagePart {
   readonly DiffID?: string
 }
 
-/** In `Node.Features`: the node loads layers that have a `DiffID`, and reads format 5 of the store. */
-export const compressedLayersFeature = "compressed-layers"
-
 export const isCompressed = ({ DiffID }: ShippedLayer): boolean => DiffID !== undefined
 
 export const diffIdOf = ({ DiffID, Digest }: ShippedLayer): string => DiffID ?? Digest

@@ -18,9 +18,6 @@ export const scope = (namespace: string, key: string): string => `${namespace}_$
 export const descope = (namespace: string, name: string): string =>
   name.startsWith(`${namespace}_`) ? name.slice(namespace.length + 1) : name
 
-/** Announced by nodes that can read the table of releases. */
-export const releasesFeature = "releases"
-
 /** A service that keeps a release from being good. */
 export interface ServiceFailure {
   readonly Name: string

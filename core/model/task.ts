@@ -41,12 +41,6 @@ export interface TaskStatus {
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }
 
-/** In `Node.Features`: its agent answers `Task.Prefetch`. */
-export const prefetchFeature = "prefetch"
-
-/** In the `Features` of a node that gives a container the host name of its assignment. */
-export const hostnamesFeature = "hostnames"
-
 /**
  * A task as stored. Its spec is the TaskTemplate of ServiceID at SpecVersion, stored once in the table "specs" (see
  * SpecRecord); the API joins them. Tasks of global services have no Slot.

@@ -1,6 +1,3 @@
-/** In `Node.Features`: the node exports and imports volumes. */
-export const archivesFeature = "archives"
-
 /** The replacement of a volume's data. The home changes only when the node has reported that it is done. */
 export interface VolumeImport {
   /** Also the identity of the new copy. */

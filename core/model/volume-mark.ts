@@ -26,9 +26,6 @@ export interface ExpectedCopy {
   readonly adopts?: Adoption | undefined
 }
 
-/** In `Node.Features`: the node takes `guard` orders, and marks the copies that it installs. */
-export const marksFeature = "marks"
-
 /** "superseded": the disk knows of a later move than the managers do. */
 export type CopyVerdict = "current" | "adoptable" | "superseded" | "other"
 

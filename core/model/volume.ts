@@ -12,9 +12,6 @@ export type VolumePolicy = (typeof volumePolicies)[number]
 
 export const isVolumePolicy = (word: unknown): word is VolumePolicy => volumePolicies.some((policy) => policy === word)
 
-/** In `Node.Features`: the node reads format 3 of the store, and takes orders for volumes. */
-export const volumesFeature = "volumes"
-
 /** An engine label that says why its node cannot copy volumes. Nodes that can do not have it. */
 export const copyErrorLabel = "drydock.volume-copy"
 

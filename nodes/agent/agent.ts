@@ -1,16 +1,9 @@
 import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
-import { keepFeature } from "../../core/model/kept-volumes.ts"
+import { announcedFeatures } from "../../core/model/features.ts"
 import type { Network } from "../../core/model/network.ts"
-import { rollbackCopiesFeature } from "../../core/model/rollback-copy.ts"
-import { compressedLayersFeature } from "../../core/model/shipped-image.ts"
-import { releasesFeature } from "../../core/model/stack.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
-import { hostnamesFeature, prefetchFeature } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
-import { volumesFeature } from "../../core/model/volume.ts"
-import { archivesFeature } from "../../core/model/volume-import.ts"
-import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
@@ -258,19 +251,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       ...withDigests(message, this.view),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
       ...(this.#offersTasks && this.#tasks.offer()),
-      ...(this.#volumes && {
-        features: [
-          volumesFeature,
-          marksFeature,
-          releasesFeature,
-          prefetchFeature,
-          keepFeature,
-          archivesFeature,
-          hostnamesFeature,
-          rollbackCopiesFeature,
-          compressedLayersFeature,
-        ],
-      }),
+      ...(this.#volumes && { features: announcedFeatures }),
     }
   }
 

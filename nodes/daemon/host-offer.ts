@@ -2,14 +2,8 @@ import { type Dirent, existsSync, readdirSync, statSync } from "node:fs"
 import { networkInterfaces } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { parseAddress } from "../../core/ip.ts"
-import {
-  type Allowance,
-  amdDriver,
-  features,
-  labelsFor,
-  offerLabels,
-  withoutOffer,
-} from "../../core/model/carried/offer.ts"
+import { type Allowance, amdDriver, labelsFor, offerLabels, withoutOffer } from "../../core/model/carried/offer.ts"
+import { offeredFeatures } from "../../core/model/features.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { listAt, objectAt } from "../api/json.ts"
@@ -29,7 +23,7 @@ const containerInterface = /^(br-|veth|dd-|docker_gwbridge)/
 /** A description with what the daemon allows. Only its flag decides that, whatever labels the engine has. */
 export function withAllowances(description: NodeDescription, allowed: ReadonlyArray<Allowance>): NodeDescription {
   const { [offerLabels.allowed]: _, ...others } = description.Engine.Labels ?? {}
-  const Labels = { ...labelsFor({ features }), ...others, ...labelsFor({ allowed }) }
+  const Labels = { ...labelsFor({ features: offeredFeatures }), ...others, ...labelsFor({ allowed }) }
   return { ...description, Engine: { ...description.Engine, Labels } }
 }
 

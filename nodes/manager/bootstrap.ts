@@ -1,7 +1,7 @@
 import { newId } from "../../core/id.ts"
+import { features } from "../../core/model/features.ts"
 import { unknownDescription } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
-import { fourthFormat, secondFormat } from "../../core/store/cluster-format.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 
@@ -16,7 +16,7 @@ export function bootstrap(tx: Transaction, founding: BootstrapOptions, random: R
     SubnetSize: founding.subnetSize,
     DataPathPort: founding.dataPathPort,
     RootRotationInProgress: false,
-    StoreFormat: founding.imitates ? secondFormat.format : fourthFormat.format,
+    StoreFormat: founding.imitates ? features.history.format : features.releases.format,
     RootCA: root,
     JoinTokens: tokens,
     ...(unlockKey !== undefined && { UnlockKey: unlockKey }),

@@ -1,29 +1,17 @@
 import { type ApiError, apiError } from "../../core/errors.ts"
-import { keepFeature } from "../../core/model/kept-volumes.ts"
+import { features, releaseFor, releaseOf, type StoredFeature, supports } from "../../core/model/features.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
 import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {
-  fifthFormat,
-  fourthFormat,
-  hasFifthFormat,
-  hasSecondFormat,
-  hasThirdFormat,
   keepsReleases,
-  readsFifthFormat,
-  readsFourthFormat,
-  readsSecondFormat,
-  readsThirdFormat,
-  secondFormat,
-  thirdFormat,
+  recordsHistory,
+  recordsVolumes,
+  storesCompressedLayers,
 } from "../../core/store/cluster-format.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { releaseLabel } from "../transport/releases/dialect.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
-
-/** The release that a node ran when it last registered. Unknown for simulated nodes, and under leaders before 0.3.0. */
-export const releaseOf = (node: Node): string | undefined => node.Description.Engine.Labels?.[releaseLabel]
 
 const hasRegistered = ({ Description }: Node): boolean => Description.Hostname !== ""
 
@@ -47,19 +35,19 @@ function remedyFor(older: ReadonlyArray<Node>): string {
   return [...(known.length > 0 ? [`upgrade ${known.join(", ")}`] : []), ...removals].join("; ")
 }
 
-/** Those that may not be able to read format 2. */
+/** Those that may not be able to read the history. */
 const olderManagers = (reader: Reader): ReadonlyArray<Node> =>
-  managersOf(reader).filter((node) => !readsSecondFormat(releaseOf(node)))
+  managersOf(reader).filter((node) => !supports(node, "history"))
 
 function newestFormatOf(node: Node): number {
-  if (readsFourthFormat(node)) return fourthFormat.format
-  return readsThirdFormat(node) ? thirdFormat : secondFormat.format
+  if (supports(node, "releases")) return features.releases.format
+  return supports(node, "volumes") ? features.volumes.format : features.history.format
 }
 
 /** Gives an upgraded cluster the newest format that all its managers can read. */
 export function raiseFormat(tx: Transaction): void {
   if (keepsReleases(tx) || !policyOf(tx).recordsReleases || olderManagers(tx).length > 0) return
-  const StoreFormat = Math.min(fourthFormat.format, ...managersOf(tx).map(newestFormatOf))
+  const StoreFormat = Math.min(features.releases.format, ...managersOf(tx).map(newestFormatOf))
   for (const cluster of [...tx.all("clusters")])
     if ((cluster.StoreFormat ?? 1) < StoreFormat) tx.update("clusters", { ...cluster, StoreFormat })
 }
@@ -67,12 +55,12 @@ export function raiseFormat(tx: Transaction): void {
 /** Why the cluster cannot keep homes of volumes yet. Managers record them; every node has to answer for its own. */
 export function homesError(reader: Reader, needed: "managers" | "all nodes"): ApiError | undefined {
   if (!policyOf(reader).knowsVolumes) return apiError(501, "Docker's swarm does not know where volumes are")
-  if (needed === "managers" && hasThirdFormat(reader)) return undefined
+  if (needed === "managers" && recordsVolumes(reader)) return undefined
   // A node that has never registered has not said what it can do.
   const nodes = needed === "managers" ? managersOf(reader) : [...reader.all("nodes")]
-  const older = nodes.filter((node) => !readsThirdFormat(node) && hasRegistered(node)).map(nodeName)
+  const older = nodes.filter((node) => !supports(node, "volumes") && hasRegistered(node)).map(nodeName)
   if (older.length > 0) return upgradeError("homes of volumes", older)
-  if (hasThirdFormat(reader)) return undefined
+  if (recordsVolumes(reader)) return undefined
   const unknown = managersOf(reader).filter((node) => !hasRegistered(node))
   if (unknown.length > 0) return apiError(503, `homes of volumes are not available yet; ${remedyFor(unknown)}`)
   return apiError(503, "homes of volumes are not available yet: this manager is still catching up")
@@ -80,32 +68,31 @@ export function homesError(reader: Reader, needed: "managers" | "all nodes"): Ap
 
 /** An older node would start a service without the volumes that it keeps. */
 export function keepError(reader: Reader): ApiError | undefined {
-  const older = [...reader.all("nodes")].filter(
-    ({ Features = [], Description }) => !Features.includes(keepFeature) && Description.Hostname !== "",
-  )
+  const older = [...reader.all("nodes")].filter((node) => !supports(node, "keep") && hasRegistered(node))
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
 /** An older node would hand them to its engine as plain archives. Any node may get a task, also one that is down now. */
 export function compressedLayersError(reader: Reader): ApiError | undefined {
   // A joining manager may run any release. That matters only for the switch: an older one gets no entries after it.
-  const managers = hasFifthFormat(reader) ? [] : managersOf(reader)
+  const managers = storesCompressedLayers(reader) ? [] : managersOf(reader)
   const nodes = new Set([...managers, ...[...reader.all("nodes")].filter(hasRegistered)])
-  const older = [...nodes].filter((node) => !readsFifthFormat(node))
+  const older = [...nodes].filter((node) => !supports(node, "compressed-layers"))
   return older.length > 0 ? upgradeError("compressed layers", older.map(nodeName)) : undefined
 }
 
 /** Not part of `raiseFormat`: a cluster without compressed layers can go on taking managers of earlier releases. */
-export function raiseToFifthFormat(tx: Transaction): void {
-  if (hasFifthFormat(tx)) return
-  for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, StoreFormat: fifthFormat.format })
+export function allowCompressedLayers(tx: Transaction): void {
+  if (storesCompressedLayers(tx)) return
+  for (const cluster of [...tx.all("clusters")])
+    tx.update("clusters", { ...cluster, StoreFormat: features["compressed-layers"].format })
 }
 
 /** Whether the leader decides the outcomes of releases. That came with the same version as kept volumes. */
 export function supervisesReleases(reader: Reader): boolean {
   const election = reader.find("history", "group", "election").at(-1)?.Event
   const leader = election?.Kind === "election" ? reader.get("nodes", election.NodeID) : undefined
-  return (leader ? [leader] : managersOf(reader)).every(({ Features }) => Features?.includes(keepFeature))
+  return (leader ? [leader] : managersOf(reader)).every((node) => supports(node, "keep"))
 }
 
 function upgradeError(what: string, older: ReadonlyArray<string>): ApiError {
@@ -116,12 +103,12 @@ function upgradeError(what: string, older: ReadonlyArray<string>): ApiError {
 /** An older leader would store the label and do nothing about it. */
 function needsHomes(reader: Reader, request: ControlRequest): boolean {
   if (request.op !== "service.create" && request.op !== "service.update") return request.op.startsWith("volume.")
-  if (hasThirdFormat(reader) || !policyOf(reader).knowsVolumes) return false
+  if (recordsVolumes(reader) || !policyOf(reader).knowsVolumes) return false
   return asksForHomes(request.spec, reader.find("services", "name", request.spec.Name)[0]?.Spec)
 }
 
-/** Requests that need format 2, each with what it is for. */
-const features: Partial<Record<ControlRequest["op"], string>> = {
+/** Requests that need the history, each with what it is for. */
+const historyRequests: Partial<Record<ControlRequest["op"], string>> = {
   why: "the history",
   history: "the history",
   "service.restore": "a rollback to a revision",
@@ -134,37 +121,38 @@ function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undef
   // The library and rehearsals deploy to a simulated Docker swarm in this way too. Nothing is recorded there.
   if (!policyOf(reader).recordsReleases)
     return op === "stack.deploy" ? undefined : apiError(501, `Docker's swarm keeps no ${what}`)
-  const older = managersOf(reader).filter((node) => !readsFourthFormat(node))
+  const older = managersOf(reader).filter((node) => !supports(node, "releases"))
   if (older.length === 0) return apiError(503, `${what} are not available yet: this manager is still catching up`)
-  return apiError(501, `${what} need Drydock ${fourthFormat.release} on all managers; ${remedyFor(older)}`)
+  return apiError(501, `${what} need ${releaseFor("releases")} on all managers; ${remedyFor(older)}`)
 }
 
 /** Refuses a request that needs a newer format. The manager that takes it does this: an older leader would not know the request. */
 export function formatError(reader: Reader, request: ControlRequest): ApiError | undefined {
   if (request.op.startsWith("stack.") || request.op.startsWith("image.")) return releasesError(reader, request)
   if (needsHomes(reader, request)) return homesError(reader, "managers")
-  const feature = features[request.op]
-  if (feature === undefined || hasSecondFormat(reader)) return undefined
+  const feature = historyRequests[request.op]
+  if (feature === undefined || recordsHistory(reader)) return undefined
   const older = olderManagers(reader)
   if (older.length === 0) return apiError(503, `${feature} is not available yet: this manager is still catching up`)
-  return apiError(503, `${feature} needs Drydock ${secondFormat.release} on all managers; ${remedyFor(older)}`)
+  return apiError(503, `${feature} needs ${releaseFor("history")} on all managers; ${remedyFor(older)}`)
 }
 
 export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiError | undefined {
   const release = releaseOf(node)
   const isPromotion = node.Spec.Role !== "manager" && spec.Role === "manager"
-  if (!isPromotion || release === undefined || !hasSecondFormat(reader)) return undefined
-  if (hasFifthFormat(reader) && !readsFifthFormat(node)) return tooOldError(node, fifthFormat)
-  const lacksReleases = keepsReleases(reader) && !readsFourthFormat(node)
-  if (readsSecondFormat(release) && !lacksReleases) {
-    const isEarlier = hasThirdFormat(reader) && !readsThirdFormat(node)
+  if (!isPromotion || release === undefined || !recordsHistory(reader)) return undefined
+  if (storesCompressedLayers(reader) && !supports(node, "compressed-layers"))
+    return tooOldError(node, "compressed-layers")
+  const lacksReleases = keepsReleases(reader) && !supports(node, "releases")
+  if (supports(node, "history") && !lacksReleases) {
+    const isEarlier = recordsVolumes(reader) && !supports(node, "volumes")
     const early = `${nodeName(node)} runs an early build of Drydock ${release}, which cannot read this swarm's store`
     return isEarlier ? apiError(400, `${early}: upgrade it first`) : undefined
   }
-  return tooOldError(node, lacksReleases ? fourthFormat : secondFormat)
+  return tooOldError(node, lacksReleases ? "releases" : "history")
 }
 
-function tooOldError(node: Node, format: { readonly release: string }): ApiError {
-  const needed = `managers of this swarm need ${format.release} or later`
+function tooOldError(node: Node, feature: StoredFeature): ApiError {
+  const needed = `managers of this swarm need ${features[feature].since} or later`
   return apiError(400, `${nodeName(node)} runs Drydock ${releaseOf(node)}, and ${needed}: upgrade it first`)
 }

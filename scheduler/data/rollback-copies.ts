@@ -2,14 +2,10 @@
 
 import { each, scan, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
+import { releaseFor, supports } from "../../core/model/features.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import { nodeName } from "../../core/model/node.ts"
-import {
-  type CopyKeeper,
-  copyFailure,
-  type RollbackCopy,
-  rollbackCopiesFeature,
-} from "../../core/model/rollback-copy.ts"
+import { type CopyKeeper, copyFailure, type RollbackCopy } from "../../core/model/rollback-copy.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -71,8 +67,8 @@ function rejectOnOlderNode(tx: Transaction, taskId: string): void {
   const task = tx.get("tasks", taskId)
   const node = tx.get("nodes", task?.NodeID ?? "")
   const [copy] = task?.CopyFirst ?? []
-  if (task?.Status.State !== "assigned" || !copy || !node || node.Features?.includes(rollbackCopiesFeature)) return
-  const Err = `${copyFailure(copy)}: ${nodeName(node)} needs Drydock 0.8.0 or later`
+  if (task?.Status.State !== "assigned" || !copy || !node || supports(node, "rollback-copies")) return
+  const Err = `${copyFailure(copy)}: ${nodeName(node)} needs ${releaseFor("rollback-copies")} or later`
   tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "rejected", Err } })
 }
 

@@ -11,7 +11,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
-import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { acceptsNode, isBoundTask, isSpread, type LiveUser, liveUsers } from "../volumes/binding.ts"
@@ -136,7 +136,7 @@ export function returningWriter(reader: Reader, service: Service): Claim | undef
   const claim = claimsOfService(reader, service, 1).find(
     (own) => isOwnData(own) && !own.isShared && !reader.get("volumes", own.name)?.NotLocal,
   )
-  if (claim === undefined || !hasThirdFormat(reader)) return undefined
+  if (claim === undefined || !recordsVolumes(reader)) return undefined
   let eligible = 0
   for (const node of reader.all("nodes")) if (acceptsNode(service, node) && ++eligible > 1) return claim
   return undefined

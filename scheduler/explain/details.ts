@@ -1,5 +1,5 @@
 import { describeNeed } from "../../core/model/carried/needs.ts"
-import { fifthFormat } from "../../core/store/cluster-format.ts"
+import { releaseFor } from "../../core/model/features.ts"
 import { type Constraint, nodeMatches } from "../placement/constraint.ts"
 import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"
@@ -57,7 +57,7 @@ export function detailOf(filter: string, request: Request, info: NodeInfo): stri
     case "hardware":
       return `needs ${unmetIn(filter, request.needs, node).map(describeNeed).join(", ")}`
     case "layers":
-      return `needs Drydock ${fifthFormat.release}`
+      return `needs ${releaseFor("compressed-layers")}`
     case "host port":
       return `${request.hostPorts.filter((port) => info.hasHostPort(port)).join(", ")} in use`
     case "max replicas":

@@ -4,7 +4,7 @@ import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -57,7 +57,7 @@ export function previewGroups(
   before: ReadonlyArray<ShownGroup> = [],
 ): ReadonlyArray<ShownGroup> {
   const services = tx.find("services", "stack", stack)
-  if (!hasThirdFormat(tx)) return []
+  if (!recordsVolumes(tx)) return []
   for (const service of services) noteClaims(tx, service.Spec.Name, claimsOfService(tx, service, 1))
   return showGroups(tx, services).map((group) => {
     const isKnown = before.some(

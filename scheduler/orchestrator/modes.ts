@@ -2,7 +2,7 @@ import { each, type Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
-import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { lossOf, onNode } from "../causes.ts"
@@ -75,7 +75,7 @@ function byPriority(slots: ReadonlyArray<Slot>): ReadonlyArray<Slot> {
 
 /** Slots that have volumes of their own are removed from the end, so that the first ones keep running on theirs. */
 function dataFirst(reader: Reader, service: Service, slots: ReadonlyArray<Slot>): ReadonlyArray<Slot> {
-  const claims = hasThirdFormat(reader) ? claimsOfService(reader, service, 1) : []
+  const claims = recordsVolumes(reader) ? claimsOfService(reader, service, 1) : []
   if (claims.length === 0) return slots
   const bySlot = slots.toSorted(([a], [b]) => (a.Slot ?? 0) - (b.Slot ?? 0))
   if (claims.some(({ slot }) => slot !== undefined)) return bySlot

@@ -1,5 +1,5 @@
+import { supports } from "../../core/model/features.ts"
 import type { Platform } from "../../core/model/node.ts"
-import { readsFifthFormat } from "../../core/store/cluster-format.ts"
 import { nodeMatches } from "./constraint.ts"
 import { groupOf, type NeedGroup, unmetIn } from "./needs.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -77,7 +77,8 @@ const layers: Filter = {
   name: "layers",
   varies: false,
   applies: (request) => request.hasCompressedLayers,
-  check: ({ olderNodeId }, { node }) => node !== undefined && (readsFifthFormat(node) || node.ID === olderNodeId),
+  check: ({ olderNodeId }, { node }) =>
+    node !== undefined && (supports(node, "compressed-layers") || node.ID === olderNodeId),
   explain: (count) => `Drydock is too old for its image on ${nodes(count)}`,
 }
 

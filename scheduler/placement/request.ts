@@ -1,11 +1,11 @@
 import { type Need, needsOf } from "../../core/model/carried/needs.ts"
+import { supports } from "../../core/model/features.ts"
 import { isClusterVolume, useOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { isCompressed, shippedImagesOf } from "../../core/model/shipped-image.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { readsFifthFormat } from "../../core/store/cluster-format.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
@@ -68,7 +68,7 @@ export function withOlderNode(reader: Reader, task: Task, request: Request): Req
   const earlier = reader.find("tasks", "slot", slotKey(task)).findLast((other) => {
     const { NodeID = "", Prefetch, Status } = other
     const node = reader.get("nodes", NodeID)
-    if (node === undefined || readsFifthFormat(node)) return false
+    if (node === undefined || supports(node, "compressed-layers")) return false
     if (Status.ContainerStatus?.ContainerID && specOf(reader, other)?.ContainerSpec?.Image === image) return true
     return (
       Prefetch?.Image === image && Status.Prefetched?.Revision === Prefetch?.Revision && !Status.Prefetched?.Failure

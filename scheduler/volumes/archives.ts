@@ -1,9 +1,9 @@
 // Decides from which node a volume is exported, and to which it is imported.
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
+import { releaseFor, supports } from "../../core/model/features.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { archivesFeature } from "../../core/model/volume-import.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { ExpectedCopy } from "../../core/model/volume-mark.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -42,7 +42,7 @@ function nodeError(node: Node): string | undefined {
 }
 
 const releaseError = (node: Node): string | undefined =>
-  node.Features?.includes(archivesFeature) ? undefined : `${nodeName(node)} needs Drydock 0.6.0 or later`
+  supports(node, "archives") ? undefined : `${nodeName(node)} needs ${releaseFor("archives")} or later`
 
 /** Without `chosen`: the home, or else the node with the other volumes of its services, or the one with fewest tasks. */
 export function importTarget(reader: Reader, name: string, chosen: Node | undefined): Answer<Node> {

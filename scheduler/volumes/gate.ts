@@ -1,8 +1,9 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
+import { supports } from "../../core/model/features.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
-import { hasThirdFormat, readsThirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -41,7 +42,7 @@ export class HomeGate implements ControlLoop {
 
   *turn(turn: CycleInput): Work<void> {
     const { tx, changes } = turn
-    if (!hasThirdFormat(tx)) return
+    if (!recordsVolumes(tx)) return
     const due = new Set<string>()
     const names = new Set<string>()
     for (const task of yield* touchedTasks(turn)) {
@@ -108,7 +109,7 @@ function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Querie
   const { ID, Home, Epoch, Fixed, Surveyed, Query } = record
   const home = Fixed ? tx.get("nodes", Home ?? "") : undefined
   // A node of an earlier release would never answer.
-  if (home !== undefined && !readsThirdFormat(home)) return true
+  if (home !== undefined && !supports(home, "volumes")) return true
 
   // A survey is repeated when a node that may have a copy returns, because its answer may settle which copy is the newest.
   const isDown = ({ Node }: VolumeCopy): boolean => tx.get("nodes", Node)?.Status.State === "down"

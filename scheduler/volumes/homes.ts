@@ -1,8 +1,9 @@
 import { each, scan, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
+import { features } from "../../core/model/features.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
-import { hasThirdFormat, thirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { updatedAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -34,7 +35,7 @@ export class HomeRecorder implements ControlLoop {
 
   *turn(turn: CycleInput): Work<void> {
     const { tx } = turn
-    if (!hasThirdFormat(tx)) return
+    if (!recordsVolumes(tx)) return
     const names = yield* touchedVolumes(turn)
     const tasks = yield* touchedTasks(turn)
     if (names.size + tasks.length === 0) return
@@ -43,7 +44,7 @@ export class HomeRecorder implements ControlLoop {
     // The changes of a leader's first cycle are not passed to its loops.
     const changes = turn.first ? [...tx.steps] : turn.changes
     const isUpgrade = changes.some(
-      ({ table, before }) => table === "clusters" && (before?.StoreFormat ?? 1) < thirdFormat,
+      ({ table, before }) => table === "clusters" && (before?.StoreFormat ?? 1) < features.volumes.format,
     )
     const started = new Map<string, Task>()
     yield* scan(changes, ({ table, id, before, after }) => {
@@ -78,7 +79,7 @@ export class FirstHomes implements ControlLoop {
   }
 
   *turn(turn: CycleInput): Work<void> {
-    if (!hasThirdFormat(turn.tx)) return
+    if (!recordsVolumes(turn.tx)) return
     const names = new Set<string>()
     yield* scan(turn.changes, ({ table, after }) => {
       if (table === "tasks" && after?.Status.State === "assigned")

@@ -2,7 +2,7 @@ import { newId } from "../../core/id.ts"
 import { type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import { needsOf } from "../../core/model/carried/needs.ts"
 import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
-import { keepFeature } from "../../core/model/kept-volumes.ts"
+import { supports } from "../../core/model/features.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { MoveIntent, VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import { asideName } from "../../core/model/volume-mark.ts"
@@ -142,7 +142,7 @@ export function commitMove(tx: Transaction, { volumes }: VolumeGroup, target: st
     const { ID, Move, Epoch } = record
     if (Move === undefined) continue
     // Nodes before 0.6.0 do not report revisions, so the count starts again.
-    const revision = tx.get("nodes", target)?.Features?.includes(keepFeature) ? record.Identity?.Revision : 0
+    const revision = supports(tx.get("nodes", target), "keep") ? record.Identity?.Revision : 0
     changeVolume(tx, ID, {
       ...newHome(tx, record, target, "kept"),
       ...nextGeneration(record, Epoch + 1, keepsMarks(tx, target) ? undefined : "any", revision),

@@ -7,7 +7,7 @@ import type { MoveOutcome, VolumeMove, VolumeRecord } from "../../core/model/vol
 import { volumeState } from "../../core/model/volume-state.ts"
 import { isolated } from "../../core/store/assertions.ts"
 import type { Applied } from "../../core/store/change.ts"
-import { hasThirdFormat } from "../../core/store/cluster-format.ts"
+import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { Timers } from "../../core/timers.ts"
@@ -63,7 +63,7 @@ export class VolumeMover implements ControlLoop {
 
   *turn(input: CycleInput): Work<void> {
     const { tx, now, changes } = input
-    if (!hasThirdFormat(tx)) return
+    if (!recordsVolumes(tx)) return
     const names = yield* touchedVolumes(input)
     for (const name of this.#timers.due(now)) {
       this.#searching.delete(name)

@@ -1,7 +1,7 @@
+import { supports } from "../../core/model/features.ts"
 import { withNewestLogin } from "../../core/model/logins.ts"
 import { hasClone } from "../../core/model/node.ts"
 import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
-import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { ImageToPull, MovePeer, VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { sharingOf } from "../data/sharing.ts"
@@ -61,8 +61,7 @@ function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): Reado
 
 export const copyLookId = (record: VolumeRecord, nodeId: string): string => `copy ${heldSince(record, nodeId)}`
 
-export const keepsMarks = (reader: Reader, nodeId: string): boolean =>
-  reader.get("nodes", nodeId)?.Features?.includes(marksFeature) ?? false
+export const keepsMarks = (reader: Reader, nodeId: string): boolean => supports(reader.get("nodes", nodeId), "marks")
 
 /** Changes with the expected mark, so that reports about an earlier one do not count. */
 export const guardId = ({ Identity, Generation, Unconfirmed }: VolumeRecord): string =>

@@ -1,10 +1,10 @@
 import * as Result from "effect/Result"
 import { each, type Work } from "../../core/files/work.ts"
+import { supports } from "../../core/model/features.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { specId } from "../../core/model/task.ts"
 import { copyErrorLabel, type MoveIntent, userMappingLabel, type VolumeRecord } from "../../core/model/volume.ts"
-import { readsThirdFormat } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { detailOf } from "../explain/details.ts"
 import { allTies, firmTies, groupOf, servicesOf, TieGraph } from "../groups/graph.ts"
@@ -43,7 +43,7 @@ export function volumeGroupOf(reader: Reader, first: VolumeRecord): VolumeGroup 
 
 /** Why a node can neither send nor receive volumes. */
 export const copyError = (node: Node): string | undefined =>
-  readsThirdFormat(node)
+  supports(node, "volumes")
     ? node.Description.Engine.Labels?.[copyErrorLabel]
     : "its release of Drydock cannot copy volumes"
 

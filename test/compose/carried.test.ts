@@ -4,7 +4,8 @@ import { hostTarget } from "../../client/stack-target.ts"
 import { convertStack, droppedText, ignoredText, loadProject, renderErrors, stackOf } from "../../compose/index.ts"
 import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
 import { needsOf } from "../../core/model/carried/needs.ts"
-import { allowances, features, labelsFor, type Offer } from "../../core/model/carried/offer.ts"
+import { allowances, labelsFor, type Offer } from "../../core/model/carried/offer.ts"
+import { offeredFeatures } from "../../core/model/features.ts"
 
 const readFile = (path: string) =>
   path === "/shop/profile.json"
@@ -26,7 +27,7 @@ function stackIn(text: string) {
 function convert(keys: string, offer: Partial<Offer> = {}, image = "image: x,") {
   const text = `services: { web: { ${image} ${keys} }, db: { image: y } }`
   const stack = stackIn(text)
-  const Labels = labelsFor({ features, allowed: allowances, ...offer })
+  const Labels = labelsFor({ features: offeredFeatures, allowed: allowances, ...offer })
   const target = hostTarget({ nodeName: "one", description: { Engine: { Labels }, Resources: { NanoCPUs: 2e9 } } })
   const converted = convertStack(stack, { namespace: "shop", readFile, target })
   if (Result.isFailure(converted))
@@ -45,7 +46,10 @@ it.each([
   const text = `services: { web: { image: x, pre_start: [{ command: ls }], volumes: ["data:/data"], deploy: { labels: ${labels} } } }
 volumes: { data: {} }`
   const stack = stackIn(text)
-  const one = hostTarget({ nodeName: "one", description: { Engine: { Labels: labelsFor({ features, allowed: [] }) } } })
+  const one = hostTarget({
+    nodeName: "one",
+    description: { Engine: { Labels: labelsFor({ features: offeredFeatures, allowed: [] }) } },
+  })
   const target = { ...one, nodesFor: () => [...one.managers, ...one.managers] }
   const { notes = [] } = Result.getOrThrow(convertStack(stack, { namespace: "shop", readFile, target }))
   expect(notes.some((note) => note.includes("each node has its own volumes"))).toBe(hasNote)

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest"
 import { keepLabel } from "../../core/model/kept-volumes.ts"
-import { hostnamesFeature } from "../../core/model/task.ts"
 import { keptHostname } from "../../scheduler/hostnames.ts"
 import { World } from "./world.ts"
 
@@ -18,6 +17,6 @@ it("a replica keeps the name of the last container that its node has started bef
     const ContainerStatus = { ContainerID, PID: 1, ExitCode: 0 }
     world.commit((tx) => tx.update("tasks", { ...task, Status: { ...task.Status, ContainerStatus } }))
   }
-  world.changeNode("node1", (node) => ({ ...node, Features: [hostnamesFeature] }))
+  world.changeNode("node1", (node) => ({ ...node, Features: ["hostnames"] }))
   expect(keptHostname(world.service(id), TaskTemplate, running())).toBe("second")
 })

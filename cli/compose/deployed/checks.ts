@@ -1,5 +1,6 @@
 import * as api from "../../../client/api/index.ts"
 import { CliError } from "../../../client/errors.ts"
+import { releaseFor, supports } from "../../../core/model/features.ts"
 import { bool } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import type { ComposeCli } from "../command.ts"
@@ -33,8 +34,8 @@ export function noteTimeout(cli: Cli, changed: ReadonlySet<string>): void {
 export async function requireUpgrade(cli: Cli, nodeIds: ReadonlyArray<string | undefined> = []): Promise<void> {
   const outdated = (await api.listNodes(cli.engine))
     .filter(({ ID, Spec }) => Spec.Role === "manager" || nodeIds.includes(ID))
-    .filter(({ Description }) => /^0\.[0-5]\./.test(Description.Engine.Labels?.["drydock.release"] ?? ""))
+    .filter((node) => !supports(node, "compose-commands"))
     .map(({ Description }) => Description.Hostname)
   if (outdated.length > 0)
-    throw new CliError(`this command needs Drydock 0.6.0 or later: upgrade ${outdated.join(", ")}`)
+    throw new CliError(`this command needs ${releaseFor("compose-commands")} or later: upgrade ${outdated.join(", ")}`)
 }

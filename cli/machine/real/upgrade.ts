@@ -17,7 +17,7 @@ import { type SavedCluster, savedCluster } from "../../../client/servers/saved.t
 import type { Server } from "../../../client/servers/server.ts"
 import { discardPackage, installPackage, saveData, uploadPackage } from "../../../client/servers/steps.ts"
 import type { Node } from "../../../client/types.ts"
-import { releaseLabel } from "../../../nodes/transport/releases/dialect.ts"
+import { releaseLabel } from "../../../core/model/features.ts"
 import type { Cli } from "../../cli.ts"
 import { readHidden } from "../../swarm/unlock.ts"
 import { carryOut, logIn, retry, type Step } from "./interaction.ts"

@@ -1,8 +1,9 @@
 import { closeSync, lstatSync, openSync, readSync } from "node:fs"
 import { resolve } from "node:path"
 import * as Result from "effect/Result"
-import { CliError, isUnknownRoute, messageOf, ResponseError } from "../../../client/errors.ts"
+import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
+import { explainMissingRoute } from "../../../client/missing-routes.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { packBackup } from "../../../nodes/daemon/backup-file.ts"
 import { type BackupHeader, stateFormat } from "../../../nodes/node/backup/format.ts"
@@ -79,8 +80,8 @@ async function* download(cli: Cli, force: boolean, signal: AbortSignal): AsyncGe
   try {
     yield* cli.engine.stream("/drydock/backup", { method: "POST", query, signal })
   } catch (error) {
-    if (isUnknownRoute(error)) throw new CliError("this manager cannot make backups: that needs Drydock 0.4.0 or later")
-    if (!(error instanceof ResponseError && /does not have a leader|deadline exceeded/.test(error.message))) throw error
+    if (!(error instanceof ResponseError && /does not have a leader|deadline exceeded/.test(error.message)))
+      throw explainMissingRoute("backups", error)
     throw new CliError(`${error.message}\nWith --force, this manager's state is backed up as it is.`)
   }
 }

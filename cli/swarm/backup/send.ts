@@ -1,6 +1,7 @@
 import * as api from "../../../client/api/index.ts"
 import type { Engine, Query } from "../../../client/engine-client.ts"
-import { CliError, isUnknownRoute, messageOf, ResponseError } from "../../../client/errors.ts"
+import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
+import { needing } from "../../../client/missing-routes.ts"
 import { retrying } from "../../../client/shipping/upload.ts"
 import type { ChunkHeader } from "../../../nodes/node/backup/format.ts"
 import type { Restored } from "../../../nodes/node/backup/restore.ts"
@@ -33,10 +34,7 @@ export async function checkBackup(cli: Cli, path: string, passphrase: string | u
 
 /** Makes a host the only manager of the backup's swarm. `query` has its addresses. */
 export async function sendBackup(engine: Engine, backup: CheckedBackup, query: Query): Promise<Restored> {
-  const restored = await api.restoreSwarm(engine, { query, body: backup.state }).catch((error: unknown) => {
-    if (!isUnknownRoute(error)) throw error
-    throw new CliError("this host cannot restore backups: that needs Drydock 0.4.0 or later")
-  })
+  const restored = await needing("restores", api.restoreSwarm(engine, { query, body: backup.state }))
   if (backup.hasLayers) await uploadLayers(engine, backup.parts())
   return restored
 }

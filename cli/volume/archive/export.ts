@@ -1,7 +1,7 @@
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ConnectionError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
-import { needingArchives } from "../../../client/volumes.ts"
+import { needing } from "../../../client/missing-routes.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
@@ -36,7 +36,7 @@ export const command = define({
       const archive = download.read(
         cli.engine.stream(at("drydock/volumes", name, "/export"), { method: "POST", query, signal }),
       )
-      return needingArchives(path ? replaceFile(cli, path, archive) : print(cli, archive))
+      return needing("archives", path ? replaceFile(cli, path, archive) : print(cli, archive))
     }).finally(() => download.progress.show(""))
 
     const { paused_ms, progress } = download

@@ -1,5 +1,6 @@
 import { describeNeed, isMet, type Need } from "../../../core/model/carried/needs.ts"
-import { type Feature, features, type Offer } from "../../../core/model/carried/offer.ts"
+import type { Offer } from "../../../core/model/carried/offer.ts"
+import { type OfferedFeature, offeredFeatures } from "../../../core/model/features.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 
 export interface TargetNode {
@@ -46,11 +47,11 @@ export function droppedText(dropped: ReadonlyArray<DroppedKey>): string {
 /** Without a target: a node of this release, started without flags. */
 const ordinaryNode: TargetNode = {
   name: "node",
-  offer: { features, allowed: [], runtimes: ["runc"], devices: [], gpus: [], addresses: [], cpus: 4 },
+  offer: { features: offeredFeatures, allowed: [], runtimes: ["runc"], devices: [], gpus: [], addresses: [], cpus: 4 },
 }
 
 /** Why a cluster cannot enforce a feature. Any manager may become the leader, so all of them need it. */
-export function managersLack(target: StackTarget | undefined, feature: Feature): string | undefined {
+export function managersLack(target: StackTarget | undefined, feature: OfferedFeature): string | undefined {
   const older = target?.managers.filter(({ offer }) => !offer.features.includes(feature)) ?? []
   if (older.length === 0) return undefined
   if (older.length === target?.managers.length) return "it has no effect on Docker's swarm or an earlier Drydock"

@@ -3,15 +3,16 @@ import { cleanPath } from "../../go/path.ts"
 import { parseAddress } from "../../ip.ts"
 import { checkKindOfTask } from "../check.ts"
 import type { Labels } from "../common.ts"
+import type { OfferedFeature } from "../features.ts"
 import { shippedImagesOf } from "../shipped-image.ts"
 import type { TaskSpec } from "../task-spec.ts"
 import { type ContainerKeys, containerLabel, type DeviceRequest } from "./container-keys.ts"
 import { type Hooks, hooksLabel } from "./hooks.ts"
-import { type Allowance, amdDriver, type Feature, ignoresLabels, type Offer } from "./offer.ts"
+import { type Allowance, amdDriver, ignoresLabels, type Offer } from "./offer.ts"
 
 /** Something that a node must have for a task. The deploy, the scheduler and the agent all decide by this. */
 export type Need =
-  | { readonly kind: "feature"; readonly name: Feature }
+  | { readonly kind: "feature"; readonly name: OfferedFeature }
   | { readonly kind: "allowance"; readonly name: Allowance }
   | { readonly kind: "device" | "device driver" | "runtime" | "address"; readonly name: string }
   | { readonly kind: "CPUs"; readonly count: number }

@@ -6,10 +6,6 @@ import type { NodeDescription } from "../node.ts"
 export const allowances = ["privileged", "devices", "host-namespaces"] as const
 export type Allowance = (typeof allowances)[number]
 
-/** Builds with the same version number differ in these, so nodes name them. */
-export const features = ["container-keys", "hooks", "depends-on", "shipped-images", "checks"] as const
-export type Feature = (typeof features)[number]
-
 /** In place of features: a simulated node of Docker's swarm, to which these labels mean nothing. */
 export const ignoresLabels = "ignores-labels"
 

@@ -2,11 +2,11 @@ import { Socket } from "node:net"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError, notFound } from "../../../core/errors.ts"
+import { features, releaseOf, supports } from "../../../core/model/features.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Gateway, NodeAccess } from "../../api/backend.ts"
 import { acceptTaskExec, endSession, errorFrame, type TaskPlace } from "../../api/task-exec.ts"
 import type { NodeUsage } from "../../protocol/usage.ts"
-import { releaseLabel } from "../../transport/releases/dialect.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
 import { describeImage } from "./engine-image.ts"
@@ -169,12 +169,12 @@ export class LinkedNodes implements NodeAccess {
   }
 }
 
-/** Why a node cannot serve or relay requests: releases before 0.4.0 do not know them. */
-export function releaseError({ ID, Description }: Pick<Node, "ID" | "Description">): ApiError | undefined {
-  const release = Description.Engine.Labels?.[releaseLabel]
-  if (release === undefined || !/^0\.[0-3]\./.test(release)) return undefined
-  const name = Description.Hostname || ID
-  return apiError(501, `node ${name} runs Drydock ${release}: exec and stats across nodes need 0.4.0 or later there`)
+/** Why a node is too old to serve or relay requests. */
+export function releaseError(node: Pick<Node, "ID" | "Description">): ApiError | undefined {
+  if (supports(node, "remote-tasks")) return undefined
+  const name = node.Description.Hostname || node.ID
+  const needed = `exec and stats across nodes need ${features["remote-tasks"].since} or later there`
+  return apiError(501, `node ${name} runs Drydock ${releaseOf(node)}: ${needed}`)
 }
 
 /** Passes the frames of a session on without reading them. */

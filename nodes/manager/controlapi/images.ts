@@ -15,7 +15,7 @@ import {
 } from "../../../core/model/shipped-image.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { KnownImages, Replication } from "../../protocol/shipping.ts"
-import { compressedLayersError, raiseToFifthFormat } from "../cluster-format.ts"
+import { allowCompressedLayers, compressedLayersError } from "../cluster-format.ts"
 import type { ControlContext } from "./context.ts"
 import type { ControlRequest } from "./request.ts"
 
@@ -51,7 +51,7 @@ export function announceImage({ tx }: ControlContext, Image: ShippedImage): Answ
   if (Image.Layers.some(isCompressed)) {
     const error = compressedLayersError(tx)
     if (error) return Result.fail(error)
-    raiseToFifthFormat(tx)
+    allowCompressedLayers(tx)
   }
 
   const KeptUntil = tx.steadyTime + limits.uploadKept_ms

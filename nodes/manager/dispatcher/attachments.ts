@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { type ApiError, rpcError } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
+import { supports } from "../../../core/model/features.ts"
 import type { Network } from "../../../core/model/network.ts"
 import { isOpenNetwork, opensNetwork } from "../../../core/model/project-labels.ts"
 import { isOnNode } from "../../../core/model/task.ts"
@@ -8,8 +9,6 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { isOverlay } from "../../../scheduler/allocator/networks.ts"
 import type { AttachmentChanges, AttachmentRequest, RefusedAttachment } from "../../protocol/dispatcher.ts"
-import { firstRelease } from "../../transport/links/hello.ts"
-import { releaseLabel } from "../../transport/releases/dialect.ts"
 import { resolve } from "../controlapi/resolve.ts"
 
 /**
@@ -32,9 +31,7 @@ export function applyAttachments(
 
 /** Whether all managers know of attachments: those of 0.1.0 do not, and could not follow a log with them. */
 export const storesAttachments = (store: Reader): boolean =>
-  store
-    .find("nodes", "group", "member")
-    .every((node) => node.Description.Engine.Labels?.[releaseLabel] !== firstRelease)
+  store.find("nodes", "group", "member").every((node) => supports(node, "attachments"))
 
 function putAttachment(tx: Transaction, nodeId: string, request: AttachmentRequest): ApiError | undefined {
   const { id, names, address } = request

@@ -1,11 +1,11 @@
 import type { Work } from "../../../core/files/work.ts"
+import { supports } from "../../../core/model/features.ts"
 import { hasClone, type Node } from "../../../core/model/node.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../../core/model/volume.ts"
 import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../../core/model/volume-orders.ts"
 import { isolatedCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
-import { readsThirdFormat } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { ordersFor, volumeOrders } from "../../../scheduler/volumes/orders.ts"
@@ -124,7 +124,9 @@ export class VolumeReports {
 
   /** Nodes that are down are not waited for: one that has left the swarm stays down until somebody removes it. */
   #startSurvey({ ID, Query }: VolumeRecord): void {
-    const nodes = [...this.#store.all("nodes")].filter((node) => node.Status.State !== "down" && readsThirdFormat(node))
+    const nodes = [...this.#store.all("nodes")].filter(
+      (node) => node.Status.State !== "down" && supports(node, "volumes"),
+    )
     const awaited = new Set(nodes.map((node) => node.ID))
     this.#surveys.set(ID, { id: Query?.ID ?? "", awaited, answers: new Map() })
     if (awaited.size === 0) this.#complete.add(ID)

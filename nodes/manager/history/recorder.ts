@@ -8,7 +8,7 @@ import {
   type TaskEvent,
 } from "../../../core/model/history.ts"
 import type { Applied } from "../../../core/store/change.ts"
-import { hasSecondFormat } from "../../../core/store/cluster-format.ts"
+import { recordsHistory } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
@@ -41,7 +41,7 @@ export class HistoryRecorder {
   }
 
   *write(tx: Transaction): Work<void> {
-    if (hasSecondFormat(tx)) this.#append(tx, (yield* this.#eventsOf(tx)).slice(0, limits.historyEventsPerCycle))
+    if (recordsHistory(tx)) this.#append(tx, (yield* this.#eventsOf(tx)).slice(0, limits.historyEventsPerCycle))
     this.#election = undefined
     this.#actors.clear()
     this.#requested = []

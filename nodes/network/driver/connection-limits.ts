@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import { features } from "../../../core/model/features.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { dividedSourcePorts } from "./source-ports.ts"
 
@@ -40,7 +41,7 @@ export class ConnectionLimits {
       // With few entries, a failure is a race between two packets.
       if (failures <= (before.get(process) ?? failures) || entries < dividedSourcePorts) continue
       const limit = isDivided
-        ? `${dividedSourcePorts} through each node until all nodes run 0.4.0 or later`
+        ? `${dividedSourcePorts} through each node until all nodes run ${features["source-ports"].since} or later`
         : "about 60000"
       const reason = "new connections to a published port are dropped for lack of source ports"
       this.#warnSeldom(now, `${reason}. One client address can have ${limit} to each task: add replicas or addresses`)

@@ -1,4 +1,4 @@
-import { secondFormat } from "../../../core/store/cluster-format.ts"
+import { features } from "../../../core/model/features.ts"
 import { storeFormat } from "../../../core/store/migrations.ts"
 import { drydockVersion } from "../../../core/version.ts"
 
@@ -33,7 +33,7 @@ export const helloHeaders = (instanceId: string): Readonly<Record<string, string
 export function readHello(headers: Readonly<Record<string, unknown>>): Hello | undefined {
   const { [instanceHeader]: instanceId, [firstInstanceHeader]: first, [releaseHeader]: release } = headers
   // Early builds of 0.4.0 do not send it.
-  const format = Math.max(Number.parseInt(String(headers[formatHeader]), 10) || 0, secondFormat.format)
+  const format = Math.max(Number.parseInt(String(headers[formatHeader]), 10) || 0, features.history.format)
   if (isInstanceId(instanceId)) return { instanceId, release: isRelease(release) ? release : secondRelease, format }
   return isInstanceId(first) ? { instanceId: first, release: firstRelease } : undefined
 }

@@ -1,4 +1,4 @@
-import { readsSecondFormat } from "../../../core/store/cluster-format.ts"
+import { releaseLabel, releaseSupports } from "../../../core/model/features.ts"
 import { storeFormat } from "../../../core/store/migrations.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
 import { firstRelease } from "../links/hello.ts"
@@ -15,10 +15,10 @@ export interface Dialect {
 
 /** Undefined for a peer that speaks as this release does. `newestFormat`: of the store, if its release does not say. */
 export function dialectOf(release: string, newestFormat: number = storeFormat): Dialect | undefined {
-  const format = readsSecondFormat(release) ? newestFormat : 1
+  const format = releaseSupports(release, "history") ? newestFormat : 1
   // Earlier releases would close the link at an envelope of the kind "disk", or at a problem that they do not know.
-  const takesDisks = isAtLeast(release, 7)
-  const takesCpu = isAtLeast(release, 8)
+  const takesDisks = releaseSupports(release, "disk-reports")
+  const takesCpu = releaseSupports(release, "cpu-reports")
   if (format >= storeFormat && takesCpu) return undefined
   const refusal = formatRefusal(format)
   const older = release === firstRelease ? new FirstRelease() : undefined
@@ -37,14 +37,6 @@ function withoutLackOfCpu(envelope: Envelope): Envelope {
   const problems = envelope.message.problems.filter(({ Type }) => Type !== "lacks-cpu")
   return { ...envelope, message: { ...envelope.message, problems } }
 }
-
-function isAtLeast(release: string, minor_min: number): boolean {
-  const [major = 0, minor = 0] = release.split(".").map(Number)
-  return major > 0 || minor >= minor_min
-}
-
-/** The engine label with the release of Drydock that a node runs. Managers of today set it from what the node's link says. */
-export const releaseLabel = "drydock.release"
 
 /** A node's registration with its release; other messages as they are. */
 export function withRelease(envelope: Envelope, release: string): Envelope {

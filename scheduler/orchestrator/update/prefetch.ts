@@ -1,9 +1,10 @@
 import type { Mount } from "../../../core/model/container-spec.ts"
+import { supports } from "../../../core/model/features.ts"
 import type { Incident } from "../../../core/model/history.ts"
 import { sharedPathOf } from "../../../core/model/kept-volumes.ts"
 import { filesImageOf, type UpcomingFiles } from "../../../core/model/project-files.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { prefetchFeature, type Task } from "../../../core/model/task.ts"
+import type { Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import { type Reader, specOf } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -27,7 +28,7 @@ export function prefetch(tx: Transaction, service: Service, old: Task): "ready" 
   if (Image === before?.Image && Files.length === 0) return "ready"
 
   const node = tx.get("nodes", old.NodeID ?? "")
-  if (!policyOf(tx).pullsBeforeStop || !node?.Features?.includes(prefetchFeature) || node.Status.State === "down")
+  if (!policyOf(tx).pullsBeforeStop || !node || !supports(node, "prefetch") || node.Status.State === "down")
     return "ready"
   // The image may be only on the nodes to which the service is moving.
   if (!nodeMatches(constraintsOf(TaskTemplate), node)) return "ready"

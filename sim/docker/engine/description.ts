@@ -1,4 +1,5 @@
-import { features, labelsFor, simulatedMark } from "../../../core/model/carried/offer.ts"
+import { labelsFor, simulatedMark } from "../../../core/model/carried/offer.ts"
+import { offeredFeatures } from "../../../core/model/features.ts"
 import { builtInPlugins, type NodeDescription } from "../../../core/model/node.ts"
 import type { InstalledPlugin } from "./plugin.ts"
 
@@ -14,7 +15,7 @@ export const simulatedDevices = "full fuse net/tun null random tty urandom zero"
 
 /** Like a daemon without flags, it allows nothing. The engine label drydock.allow changes that. */
 const offer = labelsFor({
-  features: [...features, simulatedMark],
+  features: [...offeredFeatures, simulatedMark],
   runtimes: ["io.containerd.runc.v2", "runc"],
   devices: simulatedDevices,
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { complete } from "../../../core/files/work.ts"
 import { Random } from "../../../core/random.ts"
 import { encodeChangeSet } from "../../../core/store/change.ts"
-import { hasSecondFormat, hasThirdFormat, keepsReleases } from "../../../core/store/cluster-format.ts"
+import { keepsReleases, recordsHistory, recordsVolumes } from "../../../core/store/cluster-format.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { formatError, promotionError, raiseFormat } from "../../../nodes/manager/cluster-format.ts"
 import { handleRequest } from "../../../nodes/manager/controlapi/handle-request.ts"
@@ -69,7 +69,7 @@ describe("format 2 of the store", () => {
   it("begins when all managers are upgraded, with the spec from before as revision 1", () => {
     const store = upgrading({ worker1: "0.3.0" })
     scale(store, 2)
-    expect(hasSecondFormat(store)).toBe(true)
+    expect(recordsHistory(store)).toBe(true)
     expect(scale(store, 3)).toBe(2)
     expect([...store.all("revisions")].map(({ Deploy, Spec }) => [Deploy.Revision, Spec.Mode])).toEqual([
       [1, { Replicated: { Replicas: 2 } }],
@@ -110,13 +110,13 @@ describe("format 3 of the store", () => {
 
   it("is not written while a manager does not announce homes, whatever its version", () => {
     const store = withEarly("manager2")
-    expect([hasThirdFormat(store), scale(store, 3)]).toEqual([false, 2])
+    expect([recordsVolumes(store), scale(store, 3)]).toEqual([false, 2])
     expect(formatError(store, { op: "volume.homes" })?.message).toBe(refusal("manager2"))
   })
 
   it("begins with an early worker, which can neither be promoted nor have homes asked of it", () => {
     const store = withEarly("worker1")
-    expect(hasThirdFormat(store)).toBe(true)
+    expect(recordsVolumes(store)).toBe(true)
     const [worker] = store.find("nodes", "name", "worker1")
     expect(worker && promotionError(store, worker, { ...worker.Spec, Role: "manager" })?.message).toMatch(/early build/)
     const managers = { leader: "", reachable: new Set<string>() }

@@ -1,13 +1,13 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
 import { complete } from "../../../core/files/work.ts"
-import { compressedLayersFeature, diffIdOf, isCompressed } from "../../../core/model/shipped-image.ts"
-import { prefetchFeature } from "../../../core/model/task.ts"
-import { hasFifthFormat } from "../../../core/store/cluster-format.ts"
+import { releaseLabel } from "../../../core/model/features.ts"
+import { diffIdOf, isCompressed } from "../../../core/model/shipped-image.ts"
+import { storesCompressedLayers } from "../../../core/store/cluster-format.ts"
 import { promotionError } from "../../../nodes/manager/cluster-format.ts"
 import { findImages } from "../../../nodes/manager/controlapi/images.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
-import { dialectOf, releaseLabel } from "../../../nodes/transport/releases/dialect.ts"
+import { dialectOf } from "../../../nodes/transport/releases/dialect.ts"
 import { buildVersion } from "../../../sim/chaos/shipping/builds.ts"
 import { StackWorld } from "../manager/stacks/stack-world.ts"
 
@@ -16,7 +16,7 @@ const search = { op: "image.find", repository: "drydock.invalid/shop/web", layer
 const find = ({ store }: StackWorld) => Result.getOrThrow(complete(findImages(store, search)))
 
 const upgrade = (world: StackWorld, name: string): void =>
-  world.changeNode(name, (node) => ({ ...node, Features: [...(node.Features ?? []), compressedLayersFeature] }))
+  world.changeNode(name, (node) => ({ ...node, Features: [...(node.Features ?? []), "compressed-layers"] }))
 
 function withCompressedImage(): StackWorld {
   const world = new StackWorld(["new"])
@@ -34,7 +34,7 @@ it("a cluster takes only plain layers while it has an older node, even one that 
   upgrade(world, "old")
   expect(find(world).Compressed).toEqual([])
   world.request({ op: "image.announce", image: buildVersion(1).image })
-  expect(hasFifthFormat(world.store)).toBe(false)
+  expect(storesCompressedLayers(world.store)).toBe(false)
 })
 
 it("older clients are offered only plain layers", () => {
@@ -76,7 +76,7 @@ it.each(modes)("a downgraded node restarts a task whose image it has: %j", (Mode
 
 it.each(modes)("an older node that has pulled the image for an update gets the new task: %j", (Mode) => {
   const world = withCompressedImage()
-  world.changeNode("new", (node) => ({ ...node, Features: [prefetchFeature] }))
+  world.changeNode("new", (node) => ({ ...node, Features: ["prefetch"] }))
   const id = world.create("shop_web", { Mode })
   // Only a service with a revision pulls ahead.
   world.setImage("web", "app:1")

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path"
 import { gzipSync } from "node:zlib"
 import { expect, it } from "vitest"
 import { joined } from "../../../client/shipping/tar-stream.ts"
-import { hasFifthFormat } from "../../../core/store/cluster-format.ts"
+import { storesCompressedLayers as hasFifthFormat } from "../../../core/store/cluster-format.ts"
 import { Checkout } from "../../cli/deploy/project.ts"
 import { Shipper, webSpec } from "../../nodes/shipping/shipper.ts"
 

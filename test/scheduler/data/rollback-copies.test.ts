@@ -1,6 +1,5 @@
 import { expect, it } from "vitest"
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { rollbackCopiesFeature } from "../../../core/model/rollback-copy.ts"
 import { Random } from "../../../core/random.ts"
 import { copiesBefore } from "../../../scheduler/data/rollback-copies.ts"
 import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
@@ -22,7 +21,7 @@ it.each<[string, ReadonlyArray<Mount>, ReadonlyArray<string>]>([
 })
 
 it.each([
-  ["gets the job, if it makes copies", [rollbackCopiesFeature], { State: "complete" }],
+  ["gets the job, if it makes copies", ["rollback-copies"], { State: "complete" }],
   ["of an earlier release never starts the job", [], { State: "rejected", Err: expect.stringContaining("0.8.0") }],
 ])("a node %s", (_, features, Status) => {
   const world = new StackWorld(["node1"])

@@ -1,13 +1,11 @@
 import * as Result from "effect/Result"
 import { minutes, seconds } from "../../../../core/instant.ts"
-import { keepFeature } from "../../../../core/model/kept-volumes.ts"
+import { features } from "../../../../core/model/features.ts"
 import { builtInPlugins } from "../../../../core/model/node.ts"
 import type { Service, ServiceSpec } from "../../../../core/model/service.ts"
-import { type ReleaseRecord, releasesFeature } from "../../../../core/model/stack.ts"
+import type { ReleaseRecord } from "../../../../core/model/stack.ts"
 import type { Task } from "../../../../core/model/task.ts"
-import { volumesFeature } from "../../../../core/model/volume.ts"
 import { Random } from "../../../../core/random.ts"
-import { fourthFormat } from "../../../../core/store/cluster-format.ts"
 import { handleRequest } from "../../../../nodes/manager/controlapi/handle-request.ts"
 import type { ControlRequest } from "../../../../nodes/manager/controlapi/request.ts"
 import { releasesOf } from "../../../../nodes/manager/stacks/records.ts"
@@ -46,7 +44,7 @@ export class StackWorld extends World {
     for (const [name, behaviour] of Object.entries(images)) this.behaviours.set(name, behaviour)
     this.commit((tx) => {
       for (const cluster of [...tx.all("clusters")])
-        tx.update("clusters", { ...cluster, StoreFormat: fourthFormat.format })
+        tx.update("clusters", { ...cluster, StoreFormat: features.releases.format })
     })
     for (const name of nodes) this.join(name)
   }
@@ -54,7 +52,7 @@ export class StackWorld extends World {
   join(name: string): void {
     const plugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
     this.node(name, { plugins, engineLabels })
-    this.changeNode(name, (node) => ({ ...node, Features: [volumesFeature, releasesFeature, keepFeature] }))
+    this.changeNode(name, (node) => ({ ...node, Features: ["volumes", "releases", "keep"] }))
   }
 
   /** Throws if it is refused. */

@@ -7,14 +7,15 @@ import type { PresentService } from "../../../../client/deploy/present.ts"
 import { wantedStack } from "../../../../client/wanted-stack.ts"
 import type { StackTarget } from "../../../../compose/convert/project/target.ts"
 import { convertStack, stackOf } from "../../../../compose/index.ts"
-import { allowances, features, labelsFor, offerOf } from "../../../../core/model/carried/offer.ts"
+import { allowances, labelsFor, offerOf } from "../../../../core/model/carried/offer.ts"
+import { offeredFeatures } from "../../../../core/model/features.ts"
 import type { WantedStack } from "../../../../nodes/protocol/release.ts"
 
 /** As in a compose file. */
 export type Services = Readonly<Record<string, object>>
 
 /** Those of a node that allows every key. */
-export const engineLabels = labelsFor({ features, allowed: allowances })
+export const engineLabels = labelsFor({ features: offeredFeatures, allowed: allowances })
 
 const nodes = ["node1", "node2", "node3"].map((name) => ({
   name,

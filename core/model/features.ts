@@ -1,0 +1,235 @@
+// What a peer of an earlier release cannot do. The table in docs/upgrading.md is generated from this one.
+
+import { type Offering, offerOf } from "./carried/offer.ts"
+
+/**
+ * How a peer shows that it has a feature. Released nodes do it in these ways, so a row never changes its own.
+ *
+ * - `announcement`: the row's name is in `Node.Features`, which only managers see.
+ * - `offer`: the row's name is in an engine label, which clients see too.
+ * - `release`: by its version alone. Builds of one version may differ, so prefer the two above.
+ * - `response`: an older peer lacks a route, or a field in what it sends.
+ * - `nothing`: an older peer behaves as it did, and nobody has to know.
+ */
+type Sign = "announcement" | "offer" | "release" | "response" | "nothing"
+
+export interface FeatureRow {
+  /** The first release that has it. */
+  readonly since: `${number}.${number}.0`
+  /** Who needs that release, for the manual. */
+  readonly on: string
+  readonly shownBy: Sign
+  /** The format of the store that came with it. All managers must have the feature before that is written. */
+  readonly format?: number
+  /** In Markdown, for the manual. */
+  readonly what: string
+}
+
+/** The oldest come first. Nodes send the names of announcements and offers, in this order. */
+export const features = {
+  attachments: { since: "0.2.0", on: "the managers", shownBy: "release", what: "plain containers on overlay networks" },
+
+  history: {
+    since: "0.4.0",
+    on: "the managers",
+    shownBy: "release",
+    format: 2,
+    what: "`why`, `history`, and a rollback to a revision",
+  },
+  volumes: {
+    since: "0.4.0",
+    on: "all nodes",
+    shownBy: "announcement",
+    format: 3,
+    what: "[protected volumes](volumes.md)",
+  },
+  "container-keys": {
+    since: "0.4.0",
+    on: "the managers and the task's node",
+    shownBy: "offer",
+    what: "the compose keys and restrictions that Docker's swarm ignores",
+  },
+  hooks: { since: "0.4.0", on: "the managers and the task's node", shownBy: "offer", what: "hooks" },
+  "depends-on": { since: "0.4.0", on: "the managers", shownBy: "offer", what: "[start order](compose.md#start-order)" },
+  "remote-tasks": {
+    since: "0.4.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "`exec` and `stats` across nodes",
+  },
+  backups: { since: "0.4.0", on: "the managers", shownBy: "response", what: "`swarm backup`" },
+  restores: { since: "0.4.0", on: "the managers", shownBy: "response", what: "restoring a backup" },
+  "source-ports": {
+    since: "0.4.0",
+    on: "all nodes",
+    shownBy: "response",
+    what: "more than 4,032 connections through one node",
+  },
+
+  marks: { since: "0.5.0", on: "the task's node", shownBy: "announcement", what: "the check of a volume's identity" },
+  releases: {
+    since: "0.5.0",
+    on: "the managers",
+    shownBy: "announcement",
+    format: 4,
+    what: "[releases](deploying.md), `stack history` and `stack rollback`",
+  },
+  prefetch: {
+    since: "0.5.0",
+    on: "the task's node",
+    shownBy: "announcement",
+    what: "pulling before the old task stops",
+  },
+  "shipped-images": {
+    since: "0.5.0",
+    on: "the managers and the task's node",
+    shownBy: "offer",
+    what: "[shipped images](shipped-images.md)",
+  },
+
+  keep: {
+    since: "0.6.0",
+    on: "all nodes",
+    shownBy: "announcement",
+    what: "`drydock deploy`, with its kept volumes and its automatic rollback",
+  },
+  archives: {
+    since: "0.6.0",
+    on: "the managers and the volume's node",
+    shownBy: "announcement",
+    what: "`volume export` and `volume import`",
+  },
+  "compose-commands": {
+    since: "0.6.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "`compose` commands on a deployed project",
+  },
+
+  hostnames: { since: "0.7.0", on: "the task's node", shownBy: "announcement", what: "kept host names" },
+  "disk-reports": { since: "0.7.0", on: "the managers", shownBy: "release", what: "reports of other managers' disks" },
+  problems: {
+    since: "0.7.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "repair commands for problems, and quoted logs of tasks with secrets",
+  },
+  "manager-builds": {
+    since: "0.7.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "builds that stay on the manager",
+  },
+  "repeated-seeds": {
+    since: "0.7.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "a `seed` that is repeated after a failed deploy",
+  },
+  "file-times": {
+    since: "0.7.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "new times for changed project files",
+  },
+  "missed-lines": {
+    since: "0.7.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "a report of the log lines that a slow reader has missed",
+  },
+  "undone-recoveries": {
+    since: "0.7.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "getting anonymous volumes back when you undo a recovery",
+  },
+
+  checks: {
+    since: "0.8.0",
+    on: "the managers, and the node of a watching check",
+    shownBy: "offer",
+    what: "[checks](checks.md)",
+  },
+  "rollback-label": {
+    since: "0.8.0",
+    on: "the managers",
+    shownBy: "release",
+    what: "the label [`drydock.rollback`](deploying.md#jobs-in-a-rollback)",
+  },
+  "rollback-copies": {
+    since: "0.8.0",
+    on: "the managers and the task's node",
+    shownBy: "announcement",
+    what: "the copy before a rollback runs a job",
+  },
+  "empty-volumes": {
+    since: "0.8.0",
+    on: "the managers and the task's node",
+    shownBy: "response",
+    what: "dropping an empty anonymous volume without a question",
+  },
+  "compressed-layers": {
+    since: "0.8.0",
+    on: "all nodes",
+    shownBy: "announcement",
+    format: 5,
+    what: "[shipping gzip layers as they are](shipped-images.md#how-an-image-travels)",
+  },
+  "cpu-reports": { since: "0.8.0", on: "the managers", shownBy: "release", what: "reports of a lack of CPU" },
+} as const satisfies Readonly<Record<string, FeatureRow>>
+
+export type Feature = keyof typeof features
+
+type FeatureWith<Part> = { [Name in Feature]: (typeof features)[Name] extends Part ? Name : never }[Feature]
+type ShownBy<S extends Sign> = FeatureWith<{ readonly shownBy: S }>
+export type OfferedFeature = ShownBy<"offer">
+export type StoredFeature = FeatureWith<{ readonly format: number }>
+
+const allShownBy = <S extends Sign>(sign: S): ReadonlyArray<ShownBy<S>> =>
+  Object.entries(features).flatMap(([name, { shownBy }]) => (shownBy === sign ? [name as ShownBy<S>] : []))
+
+/** What a node of this release says of itself. */
+export const announcedFeatures = allShownBy("announcement")
+export const offeredFeatures = allShownBy("offer")
+
+/** The engine label with the release of Drydock that a node runs. Managers set it from what the node's link says. */
+export const releaseLabel = "drydock.release"
+
+/** A node in the store, or as the Engine API shows it. The API leaves out `Features`. */
+interface Peer {
+  readonly Features?: ReadonlyArray<string>
+  readonly Description?: Offering
+}
+
+/** The release that a node ran when it last registered. Unknown for simulated nodes, and under leaders before 0.3.0. */
+export const releaseOf = ({ Description }: Peer): string | undefined => Description?.Engine?.Labels?.[releaseLabel]
+
+/** False without a node. */
+export function supports(node: Peer | undefined, feature: ShownBy<"announcement" | "offer" | "release">): boolean {
+  if (node === undefined) return false
+  switch (features[feature].shownBy) {
+    case "announcement":
+      return node.Features?.includes(feature) ?? false
+    case "offer":
+      return offerOf(node.Description ?? {}).features.includes(feature)
+    case "release":
+      return releaseSupports(releaseOf(node), feature)
+  }
+}
+
+/** An unknown release counts as new, except for a format of the store: a manager exits if it cannot read that. */
+export function releaseSupports(release: string | undefined, feature: Feature): boolean {
+  const { since, format }: FeatureRow = features[feature]
+  const rank = rankOf(release ?? "")
+  return Number.isNaN(rank) ? format === undefined : rank >= rankOf(since)
+}
+
+/** A patch adds no feature. NaN if the text is no version. */
+function rankOf(release: string): number {
+  const [major, minor] = release.split(".")
+  return Number(major) * 1e6 + Number(minor)
+}
+
+/** For messages, such as "Drydock 0.6.0". */
+export const releaseFor = (feature: Feature): string => `Drydock ${features[feature].since}`
