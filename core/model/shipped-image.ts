@@ -30,9 +30,6 @@ export interface ShippedLayer extends ImagePart {
   readonly DiffID?: string
 }
 
-/** In `Node.Features`: the node loads layers that have a `DiffID`, and reads format 5 of the store. */
-export const compressedLayersFeature = "compressed-layers"
-
 export const isCompressed = ({ DiffID }: ShippedLayer): boolean => DiffID !== undefined
 
 export const diffIdOf = ({ DiffID, Digest }: ShippedLayer): string => DiffID ?? Digest
@@ -87,3 +84,6 @@ function findShippedImages(spec: TaskSpec): ReadonlyArray<string> {
   const files = Mounts.map(filesImageOf)
   return [...new Set([Image, ...steps, ...files])].filter((name) => name !== undefined).filter(isShipped)
 }
+
+/** Stands for an image that is not built, in specs that are only previewed. */
+export const unbuiltImage: string = `drydock.invalid/not/built:${"0".repeat(64)}`
