@@ -23,6 +23,8 @@ export const limits = {
   entryBytes: 8 * 1024 * 1024,
   /** How long a start-first task on a drained node waits for its replacement. It allows for a large pull. */
   drainHandover_ms: 300_000,
+  /** How long `docker start` and `docker restart` wait for the next task of a replica. Many clients give up after a minute. */
+  replicaStart_ms: 50_000,
   /** Requests that wait for the leader's next cycle. Further ones are refused. */
   queuedRequests: 10_000,
   /** Bytes of queued requests: as many as the whole store may have. A single request may be larger. */

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
+import { stoppedReplicaAdvice } from "../../core/model/lifecycle.ts"
 import { bool, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -90,9 +91,25 @@ export const stop = define({
   examples: [["drydock stop --timeout 2 CONTAINER", "Stop a container, and kill it after two seconds"]],
   async run(cli, { flags, args }) {
     const query = stopQuery(cli, flags)
-    await forEachName(cli, args, (name) => cli.engine.post(at("containers", name, "/stop"), { query }))
+    await forEachName(cli, args, async (name) => {
+      const service = await serviceWithData(cli, name)
+      await cli.engine.post(at("containers", name, "/stop"), { query })
+      if (service)
+        cli.err(`Warning: ${name} belongs to the service ${service}, and ${stoppedReplicaAdvice(service)}.\n`)
+    })
   },
 })
+
+/** The service of a container that has mounts. Errors are left to the stop, which reports them in Docker's words. */
+async function serviceWithData(cli: Cli, name: string): Promise<string | undefined> {
+  try {
+    const { Config, Mounts } = await api.inspectContainer(cli.engine, name)
+    return Mounts?.length ? Config.Labels?.["com.docker.swarm.service.name"] : undefined
+  } catch (error) {
+    if (error instanceof CliError) return undefined
+    throw error
+  }
+}
 
 export const restart = define({
   usage: "[OPTIONS] CONTAINER [CONTAINER...]",

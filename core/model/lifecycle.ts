@@ -15,3 +15,8 @@ export const attachingLabel = "drydock.attaching"
 
 export const awaitsClient = (spec: { readonly Labels?: Labels } | undefined): boolean =>
   spec?.Labels?.[attachingLabel] === "true"
+
+/** For a user who has stopped the container of a replica with data, perhaps to copy its files. */
+export const stoppedReplicaAdvice = (service: string): string =>
+  "a stopped replica restarts by itself if its restart policy allows, so a copy of its files may be of a live database. " +
+  `To keep it stopped, use 'drydock compose stop' or 'drydock service scale ${service}=0'. For a backup, use 'drydock volume export'`

@@ -37,6 +37,10 @@ export interface TaskStatus {
   readonly Volumes?: ReadonlyArray<TaskVolume>
   /** Of a watching check, once it has a result. Its task is "running" whatever that is. */
   readonly Check?: CheckResult
+  /** Its container was stopped through its engine, as by `docker stop` (not shown by the Engine API). */
+  readonly WasStopped?: true
+  /** Whether its container runs again after the task has ended. `Number` orders the reports (not shown by the Engine API). */
+  readonly Revived?: { readonly Number: number; readonly IsRunning: boolean }
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }

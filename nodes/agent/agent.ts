@@ -27,6 +27,7 @@ import { LogPublisher } from "./log-publisher.ts"
 import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
 import { Session } from "./session.ts"
 import { StatusReporter } from "./status-reporter.ts"
+import type { Replica } from "./succession.ts"
 import type { TaskController } from "./task-controller.ts"
 import { Tasks } from "./tasks.ts"
 import { type AgentTiming, defaultAgentTiming } from "./timing.ts"
@@ -191,6 +192,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   /** What the leader has last said about a volume. */
   readonly volumeOrders = (name: string): ReadonlyArray<VolumeOrder> => this.#volumes?.ordersFor(name) ?? []
 
+  readonly followReplica = (containerId: string): (() => Replica) | undefined =>
+    this.#tasks.followReplica(containerId, () => this.session !== undefined)
+
   /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {
     return this.view.networks.flatMap((id) => this.view.network(id) ?? [])
@@ -330,6 +334,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       // Orders come first, because they may keep these tasks from starting.
       if (complete || message.volumes) this.#volumes?.assign(this.#now, message.volumes ?? [])
       for (const assignment of message.assign) this.#tasks.assign(assignment, complete)
+      if (complete || message.volumes) this.#tasks.reviewEnded()
     }
     this.#confirm(manager, message.session)
   }
@@ -383,6 +388,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
         break
       case "exited":
       case "vanished":
+      case "revived":
       case "health":
         this.#tasks.containerChanged(event, this.#engine.error !== undefined)
     }

@@ -1,7 +1,9 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
+import type { TaskStatus } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { ContainerSummary, EngineCommand, EngineEvent, Health } from "../engine/engine.ts"
+import { isEndedByAgent } from "../protocol/task-digest.ts"
 import { initStepLabel, stopGrace, taskIdLabel, taskNameLabel } from "./container-request.ts"
 
 /** What is known of the task's container. */
@@ -12,6 +14,8 @@ export interface Container {
   readonly pid: number
   readonly exitCode: number
   readonly error?: string | undefined
+  /** It runs although `state` says otherwise, because somebody else has started it. */
+  readonly isRevived?: boolean | undefined
   readonly isUnsafe?: true | undefined
   readonly hasDeadSocket?: true | undefined
   /** Undefined without a health check. */
@@ -20,17 +24,27 @@ export interface Container {
   readonly ports?: ReadonlyArray<PortConfig> | undefined
 }
 
-export const containerFrom = (found: ContainerSummary): Container => ({
+export type FoundContainer = ContainerSummary & Pick<Container, "isRevived">
+
+export const containerFrom = (found: FoundContainer): Container => ({
   id: found.containerId,
   name: found.labels[taskNameLabel],
   state: found.state,
   pid: found.pid ?? 0,
   exitCode: found.exitCode ?? 0,
   health: found.health,
+  isRevived: found.isRevived,
   isUnsafe: found.isUnsafe,
   hasDeadSocket: found.hasDeadSocket,
   ports: found.ports,
 })
+
+/** The container of a task that is assigned again after a restart of the agent. */
+export function containerOfTask(found: FoundContainer, { State, ContainerStatus }: TaskStatus): Container {
+  // A task can fail before its container is stopped. That container still has the same process.
+  const isRevived = found.state === "running" && isEndedByAgent(State) && found.pid !== ContainerStatus?.PID
+  return containerFrom(isRevived ? { ...found, state: "exited", isRevived } : found)
+}
 
 /** Why a running container has to be replaced. One with a dead socket is still better than none. */
 export function replacementReason(container: Container, { RestartPolicy }: TaskSpec): string | undefined {
@@ -61,7 +75,7 @@ export function ownerOf({ labels }: ContainerSummary): string | undefined {
 
 /** Containers that existed when the agent started and are not yet matched to an assignment, by task ID. */
 export class FoundContainers {
-  readonly #containers = new Map<string, ContainerSummary>()
+  readonly #containers = new Map<string, FoundContainer>()
 
   constructor(containers: ReadonlyArray<ContainerSummary>) {
     for (const container of containers) {
@@ -79,7 +93,7 @@ export class FoundContainers {
   }
 
   /** Removes and returns the task's container. */
-  take(taskId: string): ContainerSummary | undefined {
+  take(taskId: string): FoundContainer | undefined {
     const container = this.#containers.get(taskId)
     this.#containers.delete(taskId)
     return container
@@ -92,11 +106,12 @@ export class FoundContainers {
     }
   }
 
-  changed(event: Extract<EngineEvent, { readonly type: "exited" | "health" }>): void {
+  changed(event: Extract<EngineEvent, { readonly type: "exited" | "revived" | "health" }>): void {
     for (const [taskId, container] of this.#containers) {
       if (container.containerId !== event.containerId) continue
       if (event.type === "health") this.#containers.set(taskId, { ...container, health: event.health })
-      else this.#containers.set(taskId, { ...container, state: "exited", exitCode: event.exitCode })
+      else if (event.type === "revived") this.#containers.set(taskId, { ...container, isRevived: true })
+      else this.#containers.set(taskId, { ...container, state: "exited", isRevived: false, exitCode: event.exitCode })
     }
   }
 }

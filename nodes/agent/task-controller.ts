@@ -8,6 +8,7 @@ import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, stateRank, type Task, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import { withFields } from "../../core/with-fields.ts"
+import { writtenSources } from "../../scheduler/data/sharing.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import {
   type ContainerSummary,
@@ -23,7 +24,16 @@ import {
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { checkResultOf } from "./check-result.ts"
-import { type Container, containerFrom, exitError, ownerOf, replacementReason, stopCommand } from "./container.ts"
+import {
+  type Container,
+  containerFrom,
+  containerOfTask,
+  exitError,
+  type FoundContainer,
+  ownerOf,
+  replacementReason,
+  stopCommand,
+} from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { CopiesFirst } from "./copies-first.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
@@ -31,6 +41,7 @@ import { TaskHooks } from "./hooks/task-hooks.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { StopDelay } from "./stop-delay.ts"
+import { hasRunningSuccessor, type LocalTask, losesItsData, unfencedPredecessors } from "./succession.ts"
 import { TaskImages } from "./task-images.ts"
 import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
 import { MountCheck, withUnnamed } from "./task-volumes.ts"
@@ -51,7 +62,7 @@ export interface ControllerOptions {
 const losses_max = 3
 
 /** Drives one task to its desired state, one engine command at a time. */
-export class TaskController {
+export class TaskController implements LocalTask {
   readonly taskId: string
   readonly #options: ControllerOptions
   #assignment: Assignment | undefined
@@ -78,6 +89,8 @@ export class TaskController {
   #retimed: string | undefined
   /** The health of a watching check when its output was last read. */
   #readHealth: Container["health"]
+  #retirement: LocalTask["retirement"]
+  #awaited: ReadonlyArray<string> = []
 
   private constructor(options: ControllerOptions, taskId: string, status: TaskStatus, found: Container | undefined) {
     this.taskId = taskId
@@ -91,10 +104,10 @@ export class TaskController {
     options: ControllerOptions,
     now: Instant,
     assignment: Assignment,
-    found: ContainerSummary | undefined,
+    found: FoundContainer | undefined,
   ): TaskController {
     const { ID, Status } = assignment.task
-    const controller = new TaskController(options, ID, Status, found && containerFrom(found))
+    const controller = new TaskController(options, ID, Status, found && containerOfTask(found, Status))
     controller.assign(assignment)
     controller.#hooks = TaskHooks.of(controller.#needAssignment(), controller.#progress.showsStart)
     controller.#isLost = found?.state === "created" && (found.lacksFiles ?? found.isUnsafe ?? false)
@@ -104,7 +117,7 @@ export class TaskController {
   }
 
   /** For a container whose task is no longer assigned to this node. The controller removes it. */
-  static leftover(options: ControllerOptions, now: Instant, taskId: string, found: ContainerSummary): TaskController {
+  static leftover(options: ControllerOptions, now: Instant, taskId: string, found: FoundContainer): TaskController {
     const status: TaskStatus = { Timestamp: toRfc3339(now), State: "remove" }
     const controller = new TaskController(options, taskId, status, containerFrom(found))
     controller.#removing = true
@@ -119,6 +132,32 @@ export class TaskController {
   /** The task as the leader last sent it; undefined once it is no longer assigned to this node. */
   get task(): Task | undefined {
     return this.#removing ? undefined : this.#assignment?.task
+  }
+
+  get assignment(): Assignment | undefined {
+    return this.#assignment
+  }
+
+  get containerId(): string | undefined {
+    return this.#container?.id
+  }
+
+  get written(): ReadonlyArray<string> {
+    return writtenSources(this.#mounts)
+  }
+
+  get mayWrite(): boolean {
+    const { state, isRevived } = this.#container ?? {}
+    return Boolean(state === "running" || isRevived || this.#busy === "start" || this.#hooks?.steps.isRunning)
+  }
+
+  get retirement(): LocalTask["retirement"] {
+    return this.#retirement
+  }
+
+  /** The tasks that have to retire before this one starts. */
+  get awaited(): ReadonlyArray<string> {
+    return this.#awaited
   }
 
   /** Its own container, and that of a `pre_start` step. */
@@ -155,13 +194,25 @@ export class TaskController {
 
   /** The container, while it should stop but runs or is about to. */
   get ending(): MountingTask | undefined {
-    const { name, state } = this.#container ?? {}
-    const mayWrite = state === "running" || this.#busy === "start" || this.#hooks?.steps.isRunning
-    if (!this.#shouldStop || !mayWrite || name === undefined) return undefined
+    const { name, isRevived } = this.#container ?? {}
+    const shouldStop = isRevived ? this.#removing : this.#shouldStop
+    if (!shouldStop || !this.mayWrite || name === undefined) return undefined
     return { name, mounts: this.#mounts }
   }
 
-  /** A check of its volumes has passed. */
+  /** Its container is to be stopped and fenced. */
+  retire(): void {
+    this.#retirement ??= "due"
+  }
+
+  revived(containerId: string): void {
+    if (containerId !== this.#container?.id || this.#container.state === "running") return
+    this.#setContainer({ isRevived: true })
+    // Somebody has removed the fence, or the engine has refused it.
+    this.#retirement &&= "due"
+  }
+
+  /** A check of its volumes has passed, or a predecessor has retired. */
   resume(): void {
     this.#retryAt = undefined
   }
@@ -204,6 +255,7 @@ export class TaskController {
       if (now < this.#retryAt) return undefined
       this.#retryAt = undefined
     }
+    if (this.#awaited.length > 0) this.#awaited = []
     const command = this.#removing ? this.#cleanUp(now) : this.#advance(now)
     if (this.#hooks?.isIdle !== false) this.#busy = command?.op
     return command
@@ -225,12 +277,22 @@ export class TaskController {
         this.#container = { id: reply.containerId, name: this.#name, state: "created", pid: 0, exitCode: 0 }
         break
       case "start":
-        this.#setContainer({ state: "running", pid: reply.pid, health: reply.health, ports: reply.ports })
+        this.#setContainer({
+          state: "running",
+          pid: reply.pid,
+          health: reply.health,
+          ports: reply.ports,
+          isRevived: false,
+        })
         break
       case "stop":
-        this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode })
+        this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode, isRevived: false })
         if (this.isUnhealthy && reply.failedCheck) this.#explain("unhealthy", reply.failedCheck)
         if (this.isUnhealthy) this.#noteGap(reply.gap)
+        break
+      case "fence":
+        if (reply.isRunning) this.#setContainer({ isRevived: true })
+        else if (!this.#container?.isRevived) this.#retirement = "done"
         break
       case "remove":
         this.#container = undefined
@@ -276,6 +338,7 @@ export class TaskController {
         else if (!this.#shouldStop) this.#fail(now, `starting container failed: ${error}`)
         break
       case "stop":
+      case "fence":
       case "remove":
       case "health":
       case "list":
@@ -293,7 +356,8 @@ export class TaskController {
       this.#hooks?.steps.exited(exitCode)
       return
     }
-    this.#setContainer({ state: "exited", pid: 0, exitCode, error })
+    this.#setContainer({ state: "exited", pid: 0, exitCode, error, isRevived: false })
+    this.#progress.wasStopped = event.wasStopped === true
     this.#wasSignalled = event.wasSignalled === true
     this.#noteGap(event.gap)
     if (outOfMemory) this.#progress.failure ??= { Type: "out-of-memory" }
@@ -335,9 +399,11 @@ export class TaskController {
     const container = this.#container
     const abort = this.#hooks?.abortSteps(true)
     if (abort !== undefined || container === undefined) return abort
-    return container.state === "running"
-      ? this.#stopCommand(now, container)
-      : { op: "remove", containerId: container.id, ...(this.#keepsVolumes && { keepsVolumes: true }) }
+    if (container.isRevived) return this.#stopRevived(now, container)
+    if (container.state === "running") return this.#stopCommand(now, container)
+    // A removal can keep failing, and no successor should wait for that.
+    if (this.#retirement === "due") return { op: "fence", containerId: container.id }
+    return { op: "remove", containerId: container.id, ...(this.#keepsVolumes && { keepsVolumes: true }) }
   }
 
   #advance(now: Instant): EngineCommand | undefined {
@@ -355,7 +421,7 @@ export class TaskController {
     if (hasEnded || this.#shouldStop) {
       if (this.#hooks?.steps.isRunning) return this.#hooks.abortSteps(false)
       if (this.#container?.state === "running") return this.#stop(now)
-      return hasEnded ? undefined : this.#move(now, "shutdown", "shutdown", this.#hooks?.stopFailure)
+      return hasEnded ? this.#afterEnd(now) : this.#move(now, "shutdown", "shutdown", this.#hooks?.stopFailure)
     }
     // Also for a container that runs: the daemon may have been restarted without its flag.
     const refusal = refusalOf(this.#needAssignment().spec, this.#options.node.description)
@@ -374,6 +440,22 @@ export class TaskController {
       default:
         return this.#move(now, "accepted", "accepted")
     }
+  }
+
+  /** Reports a revived container, and retires the task when the rules in succession.ts say so. */
+  #afterEnd(now: Instant): EngineCommand | undefined {
+    const container = this.#container
+    this.#progress.showRevival(container?.isRevived === true)
+    if (container === undefined || this.#retirement === "done") return undefined
+    if (hasRunningSuccessor(this, this.#options) || losesItsData(this, this.#options)) this.retire()
+    if (this.#retirement === undefined) return undefined
+    return container.isRevived ? this.#stopRevived(now, container) : { op: "fence", containerId: container.id }
+  }
+
+  /** No node sends it connections, so there are none to drain. */
+  #stopRevived(now: Instant, container: Container): EngineCommand {
+    if (!hasRunningSuccessor(this, this.#options)) return this.#stopCommand(now, container)
+    return { op: "stop", containerId: container.id, signal: "SIGKILL", grace_ms: 0 }
   }
 
   #prepare(now: Instant): EngineCommand | undefined {
@@ -422,7 +504,8 @@ export class TaskController {
     if (retime !== undefined) return retime
     const assignment = this.#needAssignment()
     const own = { name: this.#name, mounts: this.#mounts, containerId }
-    const mayStart = this.#mountCheck.passes(now, this.#options, assignment, own)
+    this.#awaited = unfencedPredecessors(this, this.#options)
+    const mayStart = this.#awaited.length === 0 && this.#mountCheck.passes(now, this.#options, assignment, own)
     this.#progress.showWait(now, this.#mountCheck.obstacle)
     if (!mayStart) {
       this.#retryAt = now + timing.engineRetry

@@ -24,6 +24,7 @@ export class TaskProgress {
   /** Why the task failed, if more is known than Docker's error message says. */
   failure: Incident | undefined
   gap: string | undefined
+  wasStopped = false
 
   constructor(taskId: string, status: TaskStatus) {
     this.#taskId = taskId
@@ -43,6 +44,7 @@ export class TaskProgress {
     if (Volumes) this.#status = { ...this.#status, Volumes }
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
     if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
+    if (this.wasStopped && isTerminal(state)) this.#status = { ...this.#status, WasStopped: true }
     if (error !== undefined) this.#status = { ...this.#status, Err: error }
   }
 
@@ -55,6 +57,12 @@ export class TaskProgress {
   showWait(now: Instant, reason: string | undefined): void {
     const { Err, ...status } = this.#status
     if (Err !== reason) this.#status = { ...status, Timestamp: toRfc3339(now), ...(reason && { Err: reason }) }
+  }
+
+  showRevival(IsRunning: boolean): void {
+    const { Revived = { Number: 0, IsRunning: false } } = this.#status
+    if (Revived.IsRunning !== IsRunning)
+      this.#status = { ...this.#status, Revived: { Number: Revived.Number + 1, IsRunning } }
   }
 
   showPrefetch(Prefetched: NonNullable<TaskStatus["Prefetched"]>): void {

@@ -11,6 +11,7 @@ import { DrainRequests } from "./drain-requests.ts"
 import type { AgentOutput } from "./io.ts"
 import { Prefetches } from "./prefetches.ts"
 import type { StatusReporter } from "./status-reporter.ts"
+import { followReplica, hasEnded, type Replica } from "./succession.ts"
 import { type ControllerOptions, TaskController } from "./task-controller.ts"
 
 export interface TasksOptions {
@@ -185,6 +186,16 @@ export class Tasks {
     this.#drive(controller)
   }
 
+  /** Lets the ended tasks check whether they have to retire. */
+  reviewEnded(): void {
+    for (const controller of this.controllers.values())
+      if (hasEnded(controller) && controller.retirement === undefined && !controller.isRemoving) this.#drive(controller)
+  }
+
+  followReplica(containerId: string, hasLeader: () => boolean): (() => Replica) | undefined {
+    return followReplica(containerId, this.#controllerOptions, hasLeader)
+  }
+
   #enter(controller: TaskController): void {
     this.controllers.set(controller.taskId, controller)
     this.#drive(controller)
@@ -203,6 +214,13 @@ export class Tasks {
     else if (controller.isGone) this.#forget(controller)
     const due = controller.nextWake()
     if (due !== undefined && due > this.#now) this.#timers.add(due, controller)
+
+    for (const taskId of controller.awaited) {
+      const predecessor = this.controllers.get(taskId)
+      if (predecessor === undefined || predecessor.retirement !== undefined) continue
+      predecessor.retire()
+      this.#drive(predecessor)
+    }
   }
 
   #note(controller: TaskController): void {
@@ -238,6 +256,10 @@ export class Tasks {
     if (event.type === "done") controller.done(this.#now, event.reply)
     else controller.failed(this.#now, op, event.error)
     this.#drive(controller)
+
+    if (controller.retirement === undefined) return
+    for (const { taskId, awaited } of this.controllers.values())
+      if (awaited.includes(controller.taskId)) this.resume(taskId)
   }
 
   volumeChanged({ volume, containerId }: Extract<EngineEvent, { readonly type: "volume" }>): void {
@@ -250,7 +272,7 @@ export class Tasks {
   }
 
   containerChanged(
-    event: Extract<EngineEvent, { readonly type: "exited" | "vanished" | "health" }>,
+    event: Extract<EngineEvent, { readonly type: "exited" | "vanished" | "revived" | "health" }>,
     isEngineDown: boolean,
   ): void {
     const controller = this.#byContainer.get(event.containerId)
@@ -260,7 +282,10 @@ export class Tasks {
     }
     if (event.type === "vanished") controller.vanished(this.#now)
     else if (event.type === "exited") controller.exited(event, isEngineDown)
+    else if (event.type === "revived") controller.revived(event.containerId)
     else controller.health(event)
     this.#drive(controller)
+    // It may be the container of a successor that was still waiting for its turn.
+    if (event.type === "revived") this.reviewEnded()
   }
 }

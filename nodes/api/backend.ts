@@ -9,6 +9,7 @@ import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { ExportFacts } from "../../core/tar/volume-archive.ts"
 import type { Secrets } from "../agent/failure.ts"
+import type { Replica } from "../agent/succession.ts"
 import type { ExportRequest } from "../engine/archives.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
@@ -94,6 +95,8 @@ export interface LocalView {
   readonly networkView?: NetworkView
   /** What the leader has last told this node about a volume. */
   readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined
+  /** For a task's container on a protected volume: a function that returns the present state of its replica. */
+  readonly followReplica?: ((containerId: string) => (() => Replica) | undefined) | undefined
   /** The host's clock. */
   readonly now: Instant
 }

@@ -12,7 +12,7 @@ import { nodeProblems } from "./nodes.ts"
 import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
-import { examineService } from "./services.ts"
+import { examineService, revivedContainers } from "./services.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
@@ -22,8 +22,10 @@ import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)
   const findings: Array<Finding> = [...dataOnLostNodes(facts)]
+  const revived: Array<Problem> = []
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
+    revived.push(...(yield* revivedContainers(facts, service)))
     yield
   }
 
@@ -41,6 +43,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...ofObjects,
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
+    ...revived,
     ...closedPortProblems(facts),
     ...assertionProblems(facts),
   ].sort(worstFirst(facts))

@@ -10,6 +10,7 @@ import { hasServingVersion } from "../../scheduler/current-task.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
+import { containerName } from "../agent/container-request.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
 import { failingService } from "./failures.ts"
@@ -45,6 +46,28 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
     ...slowStart(facts, service, next),
     ...(checkKindOf(service.Spec) === "script" ? [] : yield* failingService(facts, service, condition)),
   ]
+}
+
+/** Containers that somebody has started again after their tasks had ended. */
+export function* revivedContainers(facts: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
+  const problems: Array<Problem> = []
+  yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
+    const { ID, Status, NodeID = "" } = task
+    if (!Status.Revived?.IsRunning || isLost(facts, NodeID)) return
+    const name = containerName(service.Spec.Name, task, NodeID)
+    const host = hostOf(facts.reader, NodeID)
+    problems.push({
+      ...about("task", ofService(service), `revived ${ID}`),
+      Level: "warning",
+      Nodes: [NodeID],
+      Cause: `the container ${name} runs on ${host}, although its task has ended`,
+      Evidence: [
+        "it was started again, as by 'docker restart'. It does not count as a replica, and no deploy updates it",
+      ],
+      Advice: `run 'docker stop ${name}' on ${host}. To restart a service, use 'drydock service update --force'`,
+    })
+  })
+  return problems
 }
 
 /** Saves most services the sorting of their tasks into slots. */

@@ -33,6 +33,8 @@ export type EngineCommand =
   | { readonly op: "start"; readonly containerId: string }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
+  /** Makes the engine refuse every later start of a container, unless that runs. Its logs and files stay readable. */
+  | { readonly op: "fence"; readonly containerId: string }
   /** `keepsVolumes`: its anonymous volumes stay. */
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
   /** Reads what a container's health check has printed. */
@@ -96,6 +98,12 @@ export interface KeptVolumes {
   readonly ownerUid: number
 }
 
+/**
+ * A fenced container is connected to this network, which does not exist. The engine allows that only while a container
+ * is stopped, whatever its network mode, and remembers it. A start then fails with an error that quotes this name.
+ */
+export const fenceNetwork = "drydock-has-replaced-this-container"
+
 /** How many of a hook's last bytes of output are kept. Its error quotes fewer, so that no secret in those is cut off. */
 export const hookOutput_max = 4_096
 
@@ -152,6 +160,7 @@ export type EngineReply =
     }
   /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
   | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string; readonly gap?: string }
+  | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
   /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
   | { readonly op: "health"; readonly failedCheck: string; readonly exitCode?: number; readonly gap?: string }
@@ -176,7 +185,11 @@ export type EngineEvent =
       readonly gap?: string
       /** With exit code 0: the engine had sent it a signal, as it does when it shuts down. */
       readonly wasSignalled?: true
+      /** With any exit code: the engine had asked it to stop, as for `docker stop`. */
+      readonly wasStopped?: true
     }
+  /** Somebody else has started a container that did not run. Its exit is reported like any other. */
+  | { readonly type: "revived"; readonly containerId: string }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
   /** News about a copy of a path, for one container or for all that mount it. */
   | { readonly type: "volume"; readonly containerId?: string; readonly volume: TaskVolume }

@@ -20,19 +20,23 @@ export const mayFinishLabel = "drydock.may-finish"
  * manager/orchestrator/restart/restart.go shouldRestart.
  */
 export function mayRestart(reader: Reader, task: Task): boolean {
-  const { RestartPolicy: policy, ContainerSpec } = specOf(reader, task) ?? {}
+  return allowsRestart(specOf(reader, task), task, () => reader.find("tasks", "slot", slotKey(task)))
+}
+
+/** The same without a store. `slot` returns the tasks of the task's slot. */
+export function allowsRestart(spec: TaskSpec | undefined, task: Task, slot: () => ReadonlyArray<Task>): boolean {
+  const { RestartPolicy: policy, ContainerSpec } = spec ?? {}
   const condition = policy?.Condition ?? defaultRestartPolicy.Condition
   if (condition === "none") return false
   const onlyOnFailure = condition === "on-failure" || task.JobIteration !== undefined
   const wasStopped = task.Status.Failure !== undefined && ContainerSpec?.Labels?.[mayFinishLabel] === "true"
   if (onlyOnFailure && task.Status.State === "complete" && !wasStopped) return false
   const maxAttempts = policy?.MaxAttempts ?? 0
-  return policy === undefined || maxAttempts === 0 || countRestarts(reader, task, policy) < maxAttempts
+  return policy === undefined || maxAttempts === 0 || countRestarts(slot(), task, policy) < maxAttempts
 }
 
-function countRestarts(reader: Reader, task: Task, policy: RestartPolicy): number {
-  const restarts = reader
-    .find("tasks", "slot", slotKey(task))
+function countRestarts(slot: ReadonlyArray<Task>, task: Task, policy: RestartPolicy): number {
+  const restarts = slot
     .filter((other) => isSameVersion(other, task) && other.DesiredState !== "remove")
     .map(createdAt)
     .sort((a, b) => a - b)

@@ -16,6 +16,7 @@ export function localViewOf(world: World, host: Host): LocalView {
   return {
     hostname: host.name,
     ...(host.node?.local() ?? outside(host)),
+    followReplica: host.node?.agent?.followReplica,
     volumeOrders: host.node?.agent?.volumeOrders,
     engineVersion: host.engineVersion,
     ...apiRangeOf(host.engineVersion),

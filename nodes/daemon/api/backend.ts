@@ -118,6 +118,7 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
     images: 0,
     networks,
     joinedNetworks: node.agent?.networks() ?? [],
+    followReplica: node.agent?.followReplica,
     volumeOrders: node.agent?.volumeOrders,
     now: now(),
     ...(node.agent?.view && { networkView: node.agent.view }),

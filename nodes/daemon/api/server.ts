@@ -8,7 +8,7 @@ import type { EngineState } from "../engine-state.ts"
 import { type ApiHandlerOptions, makeApiHandlers } from "./handlers.ts"
 import { type ApiHost, type ApiTls, type ListenError, listen } from "./listen.ts"
 import { type AttachOptions, namesNetworks, withEngineNames } from "./merged/attach.ts"
-import { containerRoutes, showsNetworks } from "./merged/containers.ts"
+import { containerRoutes, showsNetworks, startReplicas, startsContainer } from "./merged/containers.ts"
 import { engineWideRoutes } from "./merged/engine-wide.ts"
 import { eventRoutes } from "./merged/events.ts"
 import { infoRoutes } from "./merged/info.ts"
@@ -66,8 +66,8 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       hostFolders: options.hostFolders,
       taskExec: options.taskExec,
       changed: {
-        when: attach ? namesNetworks : createsContainer,
-        change: refuseMovedVolumes(gateway, attach && withEngineNames(attach)),
+        when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
+        change: startReplicas(address, gateway, refuseMovedVolumes(gateway, attach && withEngineNames(attach))),
       },
       ...(answered && { answered }),
     })

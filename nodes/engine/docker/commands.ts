@@ -1,7 +1,14 @@
 import * as Effect from "effect/Effect"
 import { orReport } from "../../../core/or-report.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
-import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent, EngineReply } from "../engine.ts"
+import {
+  type ContainerRequest,
+  type ContainerSummary,
+  type EngineCommand,
+  type EngineEvent,
+  type EngineReply,
+  fenceNetwork,
+} from "../engine.ts"
 import { mountsError } from "../mounts-error.ts"
 import { type ApiSockets, hasDeadSocket, withApiSocket, writeSocketLink } from "./api-socket.ts"
 import type { ContainerInspect, ContainerListItem } from "./api-types.ts"
@@ -102,7 +109,20 @@ export class Commands {
             emit(event)
           }
         }),
+        Effect.andThen(this.#findRevived),
       )
+    })
+  }
+
+  get #findRevived(): Effect.Effect<void, EngineError> {
+    const { docker, nodeId, tracker } = this.#options
+    const query = { filters: { label: [`com.docker.swarm.node.id=${nodeId}`] } }
+    return Effect.gen({ self: this }, function* () {
+      for (const { Id } of yield* docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query })) {
+        // It may have exited while the list was on its way.
+        const [found] = tracker.isIdle(Id) ? yield* this.#look(Id) : []
+        if (found?.State.Running) this.#emitAll(tracker.runs(Id))
+      }
     })
   }
 
@@ -147,6 +167,8 @@ export class Commands {
         )
       case "stop":
         return this.#stop(command, answer)
+      case "fence":
+        return Effect.map(this.#fence(command.containerId), answer)
       case "remove":
         return Effect.andThen(this.#remove(command, answer), this.#sweep)
       case "health":
@@ -273,7 +295,7 @@ export class Commands {
   }
 
   #stop(
-    { containerId, grace_ms }: Extract<EngineCommand, { readonly op: "stop" }>,
+    { containerId, grace_ms, signal }: Extract<EngineCommand, { readonly op: "stop" }>,
     answer: (reply: EngineReply) => void,
   ): Effect.Effect<void, EngineError> {
     const { docker, tracker } = this.#options
@@ -284,7 +306,7 @@ export class Commands {
       return docker.call({
         method: "POST",
         path: `/containers/${containerId}/stop`,
-        query: { t: Math.floor(grace_ms / 1_000) },
+        query: { t: Math.floor(grace_ms / 1_000), ...(signal === "SIGKILL" && { signal }) },
       })
     }).pipe(
       Effect.andThen(this.#inspect(containerId)),
@@ -295,15 +317,43 @@ export class Commands {
         }),
       ),
       thenDo(({ State }) => {
-        tracker.stopped(containerId)
+        const events = tracker.stopped(containerId)
         this.ended(containerId)
         // A check that ended later may have failed only because the container was stopping.
         const checks = State.Health?.Log ?? []
         const check = checks.findLast(({ End }) => Date.parse(End) <= askedAt) ?? checks[0]
         const failed = check !== undefined && check.ExitCode !== 0 && { failedCheck: check.Output }
         answer({ op: "stop", exitCode: State.ExitCode, ...failed })
+        this.#emitAll(events)
       }),
     )
+  }
+
+  /** The engine connects and starts a container under one lock, so no start can slip through. */
+  #fence(containerId: string): Effect.Effect<EngineReply, EngineError> {
+    const { docker, warn } = this.#options
+    const isFenced = ({ NetworkSettings }: ContainerInspect): boolean =>
+      fenceNetwork in (NetworkSettings.Networks ?? {})
+    const path = `/networks/${fenceNetwork}/connect`
+    return Effect.gen({ self: this }, function* () {
+      const before = yield* this.#inspect(containerId)
+      if (before.State.Running || isFenced(before)) return { op: "fence", isRunning: before.State.Running } as const
+
+      const refusal = yield* docker
+        .call({ method: "POST", path, body: { Container: containerId, EndpointConfig: {} } })
+        .pipe(
+          Effect.as(undefined),
+          Effect.catch((error) => (error.isUnreachable ? Effect.fail(error) : Effect.succeed(error.message))),
+        )
+      const { State, Name } = yield* this.#inspect(containerId)
+      const isRunning = State.Running || State.StartedAt !== before.State.StartedAt
+      // An engine that refuses, as a plugin may make it, must not keep the service down for good.
+      if (refusal !== undefined && !isRunning)
+        warn?.(
+          `cannot keep the replaced container ${Name.slice(1)} from starting, and will kill it if it does: ${refusal}`,
+        )
+      return { op: "fence", isRunning } as const
+    })
   }
 
   #remove(

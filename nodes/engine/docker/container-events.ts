@@ -10,7 +10,8 @@ import { healthOf } from "./summary.ts"
 export type ContainerEvent =
   | { readonly type: "died"; readonly containerId: string; readonly exitCode: number }
   | { readonly type: "oom"; readonly containerId: string }
-  | { readonly type: "signalled"; readonly containerId: string }
+  | { readonly type: "started"; readonly containerId: string }
+  | { readonly type: "signalled"; readonly containerId: string; readonly asksToStop: boolean }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
 
 export interface EventHandlers {
@@ -21,6 +22,9 @@ export interface EventHandlers {
   readonly flowing: (error: string | undefined) => void
 }
 
+/** INT, QUIT and TERM. Others, such as HUP, usually make a program reload. */
+const stopSignals = [2, 3, 15]
+
 const pause = "200 millis"
 
 /** An engine that restarts accepts connections long before it answers them. */
@@ -28,7 +32,7 @@ const reopening = "1 second"
 
 /** Follows the events of a node's containers for ever; a stream that breaks is opened again. */
 export const watchEvents = (docker: DockerClient, label: string, watcher: EventHandlers): Effect.Effect<never> => {
-  const filters = { type: ["container"], event: ["die", "kill", "oom", "health_status"], label: [label] }
+  const filters = { type: ["container"], event: ["start", "die", "kill", "oom", "health_status"], label: [label] }
   const happened = (line: string): void => {
     const event = parseContainerEvent(line)
     if (event !== undefined) watcher.happened(event)
@@ -69,7 +73,9 @@ function parseContainerEvent(line: string): ContainerEvent | undefined {
   const containerId = event.Actor?.ID
   if (containerId === undefined) return undefined
   if (event.Action === "oom") return { type: "oom", containerId }
-  if (event.Action === "kill") return { type: "signalled", containerId }
+  if (event.Action === "start") return { type: "started", containerId }
+  if (event.Action === "kill")
+    return { type: "signalled", containerId, asksToStop: stopSignals.includes(Number(event.Actor?.Attributes?.signal)) }
   if (event.Action === "die")
     return { type: "died", containerId, exitCode: Number(event.Actor?.Attributes?.exitCode ?? 0) }
   const health = healthOf(event.Action?.match(/^health_status: (\w+)$/)?.[1])
@@ -78,5 +84,8 @@ function parseContainerEvent(line: string): ContainerEvent | undefined {
 
 interface EngineMessage {
   readonly Action?: string
-  readonly Actor?: { readonly ID?: string; readonly Attributes?: { readonly exitCode?: string } }
+  readonly Actor?: {
+    readonly ID?: string
+    readonly Attributes?: { readonly exitCode?: string; readonly signal?: string }
+  }
 }

@@ -13,8 +13,9 @@ interface TrackedContainer {
   /** The kernel has killed one of its processes, not necessarily the first. */
   outOfMemory: boolean
   wasSignalled: boolean
-  /** Its exit, while that cannot be reported yet. */
-  ended: { readonly exitCode: number } | undefined
+  wasStopped: boolean
+  /** Its exit, while that cannot be reported yet. `runsAgain`: somebody has started it since. */
+  ended: { readonly exitCode: number; readonly runsAgain?: true } | undefined
 }
 
 const untracked: Readonly<TrackedContainer> = {
@@ -25,6 +26,7 @@ const untracked: Readonly<TrackedContainer> = {
   early: undefined,
   outOfMemory: false,
   wasSignalled: false,
+  wasStopped: false,
   ended: undefined,
 }
 
@@ -44,6 +46,12 @@ export class ContainerTracker {
   /** The containers that the agent believes to be running, which an inspection has to check. */
   running(): ReadonlyArray<string> {
     return [...this.#containers].filter(([, container]) => container.running).map(([id]) => id)
+  }
+
+  /** Whether the agent believes that the container neither runs nor starts. */
+  isIdle(containerId: string): boolean {
+    const container = this.#containers.get(containerId)
+    return container !== undefined && !container.running && !container.starting
   }
 
   knows(containerId: string): boolean {
@@ -82,12 +90,14 @@ export class ContainerTracker {
     this.#container(containerId).stops += 1
   }
 
-  /** A stop is about to be answered. */
-  stopped(containerId: string): void {
+  /** A stop is about to be answered. Returns the events that follow the reply. */
+  stopped(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
+    const runsAgain = container.ended?.runsAgain
     container.stops -= 1
     container.running = false
     container.ended = undefined
+    return runsAgain ? this.runs(containerId) : []
   }
 
   /** A stop failed. If the container exited anyway, that exit is reported now. */
@@ -102,9 +112,20 @@ export class ContainerTracker {
     if (container) container.outOfMemory = true
   }
 
-  signalled(containerId: string): void {
+  signalled(containerId: string, asksToStop = false): void {
     const container = this.#containers.get(containerId)
-    if (container) container.wasSignalled = true
+    if (container === undefined) return
+    container.wasSignalled = true
+    container.wasStopped ||= asksToStop
+  }
+
+  /** The engine has started a container. That is news unless the agent has asked for it. */
+  runs(containerId: string): ReadonlyArray<EngineEvent> {
+    const container = this.#containers.get(containerId)
+    if (container?.ended) container.ended = { ...container.ended, runsAgain: true }
+    if (container === undefined || !this.isIdle(containerId)) return []
+    container.running = true
+    return [{ type: "revived", containerId }]
   }
 
   died(containerId: string, exitCode: number): ReadonlyArray<EngineEvent> {
@@ -181,7 +202,7 @@ export class ContainerTracker {
 
   #settle(containerId: string, container: TrackedContainer): ReadonlyArray<EngineEvent> {
     if (container.ended === undefined || container.starting || container.stops > 0) return []
-    const { exitCode } = container.ended
+    const { exitCode, runsAgain } = container.ended
     container.ended = undefined
     container.running = false
     return [
@@ -191,7 +212,9 @@ export class ContainerTracker {
         exitCode,
         ...(container.outOfMemory && exitCode !== 0 && { outOfMemory: true }),
         ...(container.wasSignalled && exitCode === 0 && { wasSignalled: true }),
+        ...(container.wasStopped && { wasStopped: true }),
       },
+      ...(runsAgain ? this.runs(containerId) : []),
     ]
   }
 }

@@ -93,22 +93,26 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
       ...(taskSocket !== undefined && { sockets: { engine: socketPath, daemon: taskSocket } }),
       cleared: Fiber.join(former),
     })
-    const happened = (happening: ContainerEvent): void => {
+    const track = (happening: ContainerEvent): ReadonlyArray<EngineEvent> => {
       const { containerId } = happening
-      if (happening.type === "oom") {
-        tracker.ranOutOfMemory(containerId)
-        return
+      switch (happening.type) {
+        case "oom":
+          tracker.ranOutOfMemory(containerId)
+          return []
+        case "signalled":
+          tracker.signalled(containerId, happening.asksToStop)
+          return []
+        case "started":
+          return tracker.runs(containerId)
+        case "died":
+          commands.ended(containerId)
+          return tracker.died(containerId, happening.exitCode)
+        case "health":
+          return tracker.becomes(containerId, happening.health)
       }
-      if (happening.type === "signalled") {
-        tracker.signalled(containerId)
-        return
-      }
-      if (happening.type === "died") commands.ended(containerId)
-      const events =
-        happening.type === "died"
-          ? tracker.died(containerId, happening.exitCode)
-          : tracker.becomes(containerId, happening.health)
-      for (const each of events) event(each)
+    }
+    const happened = (happening: ContainerEvent): void => {
+      for (const each of track(happening)) event(each)
     }
     const label = `com.docker.swarm.node.id=${nodeId}`
     const run = yield* FiberSet.makeRuntime<never, void, never>()

@@ -36,7 +36,7 @@ function renderSpec({ Runtime: _, ...spec }: TaskSpec): TaskSpec {
 }
 
 function renderStatus(status: TaskStatus): TaskStatus {
-  const { ContainerStatus, PortStatus, Err, Failure, Gap, Prefetched, Volumes, ...rest } = status
+  const { ContainerStatus, PortStatus, Err, Failure, Gap, Prefetched, Volumes, WasStopped, Revived, ...rest } = status
   return {
     ...rest,
     ...(Err && { Err }),

@@ -18,9 +18,9 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   }
 
   if (!isProgress(task.Status, status)) return
-  // Neither a prefetch nor a check's result changes since when the task runs.
-  const Status =
-    status.Prefetched || (status.Check && !isLater) ? { ...status, Timestamp: task.Status.Timestamp } : status
+  // A prefetch, a check's result and a revived container do not change since when the task has its state.
+  const keepsTime = status.Prefetched || ((status.Check || status.Revived) && !isLater)
+  const Status = keepsTime ? { ...status, Timestamp: task.Status.Timestamp } : status
   tx.update("tasks", { ...task, Status })
 }
 
@@ -31,6 +31,7 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (step !== 0) return step > 0
   const facts = factsIn(after.Volumes) - factsIn(before.Volumes)
   if (facts !== 0) return facts > 0
+  if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
   if (after.Check || before.Check) return (after.Check?.Number ?? 0) > (before.Check?.Number ?? 0)

@@ -18,7 +18,18 @@ import { describeReason } from "./condition-words.ts"
 import { pausedBy } from "./object-events.ts"
 import { isOwnFailure, recordsOfService, showRecord } from "./records.ts"
 import { problemStatements } from "./why-problems.ts"
-import { abandonmentOf, creationOf, detail, hasCrashed, isWell, main, originOf, stateOf, taskName } from "./why-task.ts"
+import {
+  abandonmentOf,
+  creationOf,
+  detail,
+  hasCrashed,
+  isWell,
+  main,
+  originOf,
+  stateOf,
+  stopByHandOf,
+  taskName,
+} from "./why-task.ts"
 import { becauseFailed, describeDeploy } from "./words.ts"
 
 /** Groups of tasks that are described. The rest is counted. */
@@ -52,7 +63,7 @@ export function* whyService(
     const [task] = group
     if (task === undefined) continue
     const problem = isWell(reader, task) ? [] : [stateOf(reader, task), ...abandonmentOf(reader, task)]
-    const origin = originOf(reader, task, task.Cause, task.CreatedAt).filter(isNew)
+    const origin = [...originOf(reader, task, task.Cause, task.CreatedAt), ...stopByHandOf(reader, task)].filter(isNew)
     // A failure is told of one task, with its node and its count.
     const alike = isOwnFailure(task.Cause) ? group.slice(1) : []
     const creation = creationOf(

@@ -1,12 +1,14 @@
 import type { Cause, HistoryRecord, NodeEvent } from "../../../core/model/history.ts"
+import { stoppedReplicaAdvice } from "../../../core/model/lifecycle.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { endOf, slotName } from "../../../scheduler/causes.ts"
 import { hasCompleted } from "../../../scheduler/condition/slot.ts"
+import { writtenSources } from "../../../scheduler/data/sharing.ts"
 import { mayRestart } from "../../../scheduler/orchestrator/restart-policy.ts"
-import { isDesiredRunning } from "../../../scheduler/tasks.ts"
+import { isDesiredRunning, newestOf } from "../../../scheduler/tasks.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
 import { newLeaderMessage } from "../dispatcher/node-records.ts"
 import { deployFinder, foldRepeats, joinedNodeOf, recordsOfService, showRecord } from "./records.ts"
@@ -133,13 +135,33 @@ export function abandonmentOf(reader: Reader, task: Task): ReadonlyArray<Stateme
   return [{ What, Because: "its restart policy allows no further attempt", Level: "warning" }]
 }
 
+/** Warns of a backup by `docker stop`, if that is how the last container of this task's replica has exited. */
+export function stopByHandOf(reader: Reader, task: Task): ReadonlyArray<Statement> {
+  if (typeof task.Cause !== "object" || !isDesiredRunning(task)) return []
+  const last = newestOf(reader.find("tasks", "slot", slotKey(task)).filter(({ ID }) => ID !== task.ID))
+  if (!last?.Status.WasStopped || last.Status.Failure) return []
+  if (!last.Status.Volumes?.length && writtenSources(specOf(reader, last)?.ContainerSpec?.Mounts).length === 0)
+    return []
+  return [
+    {
+      What: "its last container was stopped through the engine, as by 'docker stop' or 'docker restart'",
+      Level: "info",
+    },
+    { What: stoppedReplicaAdvice(serviceNameOf(reader, task)), Level: "info" },
+  ]
+}
+
 /** Why a task exists, and what became of it. */
 export function whyTask(reader: Reader, task: Task): ReadonlyArray<WhyStatement> {
   return [
     main(creationOf(reader, task)),
     ...originOf(reader, task, task.Cause, task.CreatedAt).map(detail),
+    ...stopByHandOf(reader, task).map(detail),
     { ...main(stateOf(reader, task)), ...(hasCrashed(task) && { CrashedTask: task.ID }) },
     ...originOf(reader, task, task.StopCause, task.UpdatedAt).map(detail),
+    ...(task.Status.Revived?.IsRunning
+      ? [main({ What: "its container was started again, and still runs", Level: "warning" })]
+      : []),
     ...abandonmentOf(reader, task).map(main),
   ]
 }

@@ -129,8 +129,10 @@ function whySlot(reader: Reader, name: string, problems: Problems): Statements {
 
   // A replica that runs does not share the problems of the others.
   const left = leftVolumesOf(reader, service, task.Slot).map(({ ID }) => ID)
+  const hasRevived = reader.find("tasks", "slot", slotKey(task)).some(({ Status }) => Status.Revived?.IsRunning)
   const own = problems.filter(
-    ({ Services, Subject }) => Services.includes(serviceName) && (!isWell(reader, task) || left.includes(Subject.ID)),
+    ({ Services, Subject }) =>
+      Services.includes(serviceName) && (!isWell(reader, task) || hasRevived || left.includes(Subject.ID)),
   )
   return [
     ...whyTask(reader, task),

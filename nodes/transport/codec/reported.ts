@@ -135,5 +135,7 @@ export const ReportedStatus = Schema.Struct({
   Gap: Schema.optionalKey(Text(detail_max)),
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),
   Check: Schema.optionalKey(ReportedCheck),
+  WasStopped: Schema.optionalKey(Schema.Literal(true)),
+  Revived: Schema.optionalKey(Schema.Struct({ Number: Count, IsRunning: Schema.Boolean })),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),
 }) satisfies Shape<TaskStatus>

@@ -8,6 +8,7 @@ import type { MemberId } from "../../../raft/index.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
+import { isRevived } from "../../docker/engine/container.ts"
 import type { LogHistory } from "./log-history.ts"
 import {
   type Checker,
@@ -188,13 +189,13 @@ export class Monitor {
   }
 }
 
-/** The containers of tasks that run on hosts that are up. */
+/** The containers of tasks that run on hosts that are up, except for those that an operator has started again. */
 export const runningContainers = (hosts: ReadonlyArray<Host>): ReadonlyArray<RunningContainer> =>
   hosts.flatMap((host) =>
     host.running
       ? host.engine
           .containers()
-          .filter(({ State }) => State.Status === "running")
+          .filter((container) => container.State.Status === "running" && !isRevived(container))
           .map(({ Request }) => ({ taskId: Request.labels["com.docker.swarm.task.id"] ?? "", nodeId: host.nodeId }))
       : [],
   )

@@ -3,11 +3,13 @@ import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import { perform } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
+import { isUp, type SimulatedContainer } from "../../docker/engine/container.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import type { Ledger } from "./ledger.ts"
+import { roleLabel } from "./services.ts"
 import { bootClone, bootSnapshot, takeSnapshot, type VolumeSnapshot } from "./snapshots.ts"
 
-/** What operators do to whole hosts: restore their disks, clone them, and let them join again. */
+/** What operators do on hosts: restore their disks, clone them, let them join again, and restart their containers. */
 export class HostChanges {
   readonly counts = { olderDisks: 0, clones: 0, rejoins: 0 }
   readonly #cluster: Cluster
@@ -78,6 +80,28 @@ export class HostChanges {
     if (removesNode) perform(this.#cluster, { do: "remove-node", host: nodeId, force: true, at: "leader" })
   }
 
+  /** `docker stop` of a writer through the engine's own socket, or `docker restart`. */
+  stopContainer(host: Host, volume: string, { restarts }: { readonly restarts: boolean }): undefined {
+    const findRunning = () =>
+      writersOn(host, volume)
+        .filter(({ State }) => isUp(State))
+        .map(({ Id }) => Id)
+    const [containerId] = findRunning()
+    if (containerId === undefined) return
+    this.#cluster.apply({ type: "engine", host: host.name, request: { op: "stop", containerId, grace_ms: seconds(1) } })
+    this.#run(seconds(2), () => !findRunning().includes(containerId))
+    if (restarts) this.#cluster.apply({ type: "engine", host: host.name, request: { op: "start", containerId } })
+  }
+
+  /** `docker start` of each writer that has exited. */
+  startContainers(host: Host, volume: string): undefined {
+    for (const { Id: containerId, State } of writersOn(host, volume)) {
+      if (State.Status !== "exited") continue
+      this.#cluster.apply({ type: "engine", host: host.name, request: { op: "start", containerId } })
+      this.#ledger.check()
+    }
+  }
+
   #run(span: Millis, isDone: () => boolean): void {
     const end = this.#cluster.now + span
     this.#cluster.runUntil(() => {
@@ -89,3 +113,8 @@ export class HostChanges {
 
 const isActiveWorker = ({ role, node, conditions, isStopping }: Host): boolean =>
   role === "worker" && node?.state === "active" && !node.isLeaving && !conditions.isFrozen && !isStopping
+
+function writersOn({ hasEngine, conditions, engine }: Host, volume: string): ReadonlyArray<SimulatedContainer> {
+  if (!hasEngine || conditions.isFrozen) return []
+  return engine.containers().filter(({ Request, Volumes }) => roleLabel in Request.labels && Volumes.includes(volume))
+}

@@ -2,7 +2,7 @@ import { fromRfc3339, type Instant, type Millis } from "../../../core/instant.ts
 import { useOf } from "../../../core/model/mounts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
-import type { SimulatedContainer } from "../../docker/engine/container.ts"
+import { isRevived, type SimulatedContainer } from "../../docker/engine/container.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { Copies, noWrite, readLatest } from "./copies.ts"
 import { Intent } from "./intent.ts"
@@ -22,7 +22,7 @@ const isReader = ({ Request }: Pick<SimulatedContainer, "Request">): boolean =>
  * - "no write lost": every write is in some copy, unless the operator has deleted it.
  * - "runs on its data": a task finds all writes in a protected volume, unless the operator has chosen otherwise.
  * - "one writer": a task does not share its volume with the removed service that it replaces, and does not start on
- *   a protected one beside a standalone writer.
+ *   a protected one beside a standalone writer. No container of an ended task runs beside its successor.
  */
 export class Ledger {
   readonly copies: Copies
@@ -57,6 +57,7 @@ export class Ledger {
       for (const container of running) {
         this.#checkOverlap(host, container, running)
         if (container.Request.labels[taskLabel] === undefined) this.#checkStandalone(host, container, running)
+        if (isRevived(container)) this.#checkRevived(host, container, running)
         for (const volume of container.Volumes) this.#useVolume(host, container, volume)
       }
     }
@@ -91,6 +92,21 @@ export class Ledger {
           "one writer",
           `${container.Name} replaces ${Name}, but both write to volume ${shared} on ${host.name}`,
         )
+    }
+  }
+
+  #checkRevived(host: Host, revived: SimulatedContainer, running: ReadonlyArray<SimulatedContainer>): void {
+    for (const { Id, Name, Volumes, Request, Created } of running) {
+      const { labels } = Request
+      const isLater = Id !== revived.Id && fromRfc3339(Created) > fromRfc3339(revived.Created)
+      if (!isLater || labels[serviceLabel] !== revived.Request.labels[serviceLabel]) continue
+      // A task that is older than the label has started without any check.
+      const assignedAt = this.intent.assignedAt.get(labels[taskLabel] ?? "") ?? 0
+      const isProtected = (volume: string): boolean =>
+        assignedAt > (this.intent.protections.get(volume)?.since ?? assignedAt)
+      const shared = Volumes.find((volume) => revived.Volumes.includes(volume) && isProtected(volume))
+      if (shared !== undefined)
+        this.#fail("one writer", `${revived.Name} runs again beside ${Name} on volume ${shared} on ${host.name}`)
     }
   }
 

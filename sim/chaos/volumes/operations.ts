@@ -112,6 +112,13 @@ const removeVolume: OnHost = ({ name }, { n }, operator) =>
 
 const prune: OnHost = ({ name }, _, operator) => operator.delete({ do: "prune", host: name })
 
+const stopContainer =
+  (restarts: boolean): OnHost =>
+  (host, { n }, { hosts }) =>
+    hosts.stopContainer(host, pickVolume(n), { restarts })
+
+const startContainers: OnHost = (host, { n }, { hosts }) => hosts.startContainers(host, pickVolume(n))
+
 const useCopy: OnHost = (host, { n }, operator) => operator.useCopy(pickVolume(n), host)
 
 /** The steps of this suite. `n` selects a writer and one of its volumes, and `m` a host or a variant. */
@@ -164,6 +171,11 @@ export const volumeOperations = {
   "write to other copy": on(findOtherCopy, runContainer(false)),
   "write at any host": on(findAnyHost, runContainer(false)),
   "keep writing at home": on(findHome, runContainer(false, 25)),
+
+  "restart container": on(findHome, stopContainer(true)),
+  "stop container": on(findHome, stopContainer(false)),
+  "start old containers": on(findHome, startContainers),
+  "start old containers at other copy": on(findOtherCopy, startContainers),
 
   "snapshot home": on(findHome, (host, _, { hosts }) => hosts.snapshot(host)),
   "restore snapshot": (_, { hosts }) => hosts.restoreSnapshot(),

@@ -71,6 +71,15 @@ const themes = {
   ],
 } satisfies Record<string, ReadonlyArray<ReadonlyArray<Kind>>>
 
+/** What manuals prescribe for a restart or a backup. */
+const restartSequences: ReadonlyArray<ReadonlyArray<Kind>> = [
+  ["restart container", "restart container", "start old containers"],
+  ["stop container", "start old containers", "restart writer", "start old containers"],
+  ["restart container", "move volume", "start old containers at other copy", "move back"],
+  ["restart container", "crash home", "repair host", "start old containers"],
+  ["restart container", "rename writer"],
+]
+
 /** The seed's plan for a whole cluster, with steps about volumes between its own. */
 export function drawVolumePlan(seed: number): ClusterPlan {
   const { load: _, steps: clusterSteps, ...plan } = drawPlan(seed)
@@ -85,9 +94,9 @@ export function drawVolumePlan(seed: number): ClusterPlan {
   // A pass of a simulated copy takes 400 ms, so the next step often meets a move half way.
   const drawMoveStep = (): TimedOperation =>
     step(random.pick(moveKinds) ?? "move volume", random.int(1_000), random.int(2) * 3_000 + random.int(1_500))
-  function drawSequence(): ReadonlyArray<TimedOperation> {
+  function drawSequence(from = chosen): ReadonlyArray<TimedOperation> {
     const n = random.int(1_000)
-    return (random.pick(random.pick(chosen) ?? []) ?? []).flatMap((kind) => [
+    return (random.pick(random.pick(from) ?? []) ?? []).flatMap((kind) => [
       ...(random.chance(0.15) ? [drawMoveStep()] : []),
       step(kind, n, random.int(random.chance(0.3) ? 2_000 : 12_000)),
     ])
@@ -104,5 +113,8 @@ export function drawVolumePlan(seed: number): ClusterPlan {
     steps.push(drawMoveStep(), drawMoveStep())
     if (!(clusterStep.act.kind in excluded)) steps.push(clusterStep)
   }
+  // These come last, so that a saved seed still begins with the steps that it had.
+  if (random.chance(0.5))
+    steps.push(step("heal", 0, 5_000), ...drawSequence([restartSequences]), ...drawSequence([restartSequences]))
   return { ...plan, steps }
 }

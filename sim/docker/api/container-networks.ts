@@ -1,9 +1,15 @@
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
+import { fenceNetwork } from "../../../nodes/engine/engine.ts"
 import { isUp, type SimulatedContainer } from "../engine/container.ts"
 import type { EndpointAddress } from "../engine/networks.ts"
 
 /** Networks of a container by name, as list and inspect show them. Without any of the cluster it is on the engine's bridge. */
 export function endpoints(container: SimulatedContainer, locals: ReadonlyArray<LocalNetwork>): object {
+  const fence = container.State.IsFenced && { [fenceNetwork]: endpoint({ id: "", address: "", aliases: [] }) }
+  return { ...workingEndpoints(container, locals), ...fence }
+}
+
+function workingEndpoints(container: SimulatedContainer, locals: ReadonlyArray<LocalNetwork>): object {
   const { Id, Request, State, Settings } = container
   if (Settings && State.Addresses) return ownEndpoints(container, State.Addresses)
   const networks = Request.networks ?? []

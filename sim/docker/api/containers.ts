@@ -10,6 +10,7 @@ import { randomBytes } from "../../../core/platform/crypto.ts"
 import { type Gateway, guestHeader } from "../../../nodes/api/backend.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
 import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
+import { startReplica } from "../../../nodes/api/replica-starts.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../nodes/api/route.ts"
 import { movedVolumeError } from "../../../nodes/api/volume-guards.ts"
@@ -48,9 +49,9 @@ export const containerRoutes = (gateway: Gateway, engine: LocalEngine): Readonly
     Effect.flatMap(find(engine, call), (container) => containerLogs(engine, container, call)),
   ),
   route("POST", "/containers/:name/kill", (call) => kill(engine, call)),
-  route("POST", "/containers/:name/stop", (call) => stop(engine, call)),
-  route("POST", "/containers/:name/start", (call) => start(engine, call)),
-  route("POST", "/containers/:name/restart", (call) => restart(engine, call)),
+  route("POST", "/containers/:name/stop", (call) => stop(engine, call, call.param("name"))),
+  route("POST", "/containers/:name/start", (call) => start(gateway, engine, call)),
+  route("POST", "/containers/:name/restart", (call) => restart(gateway, engine, call)),
   route("POST", "/containers/:name/wait", (call) => wait(engine, call)),
   route("POST", "/containers/:name/pause", (call) => pause(engine, call, "pause")),
   route("POST", "/containers/:name/unpause", (call) => pause(engine, call, "unpause")),
@@ -191,8 +192,17 @@ function modeError(body: unknown): string | undefined {
   return wrong === undefined ? undefined : `invalid mode: ${wrong}`
 }
 
-const restart = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
-  yield* stop(engine, call)
+const startOf = (engine: LocalEngine, { Id }: SimulatedContainer) => ({
+  containerId: Id,
+  start: (id: string) => Effect.flatMap(findContainer(engine, id), (found) => begin(engine, found)),
+  isRunning: (id: string) =>
+    Effect.sync(() => engine.containers().some((other) => other.Id === id && isRunning(other))),
+})
+
+const restart = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+  const asked = startOf(engine, yield* find(engine, call))
+  if (yield* startReplica(gateway, { ...asked, stop: (id) => stop(engine, call, id) })) return nothing(204)
+  yield* stop(engine, call, asked.containerId)
   const container = yield* find(engine, call)
   return yield* begin(engine, container)
 })
@@ -287,8 +297,8 @@ const kill = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   return nothing(204)
 })
 
-const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
-  const container = yield* find(engine, call)
+const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call, name: string) {
+  const container = yield* findContainer(engine, name)
   if (!isActive(container)) return nothing(304)
   const given = Number(call.query("t") ?? Number.NaN)
   const spec = container.Request.spec.ContainerSpec ?? {}
@@ -303,10 +313,11 @@ const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   return nothing(204)
 })
 
-const start = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
+const start = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const container = yield* find(engine, call)
   if (container.State.Status === "paused")
     return yield* Effect.fail(apiError(409, "cannot start a paused container, try unpause instead"))
+  if (yield* startReplica(gateway, startOf(engine, container))) return nothing(204)
   return isRunning(container) ? nothing(304) : yield* begin(engine, container)
 })
 

@@ -2,6 +2,7 @@ import { textOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { type EngineCommand, type EngineOp, type EngineReply, hookOutput_max } from "../../../nodes/engine/engine.ts"
 import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
+import type { ContainerLifecycle } from "./container-lifecycle.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { ExecResult, Execs } from "./exec.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
@@ -21,6 +22,7 @@ export interface CommandDue {
 
 interface EngineParts extends FileStores {
   readonly imageRequests: ImageRequestHandler
+  readonly lifecycle: ContainerLifecycle
   readonly requests: RequestHandler
   readonly runtime: ContainerRuntime
   readonly execs: Execs
@@ -65,6 +67,10 @@ export class AgentConnection {
       this.#exec(now, number, command)
       return
     }
+    if (command.op === "fence") {
+      this.#answer(number, this.#failNext.get("fence")?.shift() ?? this.#fence(command.containerId))
+      return
+    }
     if (command.op === "logs-stop" || command.op === "logs-pause") {
       if (command.op === "logs-stop") outbox.emitAll(readers.stop(command.command))
       else if (command.isPaused) outbox.emitAll(readers.cut(command.command))
@@ -76,9 +82,11 @@ export class AgentConnection {
   }
 
   finish(now: Instant, { number, command }: CommandDue): void {
+    this.#answer(number, this.#failNext.get(command.op)?.shift() ?? this.#execute(now, number, command))
+  }
+
+  #answer(number: number, result: EngineReply | string | undefined): void {
     const { outbox } = this.#engine
-    const error = this.#failNext.get(command.op)?.shift()
-    const result = error ?? this.#execute(now, number, command)
     if (typeof result === "string") outbox.emit({ type: "failed", command: number, error: result })
     else if (result !== undefined) outbox.emit({ type: "done", command: number, reply: result })
   }
@@ -144,7 +152,10 @@ export class AgentConnection {
         this.projectFiles.retime(command.containerId, command.mounts)
         return { op: "retime" }
       case "start":
-        return this.projectFiles.renew(command.containerId, "start") ?? requests.execute(now, command)
+        return (
+          this.projectFiles.renew(command.containerId, "start") ??
+          this.#engine.lifecycle.start(now, command.containerId)
+        )
       case "stop":
         return this.#signal(now, number, command) ? undefined : this.#stopped(command.containerId)
       case "remove":
@@ -187,6 +198,14 @@ export class AgentConnection {
   #signal(now: Instant, number: number, command: Extract<EngineCommand, { readonly op: "stop" }>): boolean {
     const { containerId, signal, grace_ms } = command
     return this.#engine.runtime.stop(now, number, containerId, signal, grace_ms)
+  }
+
+  #fence(id: string): EngineReply | string {
+    const container = this.#engine.containers.get(id)
+    if (container === undefined) return `No such container: ${id}`
+    const isRunning = isUp(container.State)
+    if (!isRunning) this.#engine.containers.set(container, { IsFenced: true })
+    return { op: "fence", isRunning }
   }
 
   #stopped(id: string): EngineReply | string {

@@ -7,7 +7,12 @@ import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts
 import type { PortConfig } from "../../../core/model/endpoint.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import type { Random } from "../../../core/random.ts"
-import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
+import {
+  type ContainerNetwork,
+  type ContainerRequest,
+  type EngineReply,
+  fenceNetwork,
+} from "../../../nodes/engine/engine.ts"
 import { mountsError } from "../../../nodes/engine/mounts-error.ts"
 import { missingReference } from "../../../nodes/engine/references.ts"
 import type { Disks } from "../files/disks.ts"
@@ -25,7 +30,7 @@ import type { ContainerLogs } from "./container-logs.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import type { HostSize } from "./description.ts"
-import { connect, hostPortError } from "./endpoints.ts"
+import { connect, hostPortError, missingNetwork } from "./endpoints.ts"
 import type { SimulatedImage } from "./image.ts"
 import type { ImageStore } from "./image-store.ts"
 import { logLimitError } from "./log-limit.ts"
@@ -156,6 +161,10 @@ export class ContainerLifecycle {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return `No such container: ${id}`
     if (isUp(container.State)) return { op: "start", pid: container.State.Pid }
+    if (container.State.IsFenced) {
+      this.#engine.containers.set(container, { Error: missingNetwork(fenceNetwork) })
+      return missingNetwork(fenceNetwork)
+    }
     const endpoints = container.Settings
       ? connect(container, this.#engine.containers.list(), this.networks, this.#engine.random)
       : container.Request.ports && hostPortError(container, this.#engine.containers.list())

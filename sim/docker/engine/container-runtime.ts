@@ -246,6 +246,7 @@ export class ContainerRuntime {
       ...(gap && { gap }),
       ...(how.outOfMemory && { outOfMemory: true }),
       ...(run.manuallyStopped && how.exitCode === 0 && { wasSignalled: true }),
+      ...(run.manuallyStopped && { wasStopped: true }),
     })
   }
 

@@ -66,6 +66,8 @@ export interface ContainerState {
   readonly FinishedAt: string
   readonly Health?: Health
   readonly RestartCount?: number
+  /** It is connected to `fenceNetwork`. */
+  readonly IsFenced?: true
   /** While it runs: what it has in each network of the engine, and the ports of the host. */
   readonly Addresses?: ReadonlyArray<EndpointAddress>
   readonly Ports?: ReadonlyArray<PortConfig>
@@ -182,6 +184,10 @@ export const anonymousVolumes = ({ Request, Volumes }: SimulatedContainer): Read
 
 export const hostnameOf = ({ Id, Request }: Pick<SimulatedContainer, "Id" | "Request">): string =>
   Request.hostname || Id.slice(0, 12)
+
+/** Whether it is a task's, and runs again after it has exited. */
+export const isRevived = ({ Settings, State }: SimulatedContainer): boolean =>
+  Settings === undefined && isUp(State) && State.FinishedAt !== zeroTime
 
 /** Whether it has processes. */
 export const isUp = ({ Status }: ContainerState): boolean => Status === "running" || Status === "paused"

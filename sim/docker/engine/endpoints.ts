@@ -14,6 +14,8 @@ const firstPort = 32_768
 
 const failed = "failed to set up container networking: "
 
+export const missingNetwork = (name: string): string => `${failed}network ${name} not found`
+
 const portTaken = (
   { Name }: SimulatedContainer,
   endpointId: string | undefined,
@@ -43,7 +45,7 @@ export function connect(
   const Addresses: Array<EndpointAddress> = []
   for (const { name, addresses } of container.Request.networks ?? [{ name: "bridge", addresses: [] }]) {
     const network = networks.find(({ Name, Id }) => Name === name || Id === name)
-    if (network === undefined) return `${failed}network ${name} not found`
+    if (network === undefined) return missingNetwork(name)
     const address = newAddress(network, taken, random, addresses[0])
     if (address === undefined)
       return `${failed}${addresses[0] ? "Address already in use" : "no available IPv4 addresses on this network's address pools"}`

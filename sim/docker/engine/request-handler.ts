@@ -68,10 +68,7 @@ export class RequestHandler {
     }
   }
 
-  execute(
-    now: Instant,
-    request: EngineRequest & { readonly op: "pull" | "create" | "start" | "remove" },
-  ): EngineReply | string
+  execute(now: Instant, request: EngineRequest & { readonly op: "pull" | "create" | "remove" }): EngineReply | string
   execute(now: Instant, request: EngineRequest): Outcome | Pending
   execute(now: Instant, request: EngineRequest): Outcome | Pending {
     const { containers, runtime, execs, lifecycle, imageRequests } = this.#engine
@@ -79,7 +76,7 @@ export class RequestHandler {
       case "create":
         return this.#create(now, request)
       case "start":
-        return lifecycle.start(now, request.containerId)
+        return this.#start(now, request.containerId)
       case "remove":
         return lifecycle.remove(now, request.containerId, request.volumes === true)
       case "networks":
@@ -158,6 +155,16 @@ export class RequestHandler {
       }
     }
     return { op: request.op }
+  }
+
+  /** The agent learns when a client starts the container of a task. */
+  #start(now: Instant, containerId: string): Outcome {
+    const { containers, lifecycle, outbox } = this.#engine
+    const before = containers.get(containerId)
+    const isIdleTask = before !== undefined && before.Settings === undefined && !isUp(before.State)
+    const outcome = lifecycle.start(now, containerId)
+    if (isIdleTask && typeof outcome !== "string") outbox.emit({ type: "revived", containerId })
+    return outcome
   }
 
   #stopped(id: string): Outcome | undefined {

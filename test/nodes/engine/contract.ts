@@ -105,6 +105,19 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await listed(containerId)).toBeUndefined()
     })
 
+    test.each(["bridge", "host", "none"])("a fenced container on the network %s cannot start", async (id) => {
+      const networks = [{ id, name: id, aliases: [], addresses: [] }]
+      const containerId = await create({ ...request(["sleep", "1d"]), networks })
+      await engine.ask({ op: "start", containerId })
+      expect(await engine.ask({ op: "fence", containerId })).toMatchObject({ reply: { isRunning: true } })
+      await engine.ask({ op: "stop", containerId, signal: "SIGKILL", grace_ms: 0 })
+      expect(await engine.ask({ op: "fence", containerId })).toMatchObject({ reply: { isRunning: false } })
+      expect(await failure({ op: "start", containerId })).toContain(
+        "network drydock-has-replaced-this-container not found",
+      )
+      expect(await listed(containerId)).toMatchObject({ state: "exited", exitCode: 137 })
+    })
+
     test("a container's exit is reported with its exit code", async () => {
       const from = engine.now()
       const containerId = await start(["sh", "-c", "sleep 1; exit 3"])
@@ -304,6 +317,7 @@ export function engineContract(name: string, options: ContractOptions): void {
         const containerId = await start(["sleep", "1d"])
         await engine.request(act, containerId)
         expect(await engine.event(containerId)).toMatchObject({ type: "exited", exitCode: 137 })
+        if (act === "restart") expect(await engine.event(containerId)).toEqual({ type: "revived", containerId })
         await engine.ask({ op: "stop", containerId, grace_ms: 0 })
         await engine.ask({ op: "remove", containerId })
         expect(await listed(containerId)).toBeUndefined()

@@ -23,6 +23,10 @@ it.each<[string, ReadonlyArray<VolumeOperation>]>([
   ["a service that is slow to stop is renamed", ["rename writer"]],
   ["a service loses its label before a drain", ["remove label", "drain home"]],
   ["a task restarts beside a standalone writer", ["keep writing at home", "restart writer"]],
+  [
+    "a container is restarted, and old ones are started",
+    ["restart container", "stop container", "start old containers"],
+  ],
   ["a home gets an older disk", ["snapshot home", "restart writer", "restore snapshot"]],
   ["a home is cloned, and joins again", ["move volume", "clone home", "rejoin home"]],
 ])("no write is lost or missed when %s", (_, kinds) => {

@@ -1,13 +1,17 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
+import { orReport } from "../../../../core/or-report.ts"
+import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"
 import { ApiLevel, splitVersion } from "../../../api/protocol-version.ts"
 import { wordOf } from "../../../api/prune.ts"
+import { startReplica } from "../../../api/replica-starts.ts"
 import { json } from "../../../api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { addressOption } from "../../../engine/docker/attachments.ts"
 import { callEngine } from "../../engine-client.ts"
+import type { Change } from "../proxy/forward-json.ts"
 import { swarmNetworkIds } from "./networks.ts"
 
 /** Whether the engine's response names the networks of containers. */
@@ -54,6 +58,31 @@ const list = Effect.fnUntraced(function* (engine: UnixAddress, call: Call) {
   )
   return json((limit > 0 ? chosen.slice(0, limit) : chosen).map((one) => inClusterNames(one, networks)))
 })
+
+const starting = /^\/containers\/([^/?]+)\/(re)?start(\?.*)?$/
+
+export const startsContainer = (method: string, url: string): boolean =>
+  method === "POST" && starting.test(splitVersion(url).url)
+
+/** Answers a start or restart of a container that another one replaces, and passes other requests to `next`. */
+export const startReplicas = (engine: UnixAddress, gateway: Gateway, next: Change): Change =>
+  Effect.fnUntraced(function* (asked) {
+    const [, name, isRestart, query = ""] = starting.exec(splitVersion(asked.url).url) ?? []
+    if (name === undefined) return yield* next(asked)
+
+    // The engine reports a missing container itself.
+    const inspect = (id: string) =>
+      callEngine(engine, { path: `/containers/${id}/json` }).pipe(orReport("cannot inspect a container", 404, 503))
+    const isDone = yield* startReplica(gateway, {
+      containerId: String(objectAt(yield* inspect(name)).Id),
+      isRunning: (id) => Effect.map(inspect(id), (found) => objectAt(found, "State").Running === true),
+      start: (id) => callEngine(engine, { method: "POST", path: `/containers/${id}/start` }),
+      ...(isRestart && {
+        stop: (id: string) => callEngine(engine, { method: "POST", path: `/containers/${id}/stop${query}` }),
+      }),
+    })
+    return isDone ? ("done" as const) : yield* next(asked)
+  })
 
 const taskLabel = "com.docker.swarm.task.id"
 

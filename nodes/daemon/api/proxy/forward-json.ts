@@ -18,7 +18,11 @@ export interface Changed {
   readonly release: () => void
 }
 
-export type Change = (asked: { readonly url: string; readonly body: unknown }) => Effect.Effect<Changed, ApiError>
+/** "done": the daemon has carried out the request itself. */
+export type Change = (asked: {
+  readonly url: string
+  readonly body: unknown
+}) => Effect.Effect<Changed | "done", ApiError>
 
 /**
  * Proxies a request whose JSON body or URL has to be changed. A body that is not JSON is passed on as it is, so that
@@ -45,6 +49,10 @@ export function forwardChanged(
     void Effect.runPromise(Effect.result(changing)).then((changed) => {
       if (Result.isFailure(changed)) {
         writeError(response, changed.failure)
+        return
+      }
+      if (changed.success === "done") {
+        response.writeHead(204).end()
         return
       }
       const { url, body: wanted, release } = changed.success

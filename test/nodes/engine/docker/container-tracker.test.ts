@@ -97,3 +97,20 @@ test("a clean exit after a signal from the engine is marked", () => {
   tracker.signalled("c")
   expect(tracker.died("c", 0)).toEqual([{ type: "exited", containerId: "c", exitCode: 0, wasSignalled: true }])
 })
+
+const revived = { type: "revived", containerId: "c" }
+
+test("a start by somebody else is reported once, and so is the exit after it", () => {
+  const tracker = running()
+  expect(tracker.runs("c")).toEqual([])
+  tracker.died("c", 1)
+  expect([...tracker.runs("c"), ...tracker.runs("c")]).toEqual([revived])
+  expect(tracker.died("c", 2)).toEqual(exited(2))
+})
+
+test("a restart that overlaps the agent's own stop is reported after the response", () => {
+  const tracker = running()
+  tracker.stopping("c")
+  expect([...tracker.died("c", 0), ...tracker.runs("c")]).toEqual([])
+  expect(tracker.stopped("c")).toEqual([revived])
+})

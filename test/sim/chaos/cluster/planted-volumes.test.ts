@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as marks from "../../../../core/model/volume-mark.ts"
 import * as predecessor from "../../../../nodes/agent/predecessor.ts"
+import * as succession from "../../../../nodes/agent/succession.ts"
 import * as writers from "../../../../nodes/agent/volumes/writers.ts"
 import { HomeGate } from "../../../../scheduler/volumes/gate.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
@@ -18,6 +19,7 @@ vi.mock("../../../../core/model/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
 vi.mock("../../../../nodes/agent/volumes/writers.ts", { spy: true })
 vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
+vi.mock("../../../../nodes/agent/succession.ts", { spy: true })
 afterEach(() => {
   vi.restoreAllMocks()
   vi.resetAllMocks()
@@ -67,6 +69,7 @@ it("a home that takes any volume of the right name for its data is found", () =>
 
 it("a writer that does not wait for the one that it replaces is found", () => {
   vi.mocked(predecessor.waitsForPredecessor).mockReturnValue(false)
+  vi.mocked(succession.unfencedPredecessors).mockReturnValue([])
   isFoundBy("one writer")
 })
 
@@ -101,4 +104,11 @@ it("a home that takes an older disk for its data is found", async () => {
 it("advice that overlooks the copy of a host that has joined again is found", () => {
   vi.mocked(otherCopies.noteCopy).mockReturnValue(undefined)
   expect(runSteps(["move volume", "rejoin home"]).failure?.what).toContain("the advice passes over the newer copy")
+})
+
+it("a task that starts without stopping and fencing the containers before it is found", () => {
+  vi.mocked(succession.unfencedPredecessors).mockReturnValue([])
+  expect(runSteps(["restart container"]).failure?.what).toContain("runs again beside")
+  expect(runSteps(["stop container", "start old containers"]).failure?.what).toContain("runs again beside")
+  isFoundBy("one writer")
 })

@@ -1,0 +1,141 @@
+/*
+ * `docker restart` ends a task, and starts its container again. The managers replace the task all the same. These rules
+ * keep the two containers from writing to one protected volume:
+ *
+ * 1. Before a task starts, the ended tasks of its service on that volume are retired: each container is stopped with its
+ *    grace period, and then fenced, so that the engine refuses to start it.
+ * 2. An ended task also retires if its slot has a task that runs already, as after an upgrade or a new label. If its
+ *    container runs too, it is killed: a database that shuts down writes to its files.
+ * 3. An ended task also retires once its data moves to another node, or an import replaces it.
+ *
+ * Any other revived container keeps running, as in Docker's swarm.
+ */
+
+import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { VolumeOrder } from "../../core/model/volume-orders.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
+import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+
+/** A task of this node, as the others see it. */
+export interface LocalTask {
+  readonly taskId: string
+  /** Undefined for a container that was found after its task was removed. */
+  readonly assignment: Assignment | undefined
+  readonly status: TaskStatus
+  readonly containerId: string | undefined
+  /** The volumes that its container can write to. */
+  readonly written: ReadonlyArray<string>
+  readonly isRemoving: boolean
+  /** Its container runs or is being started, by the agent or by a user. */
+  readonly mayWrite: boolean
+  readonly retirement: "due" | "done" | undefined
+}
+
+export interface LocalTasks {
+  readonly controllers: ReadonlyMap<string, LocalTask>
+  readonly volumes?: { ordersFor(name: string): ReadonlyArray<VolumeOrder> } | undefined
+}
+
+export const hasEnded = ({ status, isRemoving }: LocalTask): boolean => isRemoving || isTerminal(status.State)
+
+const ordersOf = (task: LocalTask, { volumes }: LocalTasks): ReadonlyArray<VolumeOrder> =>
+  task.written.flatMap((name) => volumes?.ordersFor(name) ?? [])
+
+const protectedVolumesOf = (task: LocalTask, node: LocalTasks): ReadonlyArray<string> =>
+  ordersOf(task, node)
+    .filter((order) => order.type === "guard" && order.services.includes(task.assignment?.serviceName ?? ""))
+    .map(({ name }) => name)
+
+const writesTo = ({ written }: LocalTask, volumes: ReadonlyArray<string>): boolean =>
+  written.some((name) => volumes.includes(name))
+
+const isSameService = (a: LocalTask, b: LocalTask): boolean =>
+  a.assignment?.task.ServiceID === b.assignment?.task.ServiceID
+
+const slotOf = (task: LocalTask, { controllers }: LocalTasks): ReadonlyArray<LocalTask> =>
+  [...controllers.values()].filter(
+    (other) => isSameService(task, other) && other.assignment?.task.Slot === task.assignment?.task.Slot,
+  )
+
+/** Rule 1: the tasks that have yet to retire before this one starts. A removed service may be its own, renamed. */
+export function unfencedPredecessors(task: LocalTask, node: LocalTasks): ReadonlyArray<string> {
+  const volumes = protectedVolumesOf(task, node)
+  if (volumes.length === 0) return []
+  return [...node.controllers.values()]
+    .filter((other) => hasEnded(other) && other.containerId !== undefined && other.retirement !== "done")
+    .filter((other) => other.isRemoving || isSameService(task, other))
+    .filter((other) => other.assignment === undefined || writesTo(other, volumes))
+    .map(({ taskId }) => taskId)
+}
+
+/** Rule 2. */
+export function hasRunningSuccessor(task: LocalTask, node: LocalTasks): boolean {
+  const volumes = protectedVolumesOf(task, node)
+  if (volumes.length === 0) return false
+  return slotOf(task, node).some((other) => !hasEnded(other) && other.mayWrite && writesTo(other, volumes))
+}
+
+/** Rule 3. */
+export function losesItsData(task: LocalTask, node: LocalTasks): boolean {
+  const takesData = (order: VolumeOrder): boolean =>
+    order.type === "import" || (order.type === "send" && order.last !== undefined)
+  return ordersOf(task, node).some(takesData) || newHomeOf(task, node) !== undefined
+}
+
+function newHomeOf(task: LocalTask, node: LocalTasks): string | undefined {
+  if (task.assignment?.serviceLabels?.[volumeLabel] === "per-node") return undefined
+  return ordersOf(task, node).flatMap((order) => (order.type === "watch" && order.home) || [])[0]
+}
+
+/** What a node knows of a replica that writes to a protected volume. */
+export interface Replica {
+  readonly service: string
+  readonly slot: number | undefined
+  /** Whether the container that was asked about can no longer be started. */
+  readonly isReplaced: boolean
+  readonly now: SlotState
+}
+
+type SlotState =
+  /** "starting": its health check has yet to pass. */
+  | { readonly state: "running" | "starting"; readonly containerId: string }
+  /** A task will start, as far as this node can tell. */
+  | { readonly state: "due" }
+  | { readonly state: "moved"; readonly home: string }
+  /** No task follows the last one. */
+  | { readonly state: "ended"; readonly hasCompleted: boolean }
+
+/** Follows the replica of a container, also after its task is removed. Undefined if it writes to no protected volume. */
+export function followReplica(
+  containerId: string,
+  node: LocalTasks,
+  hasLeader: () => boolean,
+): (() => Replica) | undefined {
+  const task = [...node.controllers.values()].find((other) => other.containerId === containerId)
+  if (task?.assignment === undefined) return undefined
+  if (task.retirement === undefined && protectedVolumesOf(task, node).length === 0) return undefined
+  const names = { service: task.assignment.serviceName, slot: task.assignment.task.Slot }
+  return () => ({ ...names, isReplaced: task.retirement !== undefined, now: stateOfSlot(task, node, hasLeader()) })
+}
+
+function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): SlotState {
+  const slot = slotOf(task, node).filter(({ isRemoving }) => !isRemoving)
+  const alive = slot.filter((other) => !hasEnded(other))
+  const { containerId, status } = alive.find(({ mayWrite }) => mayWrite) ?? {}
+  if (containerId) return { state: status?.State === "running" ? "running" : "starting", containerId }
+  if (alive.length > 0) return { state: "due" }
+  const home = newHomeOf(task, node)
+  if (home !== undefined) return { state: "moved", home }
+
+  // The leader may not have heard of the exit yet, so the node applies the restart policy itself.
+  const tasks = slot
+    .flatMap(({ assignment, status }): Task | [] => (assignment ? { ...assignment.task, Status: status } : []))
+    .sort((a, b) => createdAt(a) - createdAt(b))
+  const last = tasks.at(-1)
+  const spec = node.controllers.get(last?.ID ?? "")?.assignment?.spec
+  const isDue = last !== undefined && (last.Status.State === "shutdown" || allowsRestart(spec, last, () => tasks))
+  if (isDue && hasLeader) return { state: "due" }
+  return { state: "ended", hasCompleted: !isDue && last?.Status.State === "complete" }
+}

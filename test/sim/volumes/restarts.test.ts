@@ -1,0 +1,161 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { isUp } from "../../../sim/docker/engine/container.ts"
+import { drydockAt } from "../../cli/container/session.ts"
+import { file, Troubled, unwrapped } from "../../cli/problems/troubled.ts"
+import { eventually } from "../../support/eventually.ts"
+import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
+import { database, withVolume } from "./helper.ts"
+
+/** An operator at the engine's own socket, with the first container of a host. */
+function atEngine(
+  cluster: Pick<ReturnType<typeof database>["cluster"], "world" | "apply" | "runUntil">,
+  host = "worker1",
+) {
+  const containers = () => cluster.world.host(host)?.engine.containers() ?? []
+  const running = () => containers().flatMap(({ Id, State }) => (isUp(State) ? Id : []))
+  const [containerId = ""] = running()
+  const seen = { mostRunning: 0, signals: [] as Array<string | undefined> }
+  cluster.world.listen((_, { Action, Actor }) => {
+    seen.mostRunning = Math.max(seen.mostRunning, running().length)
+    if (Action === "kill") seen.signals.push(Actor.Attributes.signal)
+  })
+
+  const start = (id = containerId) => cluster.apply({ type: "engine", host, request: { op: "start", containerId: id } })
+  function stop(): void {
+    cluster.apply({ type: "engine", host, request: { op: "stop", containerId, grace_ms: 1_000 } })
+    cluster.runUntil(() => !running().includes(containerId))
+  }
+  function restart(): void {
+    stop()
+    start()
+  }
+  return { old: containerId, containers, running, seen, start, stop, restart }
+}
+
+describe("through the engine's socket", () => {
+  it("a restarted container is stopped gracefully before its successor starts, and never starts again", () => {
+    const { cluster, seen: logs } = database("follow")
+    const { old, running, seen, start, restart } = atEngine(cluster)
+    restart()
+    expect(running()).toEqual([old])
+    expect(logs()).toEqual(["worker1: first"])
+    start()
+    expect(seen).toEqual({ mostRunning: 1, signals: [seen.signals[0], seen.signals[0]] })
+
+    cluster.act({ do: "crash", host: "worker1" })
+    cluster.act({ do: "start", host: "worker1" })
+    start()
+    expect(running()).not.toContain(old)
+  })
+
+  it("a container cannot start on the copy that a move has left behind", () => {
+    const { cluster, move, runsOn } = database("follow")
+    const { running, start, restart } = atEngine(cluster)
+    restart()
+    move("worker2")
+    runsOn("worker2")
+    start()
+    expect(running()).toEqual([])
+  })
+
+  it("a container that already runs beside its successor is killed when the volume gets its protection", () => {
+    const { cluster } = database(undefined)
+    const { old, running, seen, start, restart } = atEngine(cluster)
+    restart()
+    cluster.run("30s")
+    const successors = running().filter((id) => id !== old)
+    expect(running()).toHaveLength(2)
+
+    cluster.act({ do: "update-service", service: "db", spec: withVolume("db", "follow") })
+    cluster.run("30s")
+    start()
+    expect(running()).toEqual(successors)
+    expect(seen.signals.at(-1)).toBe("9")
+  })
+
+  it("a container without a protected volume keeps running, and why and the screen name it until it stops", async () => {
+    const troubled = new Troubled()
+    await troubled.release(file("image: nginx"))
+    const { old, containers, running, stop, restart } = atEngine(troubled.cluster, troubled.home)
+    restart()
+    await troubled.type("service update --detach --force shop_app")
+    expect(running()).toContain(old)
+
+    const words = `the container ${containers()[0]?.Name} runs`
+    for (const name of ["shop_app", "shop_app.1"]) expect((await troubled.run("why", name)).out).toContain(words)
+    expect(unwrapped(await troubled.screen())).toContain(words)
+    stop()
+    troubled.cluster.run("5s")
+    expect(troubled.problems).toEqual([])
+  })
+})
+
+describe("through Drydock's socket", () => {
+  let simulation: ServedSimulation
+  beforeAll(async () => {
+    simulation = await serveSimulation("restarts", 50)
+  })
+  afterAll(() => simulation.close())
+
+  const on = (host: string, line: string) => drydockAt(simulation.hosts.get(host) ?? "", line.split(" "))
+  async function succeed(host: string, line: string): Promise<string> {
+    const result = await on(host, line)
+    expect(result).toMatchObject({ code: 0 })
+    return result.stdout.trim()
+  }
+  /** Returns a function that finds the only container on the service's volume. */
+  async function create(name: string, options: string, host = "worker1") {
+    const mount = `--label drydock.volume=follow --mount src=${name},dst=/data --constraint node.hostname==${host}`
+    await succeed("manager1", `service create --detach --name ${name} ${mount} ${options} nginx:1`)
+    const list = () => succeed(host, `ps -q -f volume=${name}`)
+    await eventually("it runs", async () => (await list()) !== "")
+    return async () => {
+      const ids = await list()
+      expect(ids).toMatch(/^\w+$/)
+      return ids
+    }
+  }
+
+  it("each restart of one ID replaces the replica's container, and a start waits for the next", async () => {
+    const writer = await create("db", "--update-order start-first")
+    const ids = [await writer()]
+    for (let round = 0; round < 2; round++) {
+      await succeed("worker1", `restart ${ids[0]}`)
+      ids.push(await writer())
+    }
+
+    const advice = /restarts by itself.*compose stop.*volume export/
+    expect((await on("worker1", `stop ${ids[2]}`)).stderr).toMatch(advice)
+    await succeed("worker1", `start ${ids[2]}`)
+    expect(new Set([...ids, await writer()]).size).toBe(4)
+    expect(await succeed("manager1", "why db")).toMatch(advice)
+  })
+
+  it.each(["none", "on-failure"])("with the restart policy %s, the container itself starts again", async (policy) => {
+    const writer = await create(policy, `--restart-condition ${policy}`)
+    const id = await writer()
+    await succeed("worker1", `restart ${id}`)
+    expect(await writer()).toBe(id)
+  })
+
+  it("a restart of an old ID brings back the last container once the attempts are used up", async () => {
+    const writer = await create("once", "--restart-max-attempts 1")
+    const first = await writer()
+    await succeed("worker1", `restart ${first}`)
+    const last = await writer()
+    await succeed("worker1", `restart ${first}`)
+    expect(await writer()).toBe(last)
+  })
+
+  it("after a move, a start finds the replica on its new node, and a restart names that node", async () => {
+    const id = await (await create("moved", "--restart-delay 1s", "manager1"))()
+    const constraints = "--constraint-rm node.hostname==manager1 --constraint-add node.hostname==worker1"
+    await succeed("manager1", `service update ${constraints} moved`)
+    await succeed("manager1", `start ${id}`)
+    expect(await on("manager1", `restart ${id}`)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("moved to worker1"),
+    })
+    expect(await succeed("manager1", "ps -q -f volume=moved")).toBe("")
+  })
+})
