@@ -70,7 +70,7 @@ describe("containers", () => {
       stdout: "a\n",
       stderr: "Error response from daemon: No such container: b\n",
     })
-    expect(outcome.seen.every(({ query }) => query.t === "2")).toBe(true)
+    expect(outcome.seen.every(({ method, query }) => method === "GET" || query.t === "2")).toBe(true)
     expect(await drydock(["rm", "--force", "a", "b"], routes)).toMatchObject({ exitCode: 0, stdout: "a\n" })
     expect(await drydock(["rm", "/"], routes)).toMatchObject({
       exitCode: 1,

@@ -127,3 +127,18 @@ test.each([
   world.runUntil(() => isRunning("t2"), 60_000)
   expect(isRunning("t1")).toBe(false)
 })
+
+test("a container that a user has started again outlasts a restart of the agent, but not its task", () => {
+  const world = runningWorld("t1")
+  const containerId = world.container("w1", "t1")?.Id ?? ""
+  world.host("w1").engineDriver.input({ type: "request", request: { op: "stop", containerId, grace_ms: 0 } })
+  world.runUntil(() => world.state("t1") !== "running")
+  world.host("w1").engineDriver.input({ type: "request", request: { op: "start", containerId } })
+  world.restartAgent("w1")
+  world.runFor(30_000)
+  expect(world.container("w1", "t1")?.State.Status).toBe("running")
+  expect(world.task("t1")?.Status.Revived?.IsRunning).toBe(true)
+
+  world.deleteTask("t1")
+  world.runUntil(() => world.container("w1", "t1") === undefined)
+})

@@ -82,7 +82,7 @@ export class Bench implements EngineUnderTest {
 
   async event(containerId: string, within_ms: number): Promise<EngineEvent | undefined> {
     const isRelevantChange = ({ event }: { event: EngineEvent }) =>
-      (event.type === "exited" || event.type === "health") &&
+      (event.type === "exited" || event.type === "revived" || event.type === "health") &&
       event.containerId === containerId &&
       !this.#told.has(event)
     const event = this.until(() => this.events.find(isRelevantChange), within_ms)?.event

@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { limits } from "../../../core/limits.ts"
 import { isUp } from "../../../sim/docker/engine/container.ts"
 import { drydockAt } from "../../cli/container/session.ts"
 import { file, Troubled, unwrapped } from "../../cli/problems/troubled.ts"
@@ -48,6 +49,16 @@ describe("through the engine's socket", () => {
     expect(running()).not.toContain(old)
   })
 
+  it("a project's anonymous volume gets no second writer either", async () => {
+    const troubled = new Troubled()
+    await troubled.release(file("image: nginx, volumes: [/data], deploy: { labels: { drydock.keep: 'true' } }"))
+    const { old, running, seen, restart } = atEngine(troubled.cluster, troubled.home)
+    restart()
+    troubled.cluster.run("30s")
+    expect(running()).toEqual([expect.not.stringMatching(old)])
+    expect(seen.mostRunning).toBe(1)
+  })
+
   it("a container cannot start on the copy that a move has left behind", () => {
     const { cluster, move, runsOn } = database("follow")
     const { running, start, restart } = atEngine(cluster)
@@ -82,7 +93,7 @@ describe("through the engine's socket", () => {
     expect(running()).toContain(old)
 
     const words = `the container ${containers()[0]?.Name} runs`
-    for (const name of ["shop_app", "shop_app.1"]) expect((await troubled.run("why", name)).out).toContain(words)
+    for (const name of ["shop_app", "shop_app.1"]) expect((await troubled.run("why", name)).text).toContain(words)
     expect(unwrapped(await troubled.screen())).toContain(words)
     stop()
     troubled.cluster.run("5s")
@@ -145,6 +156,24 @@ describe("through Drydock's socket", () => {
     const last = await writer()
     await succeed("worker1", `restart ${first}`)
     expect(await writer()).toBe(last)
+  })
+
+  it("if no successor comes in time, the container starts itself, and gives way later", async () => {
+    const writer = await create("late", "--restart-delay 1s")
+    const id = await writer()
+    const { replicaStart_ms } = limits
+    Object.assign(limits, { replicaStart_ms: 200 })
+    onTestFinished(() => void Object.assign(limits, { replicaStart_ms }))
+    await succeed("manager1", "node update --availability pause worker1")
+    await succeed("worker1", `restart ${id}`)
+    expect(await writer()).toBe(id)
+
+    await succeed("manager1", "node update --availability active worker1")
+    await eventually(
+      "the successor runs",
+      async () => ![id, ""].includes(await succeed("worker1", "ps -q -f volume=late")),
+    )
+    expect(await writer()).not.toBe(id)
   })
 
   it("after a move, a start finds the replica on its new node, and a restart names that node", async () => {

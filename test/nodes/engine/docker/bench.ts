@@ -105,7 +105,7 @@ export class Bench implements EngineUnderTest {
 
   async event(containerId: string, within_ms = hang_ms): Promise<EngineEvent | undefined> {
     const isRelevantChange = (event: EngineEvent) =>
-      (event.type === "exited" || event.type === "health") &&
+      (event.type === "exited" || event.type === "revived" || event.type === "health") &&
       event.containerId === containerId &&
       !this.#told.has(event)
     const event = await this.until(() => this.events.find(isRelevantChange), within_ms)

@@ -108,6 +108,7 @@ it("advice that overlooks the copy of a host that has joined again is found", ()
 
 it("a task that starts without stopping and fencing the containers before it is found", () => {
   vi.mocked(succession.unfencedPredecessors).mockReturnValue([])
+  vi.mocked(succession.hasRunningSuccessor).mockReturnValue(false)
   expect(runSteps(["restart container"]).failure?.what).toContain("runs again beside")
   expect(runSteps(["stop container", "start old containers"]).failure?.what).toContain("runs again beside")
   isFoundBy("one writer")
