@@ -140,6 +140,18 @@ describe.skipIf(isBuiltin("node:sqlite"))("a clone's unoptimized SQLite", () => 
     expect(["sqlite", "optimized-sqlite", "sqlite"].map(flagsAfter)).toEqual(["-O0", "", ""])
   })
 
+  it("is compiled again after a failure only if Node or the tools have changed", () => {
+    const clone = new Clone()
+    clone.write("bin/npm", "#!/bin/sh\necho tried >>calls; exit 1")
+    clone.ensure("sqlite")
+    clone.ensure("sqlite")
+    expect(clone.read("calls")).toBe("tried")
+
+    clone.write("version.cjs", 'Object.defineProperty(process, "version", { value: "v20.99.0" })')
+    clone.ensure("sqlite", "--require=./version.cjs")
+    expect(clone.read("calls")).toBe("tried\ntried")
+  })
+
   it("does not get into a package if the optimized one cannot be compiled", () => {
     const clone = new Clone()
     clone.ensure("sqlite")

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest"
 import { divide, filesOf, gateList, listTestFiles, quickList, tierOf, times } from "./tiers.ts"
 
 // In recorded CPU seconds. README.md says what they come to on the clock.
-const quickBudget_s = 100
+const quickBudget_s = 90
 const gateBudget_s = 900
 
 const files = listTestFiles()
-const tiers = [...new Set(files.map(tierOf))]
+const tiers = [...new Set(files.map((path) => tierOf(path)))]
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, number) => total + number, 0)
 const secondsOf = (paths: ReadonlyArray<string>): number => sum(paths.map((path) => times.get(path) ?? 0))
 
@@ -15,7 +15,7 @@ const secondsOf = (paths: ReadonlyArray<string>): number => sum(paths.map((path)
 describe.skipIf(process.env.DRYDOCK_TIMES)("the recorded times", () => {
   it("are those of all test files", () => {
     const unrecorded = files.filter((path) => !times.has(path))
-    const own = [...new Set(unrecorded.map(tierOf))].join()
+    const own = [...new Set(unrecorded.map((path) => tierOf(path)))].join()
     expect(unrecorded, `run: npm test -- --record --tier ${own} ${unrecorded.join(" ")}`).toEqual([])
     expect([...times].filter(([, seconds]) => !(seconds >= 0))).toEqual([])
   })
@@ -37,7 +37,7 @@ describe("the lists of tests", () => {
 
   it("name only tiers that their jobs run", () => {
     expect(quickList.filter((path) => tierOf(path) !== "quick")).toEqual([])
-    expect(new Set(filesOf(tiers, "gate").map(tierOf))).toEqual(new Set(["slow", "engines", "install"]))
+    expect(new Set(filesOf(tiers, "gate").map((path) => tierOf(path)))).toEqual(new Set(["slow", "engines", "install"]))
   })
 })
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs"
 export type Tier = "quick" | "slow" | "engines" | "browser" | "planted" | "install"
 
 /** A file that takes more CPU time is slow, unless quick.txt names it. */
-export const quickFile_s_max = 0.7
+const quickFile_s_max = 0.5
 
 const linesOf = (path: string): Array<string> =>
   readFileSync(path, "utf8")
@@ -30,14 +30,14 @@ export const listTestFiles = (): Array<string> =>
 export const usesHost = (path: string): boolean => path.endsWith(".process.test.ts")
 
 /** The tier of a test file, by its path from the root. */
-export function tierOf(path: string): Tier {
+export function tierOf(path: string, seconds = times.get(path) ?? 0): Tier {
   if (path.startsWith("test/install/")) return "install"
   if (path.includes("/planted-")) return "planted"
   if (path.endsWith(".browser.test.ts")) return "browser"
   if (path.endsWith(".docker.test.ts") || path.startsWith("test/conformance/")) return "engines"
   if (/^test\/(live|parity)\//.test(path) && !usesHost(path) && !path.endsWith(".unit.test.ts")) return "engines"
   if (quickList.includes(path)) return "quick"
-  return usesHost(path) || (times.get(path) ?? 0) > quickFile_s_max ? "slow" : "quick"
+  return usesHost(path) || seconds > quickFile_s_max ? "slow" : "quick"
 }
 
 /** A line of gate.txt is a file or a folder. The gate runs the quick files anyway. */

@@ -1,6 +1,7 @@
 import { appendFileSync, readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { afterAll, expect } from "vitest"
+import { tierOf } from "../tiers.ts"
 
 // For `npm test -- --record`. A worker runs one file at a time, so what it uses meanwhile is that file's.
 
@@ -27,5 +28,10 @@ if (log) {
   const path = relative(".", expect.getState().testPath ?? "")
   const before = usedSeconds()
   // This hook is the first, so it runs after those of the file.
-  afterAll(() => appendFileSync(log, `${path}\t${(usedSeconds() - before).toFixed(1)}\n`))
+  afterAll(() => {
+    const seconds = (usedSeconds() - before).toFixed(1)
+    appendFileSync(log, `${path}\t${seconds}\n`)
+    if (tierOf(path, Number(seconds)) === "slow" && tierOf(path) === "quick")
+      process.stderr.write(`${path} took ${seconds} s. It leaves npm test, unless you add it to test/quick.txt\n`)
+  })
 }
