@@ -177,6 +177,25 @@ export const features = {
     what: "[shipping gzip layers as they are](shipped-images.md#how-an-image-travels)",
   },
   "cpu-reports": { since: "0.8.0", on: "the managers", shownBy: "release", what: "reports of a lack of CPU" },
+
+  fences: {
+    since: "0.9.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "[one writer after `docker restart`](volumes.md#restart-or-stop-a-container)",
+  },
+  "revived-containers": {
+    since: "0.9.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "reports of containers that were stopped or started by hand",
+  },
+  "moved-replicas": {
+    since: "0.9.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "`start` and `restart` of a replica that has moved",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

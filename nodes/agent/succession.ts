@@ -30,6 +30,8 @@ export interface LocalTask {
   readonly isRemoving: boolean
   /** Its container runs or is being started, by the agent or by a user. */
   readonly mayWrite: boolean
+  /** Its container was started at some time. */
+  readonly hasRun: boolean
   readonly retirement: "due" | "done" | undefined
 }
 
@@ -95,6 +97,8 @@ export interface Replica {
   readonly slot: number | undefined
   /** Whether the container that was asked about can no longer be started. */
   readonly isReplaced: boolean
+  /** The newest of its containers that have run and can still be started. */
+  readonly lastContainerId: string | undefined
   readonly now: SlotState
 }
 
@@ -117,7 +121,20 @@ export function followReplica(
   if (task?.assignment === undefined) return undefined
   if (task.retirement === undefined && protectedVolumesOf(task, node).length === 0) return undefined
   const names = { service: task.assignment.serviceName, slot: task.assignment.task.Slot }
-  return () => ({ ...names, isReplaced: task.retirement !== undefined, now: stateOfSlot(task, node, hasLeader()) })
+  return () => ({
+    ...names,
+    isReplaced: task.retirement !== undefined || task.isRemoving,
+    lastContainerId: lastContainerOf(slotOf(task, node)),
+    now: stateOfSlot(task, node, hasLeader()),
+  })
+}
+
+function lastContainerOf(slot: ReadonlyArray<LocalTask>): string | undefined {
+  const timeOf = ({ assignment }: LocalTask): number => (assignment ? createdAt(assignment.task) : 0)
+  return slot
+    .filter(({ hasRun, isRemoving, retirement }) => hasRun && !isRemoving && retirement === undefined)
+    .sort((a, b) => timeOf(a) - timeOf(b))
+    .at(-1)?.containerId
 }
 
 function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): SlotState {
@@ -128,6 +145,9 @@ function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): Slo
   if (alive.length > 0) return { state: "due" }
   const home = newHomeOf(task, node)
   if (home !== undefined) return { state: "moved", home }
+
+  // A low history limit removes a task before its successor is assigned.
+  if (slot.length === 0 && protectedVolumesOf(task, node).length > 0) return { state: "due" }
 
   // The leader may not have heard of the exit yet, so the node applies the restart policy itself.
   const tasks = slot

@@ -151,6 +151,10 @@ export class TaskController implements LocalTask {
     return Boolean(state === "running" || isRevived || this.#busy === "start" || this.#hooks?.steps.isRunning)
   }
 
+  get hasRun(): boolean {
+    return this.#container !== undefined && this.#container.state !== "created"
+  }
+
   get retirement(): LocalTask["retirement"] {
     return this.#retirement
   }

@@ -124,6 +124,18 @@ export interface ArchiveUpload {
   readonly finish: Effect.Effect<unknown, ApiError>
 }
 
+/** The timeout and the signal of a stop, as the client has sent them. */
+export interface StopQuery {
+  readonly t?: string | undefined
+  readonly signal?: string | undefined
+}
+
+/** A `docker start`, or with `stop` a `docker restart`. */
+export interface ContainerStart {
+  readonly containerId: string
+  readonly stop?: StopQuery | undefined
+}
+
 /** A manager's access to the engines of all nodes. Nothing of it goes through the Raft log. */
 export interface NodeAccess {
   /**
@@ -140,6 +152,8 @@ export interface NodeAccess {
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
+  /** Returns once the container's replica runs. Fails if the node runs a release before 0.9.0. */
+  readonly startReplica: (nodeId: string, request: ContainerStart) => Effect.Effect<unknown, ApiError>
   /** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
   readonly taskStats: (
     nodeId: string,

@@ -1,84 +1,132 @@
+/*
+ * On a protected volume, a container stands for its replica: a restart stops whichever container that has now, and both
+ * commands wait for the next. If the replica has moved, a manager passes the command on to its new node.
+ *
+ * This only gives scripts a true answer. The agent keeps a second writer out (nodes/agent/succession.ts).
+ */
+
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts"
 import type { Replica } from "../agent/succession.ts"
-import type { Gateway } from "./backend.ts"
+import type { ContainerStart, Gateway, LocalView, StopQuery } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { objectAt } from "./json.ts"
 
-/** A `docker start` or `docker restart`, and the engine that it is for. */
-export interface ContainerStart {
-  readonly containerId: string
+/** A node's agent and engine. */
+export interface ReplicaHost {
+  readonly follow: LocalView["followReplica"]
   readonly isRunning: (containerId: string) => Effect.Effect<boolean, ApiError>
   readonly start: (containerId: string) => Effect.Effect<unknown, ApiError>
-  /** Only for a restart. It uses the client's signal and timeout. */
-  readonly stop?: (containerId: string) => Effect.Effect<unknown, ApiError>
+  readonly stop: (containerId: string, query: StopQuery) => Effect.Effect<unknown, ApiError>
 }
 
 const poll_ms = 100
 
-/**
- * On a protected volume, a container stands for its replica: a restart stops whichever container that has now, and both
- * commands wait for the next. Returns false if the request is the engine's, because no other container takes over.
- *
- * This only gives scripts a true answer. The agent keeps a second writer out (nodes/agent/succession.ts).
- */
+/** Returns false if the request is the engine's, because no other container takes over. */
 export const startReplica = Effect.fnUntraced(function* (
   gateway: Gateway,
+  host: ReplicaHost,
   asked: ContainerStart,
+  hasAttachedClient: () => boolean,
 ): Effect.fn.Return<boolean, ApiError> {
-  const { containerId, isRunning, stop, start } = asked
-  const look = gateway.local().followReplica?.(containerId)
+  const look = host.follow?.(asked.containerId)
   if (look === undefined) return false
-  if (stop === undefined) return !(yield* isRunning(containerId)) && (yield* awaitSuccessor(gateway, asked, look))
 
-  const { now } = look()
-  if (now.state === "moved") return yield* Effect.fail(replacedError(look()))
-  const current = "containerId" in now ? now.containerId : containerId
-  const lookAtCurrent = gateway.local().followReplica?.(current) ?? look
-  yield* stop(current)
-  if (yield* awaitSuccessor(gateway, asked, lookAtCurrent)) return true
-  if (current === containerId) return false
-  yield* start(current)
+  const outcome = yield* startHere(host, asked, look)
+  if (outcome === "own") return false
+  if (outcome === "moved") yield* startElsewhere(gateway, asked, look())
+  // After a success, `docker start --attach` would wait for this container for ever.
+  if (asked.stop === undefined && hasAttachedClient()) return yield* Effect.fail(attachError(look()))
   return true
 })
 
-/** Returns false if none comes, and the container itself can still start. */
-const awaitSuccessor = Effect.fnUntraced(function* (
-  gateway: Gateway,
-  { isRunning }: ContainerStart,
+/** Serves a command that a manager has passed on. It reaches only replicas, not the other containers of a host. */
+export const startMovedReplica = Effect.fnUntraced(function* (
+  host: ReplicaHost,
+  asked: ContainerStart,
+): Effect.fn.Return<null, ApiError> {
+  const look = host.follow?.(asked.containerId)
+  if (look === undefined)
+    return yield* Effect.fail(apiError(409, `container ${asked.containerId} is no replica on a protected volume`))
+
+  const outcome = yield* startHere(host, asked, look)
+  if (outcome === "moved") return yield* Effect.fail(replacedError(look()))
+  if (outcome === "own") yield* host.start(asked.containerId)
+  return null
+})
+
+/** "own": no other container takes over, so this one is to be started. */
+type Outcome = "done" | "own" | "moved"
+
+const startHere = Effect.fnUntraced(function* (
+  host: ReplicaHost,
+  { containerId, stop }: ContainerStart,
   look: () => Replica,
-): Effect.fn.Return<boolean, ApiError> {
-  let wasDue = false
+): Effect.fn.Return<Outcome, ApiError> {
+  if (stop === undefined && (yield* host.isRunning(containerId))) return "own"
+  const { now, lastContainerId = containerId } = look()
+  if (now.state === "moved") return "moved"
+
+  const current = "containerId" in now ? now.containerId : lastContainerId
+  const lookAtCurrent = host.follow?.(current) ?? look
+  if (now.state === "ended" && lookAtCurrent().isReplaced) return yield* Effect.fail(replacedError(look()))
+  if (stop) yield* host.stop(current, stop)
+
+  const outcome = yield* awaitSuccessor(host, lookAtCurrent)
+  if (outcome !== "own" || current === containerId) return outcome
+  yield* host.start(current)
+  return "done"
+})
+
+const awaitSuccessor = Effect.fnUntraced(function* (
+  { isRunning }: ReplicaHost,
+  look: () => Replica,
+): Effect.fn.Return<Outcome, ApiError> {
   for (let waited_ms = 0; ; waited_ms += poll_ms) {
     const replica = look()
     const { now } = replica
     const isOverdue = waited_ms >= limits.replicaStart_ms
+    if (now.state === "moved") return "moved"
 
     // The agent may not have noticed the stop yet, so the engine has the last word.
     const hasStarted = now.state === "running" || (now.state === "starting" && isOverdue)
-    if (hasStarted && (yield* isRunning(now.containerId))) return true
-    if (now.state === "moved" && (yield* runsElsewhere(gateway, replica))) return true
+    if (hasStarted && (yield* isRunning(now.containerId))) return "done"
 
     if (now.state === "ended" || isOverdue) {
-      if (!replica.isReplaced) return false
+      if (!replica.isReplaced) return "own"
       // A job's next attempt may start and complete between two looks.
-      if (now.state === "ended" && now.hasCompleted && wasDue) return true
+      if (now.state === "ended" && now.hasCompleted) return "done"
       return yield* Effect.fail(replacedError(replica))
     }
-    wasDue ||= now.state === "due"
     yield* Effect.sleep(poll_ms)
   }
 })
 
-/** Only a manager can tell. */
-const runsElsewhere = Effect.fnUntraced(function* (gateway: Gateway, replica: Replica) {
-  if (!gateway.local().manager) return yield* Effect.fail(replacedError(replica))
-  const filters = { service: [replica.service], "desired-state": ["running"] }
-  const tasks = yield* ask(gateway, { op: "task.list", filters })
-  const runs = (task: unknown) => objectAt(task).Slot === replica.slot && objectAt(task, "Status").State === "running"
-  return Array.isArray(tasks) && tasks.some(runs)
+/** A worker can neither see nor reach the tasks of other nodes. */
+const startElsewhere = Effect.fnUntraced(function* (gateway: Gateway, asked: ContainerStart, replica: Replica) {
+  const { manager, nodeId } = gateway.local()
+  if (!manager || gateway.nodes === undefined) return yield* Effect.fail(replacedError(replica))
+
+  for (let waited_ms = 0; waited_ms < limits.replicaStart_ms; waited_ms += poll_ms) {
+    const tasks = yield* ask(gateway, { op: "task.list", filters: { service: [replica.service] } })
+    const newest = newestContainer(Array.isArray(tasks) ? tasks : [], replica.slot)
+    if (newest && newest.nodeId !== nodeId)
+      return yield* gateway.nodes.startReplica(newest.nodeId, { ...asked, containerId: newest.containerId })
+    yield* Effect.sleep(poll_ms)
+  }
+  return yield* Effect.fail(replacedError(replica))
 })
+
+function newestContainer(tasks: ReadonlyArray<unknown>, slot: number | undefined) {
+  const containers = tasks.flatMap((task) => {
+    const { Slot, NodeID, CreatedAt } = objectAt(task)
+    const { ContainerID } = objectAt(task, "Status", "ContainerStatus")
+    if (Slot !== slot || !ContainerID) return []
+    return { nodeId: String(NodeID), containerId: String(ContainerID), createdAt: Date.parse(String(CreatedAt)) }
+  })
+  return containers.sort((a, b) => a.createdAt - b.createdAt).at(-1)
+}
 
 function replacedError({ service, now }: Replica): ApiError {
   const state = now.state === "moved" ? `has moved to ${now.home} with its data` : "is not running"
@@ -88,3 +136,10 @@ function replacedError({ service, now }: Replica): ApiError {
       `'drydock why ${service}' shows its state, and 'drydock service update --force ${service}' restarts it`,
   )
 }
+
+const attachError = ({ service }: Replica): ApiError =>
+  apiError(
+    409,
+    `cannot attach to this container: its replica of ${service} has started in another one. ` +
+      `On a manager, 'drydock service logs --follow ${service}' shows its output`,
+  )

@@ -3,12 +3,14 @@ import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
 import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
+import { startMovedReplica } from "../../nodes/api/replica-starts.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
 import { contentOf } from "../../nodes/engine/volumes.ts"
 import { nodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
 import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
+import { replicaHost } from "../docker/api/containers.ts"
 import type { LinkedEngine, SimulatedGateway } from "../docker/api/local-engine.ts"
 import { measureTasks } from "../docker/api/stats.ts"
 import { removeVolume } from "../docker/api/volumes.ts"
@@ -66,6 +68,11 @@ export class SimulatedNodes {
           Effect.map((archive) => ({ facts: { size: archive.length, paused_ms: 0 }, content: Stream.make(archive) })),
         ),
       stageVolume: (nodeId, volume) => Effect.sync(() => this.#upload(linkTo(nodeId), volume)),
+      startReplica: (nodeId, request) =>
+        Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
+          Effect.map(({ host }) => this.#gateway(host)),
+          Effect.flatMap((gateway) => startMovedReplica(replicaHost(gateway, gateway.engine), request)),
+        ),
       usage: () => this.#usage(manager),
       taskStats: (nodeId, serviceIds) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(

@@ -42,6 +42,13 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await expectOneWriterAndAllRows()
   })
 
+  it("after a start with --attach, which fails because another container takes over", async () => {
+    const old = await writer()
+    await swarm("stop", old)
+    await expect(swarm("start", "--attach", old)).rejects.toThrow("has started in another one")
+    await expectOneWriterAndAllRows()
+  })
+
   it("after a restart through the engine's socket, and a start while the daemon is down", async () => {
     const old = await writer()
     // The successor waits until the restarted database has taken a row.

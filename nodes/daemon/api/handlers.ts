@@ -10,6 +10,7 @@ import { splitVersion } from "../../api/protocol-version.ts"
 import type { Route } from "../../api/route.ts"
 import { isTaskExec } from "../../api/task-exec.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
+import type { AttachedClients } from "./proxy/attached-clients.ts"
 import { download, isDownload } from "./proxy/download.ts"
 import { forward } from "./proxy/forward.ts"
 import { type Change, forwardChanged } from "./proxy/forward-json.ts"
@@ -35,6 +36,7 @@ export interface ApiHandlerOptions {
   readonly hostFolders?: HostFolders | undefined
   /** What is changed on its way to the engine, and how. */
   readonly changed?: { readonly when: (method: string, url: string) => boolean; readonly change: Change }
+  readonly attached?: AttachedClients
   /** Takes the connections of `drydock exec` in a task. */
   readonly taskExec?: TaskExecHandler | undefined
   /** Told when a request has been answered (101 and 0, cut off, included). */
@@ -94,6 +96,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
       else guarded(incoming.socket, () => pass(incoming, response))
     }
   const pass = (incoming: IncomingMessage, response: ServerResponse) => {
+    if (isHijack(incoming)) options.attached?.add(pathOf(incoming.url ?? "/"), incoming.socket)
     if (options.changed?.when(incoming.method ?? "", incoming.url ?? "/"))
       forwardChanged(engine, incoming, response, options.changed.change)
     else if (isHijack(incoming)) hijack(engine, incoming, response)
@@ -121,6 +124,7 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
       else {
         options.answered?.(incoming, 101, 0)
         closeWhenAbandoned(socket)
+        options.attached?.add(pathOf(incoming.url), socket)
         guarded(socket, () =>
           isTaskExec(incoming) ? options.taskExec?.(incoming, socket, head) : upgrade(engine, incoming, socket, head),
         )

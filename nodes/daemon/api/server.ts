@@ -16,6 +16,7 @@ import { networkRoutes } from "./merged/networks.ts"
 import { pingRoutes } from "./merged/ping.ts"
 import { versionRoutes } from "./merged/version.ts"
 import { createsContainer, prunesVolumes, refuseMovedVolumes, volumePruneRoute } from "./merged/volumes.ts"
+import { AttachedClients } from "./proxy/attached-clients.ts"
 
 export interface ApiServerOptions {
   readonly gateway: Gateway
@@ -57,6 +58,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
     // Nobody collects spans, and making one costs as much as a small request.
     const own = yield* Effect.withTracerEnabled(NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope }), false)
     const attach = options.attach && { ...options.attach, engine: address, gateway }
+    const attached = new AttachedClients()
     const front = makeApiHandlers({
       engine: address,
       own,
@@ -65,9 +67,15 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       hosts,
       hostFolders: options.hostFolders,
       taskExec: options.taskExec,
+      attached,
       changed: {
         when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
-        change: startReplicas(address, gateway, refuseMovedVolumes(gateway, attach && withEngineNames(attach))),
+        change: startReplicas(
+          address,
+          gateway,
+          attached,
+          refuseMovedVolumes(gateway, attach && withEngineNames(attach)),
+        ),
       },
       ...(answered && { answered }),
     })

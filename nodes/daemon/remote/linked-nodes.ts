@@ -17,11 +17,11 @@ import {
   type AnswerFormat,
   awaitLink,
   clusterUsageAnswer,
+  doneAnswer,
   imageAnswer,
   type NodeRequest,
   notAnswering,
   readAnswer,
-  removalAnswer,
   requestType,
   taskStatsAnswer,
   usageAnswer,
@@ -78,9 +78,12 @@ export class LinkedNodes implements NodeAccess {
       : this.#ask(nodeId, { op: "volume", name }, volumeAnswer)
 
   readonly removeVolume: NodeAccess["removeVolume"] = (nodeId, name) =>
+    this.#isSelf(nodeId) ? this.server.removeVolume(name) : this.#ask(nodeId, { op: "remove-volume", name }, doneAnswer)
+
+  readonly startReplica: NodeAccess["startReplica"] = (nodeId, request) =>
     this.#isSelf(nodeId)
-      ? this.server.removeVolume(name)
-      : this.#ask(nodeId, { op: "remove-volume", name }, removalAnswer)
+      ? this.server.startReplica(request)
+      : this.#ask(nodeId, { op: "start-replica", ...request }, doneAnswer)
 
   readonly exportVolume: NodeAccess["exportVolume"] = (nodeId, request) =>
     Effect.flatMap(this.#openArchive(nodeId, { op: "export-volume", ...request }), ({ stream, name }) =>
@@ -112,7 +115,7 @@ export class LinkedNodes implements NodeAccess {
 
   #openArchive(nodeId: string, request: ArchiveRequest) {
     if (!this.#isSelf(nodeId)) return this.#open(nodeId, request)
-    return Effect.map(this.#checkRelease(nodeId), (name) => {
+    return Effect.map(this.#checkRelease(nodeId, request), (name) => {
       const [stream, own] = loopback()
       this.server.archive(request, own)
       return { stream, name }
@@ -136,7 +139,7 @@ export class LinkedNodes implements NodeAccess {
     request: NodeRequest,
   ): Effect.Effect<{ readonly stream: Duplex; readonly name: string }, ApiError> {
     const attempt = Effect.gen({ self: this }, function* () {
-      const name = yield* this.#checkRelease(nodeId)
+      const name = yield* this.#checkRelease(nodeId, request)
       const { links } = this.#options.streams()
       const header = { ...request, type: requestType, to: nodeId }
       // Without a link the stream is destroyed at once, which is cheaper than listing the links of a large cluster.
@@ -145,7 +148,7 @@ export class LinkedNodes implements NodeAccess {
       const leader = this.#leader
       if (leader === undefined || leader === nodeId || this.#isSelf(leader))
         return yield* Effect.fail(notAnswering(name))
-      yield* this.#checkRelease(leader)
+      yield* this.#checkRelease(leader, request)
       const relayed = links.openStream(leader, header)
       return relayed?.destroyed === false ? { stream: relayed, name } : yield* Effect.fail(notAnswering(name))
     })
@@ -153,10 +156,10 @@ export class LinkedNodes implements NodeAccess {
   }
 
   /** Returns the node's name. An earlier release would close the stream without a reason. */
-  #checkRelease(nodeId: string): Effect.Effect<string, ApiError> {
+  #checkRelease(nodeId: string, { op }: NodeRequest): Effect.Effect<string, ApiError> {
     const node = this.#options.node()?.manager?.store.get("nodes", nodeId)
     if (node === undefined) return Effect.fail(notFound("node", nodeId))
-    const error = releaseError(node)
+    const error = releaseError(node, op === "start-replica" ? "moved-replicas" : "remote-tasks")
     return error ? Effect.fail(error) : Effect.succeed(node.Description.Hostname || nodeId)
   }
 
@@ -170,10 +173,14 @@ export class LinkedNodes implements NodeAccess {
 }
 
 /** Why a node is too old to serve or relay requests. */
-export function releaseError(node: Pick<Node, "ID" | "Description">): ApiError | undefined {
-  if (supports(node, "remote-tasks")) return undefined
+export function releaseError(
+  node: Pick<Node, "ID" | "Description">,
+  feature: "remote-tasks" | "moved-replicas",
+): ApiError | undefined {
+  if (supports(node, feature)) return undefined
   const name = node.Description.Hostname || node.ID
-  const needed = `exec and stats across nodes need ${features["remote-tasks"].since} or later there`
+  const { what, since } = features[feature]
+  const needed = `${what.replaceAll("`", "")} need ${since} or later there`
   return apiError(501, `node ${name} runs Drydock ${releaseOf(node)}: ${needed}`)
 }
 

@@ -2,6 +2,8 @@ import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
+import type { ContainerStart } from "../../api/backend.ts"
+import { startMovedReplica } from "../../api/replica-starts.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { ClusterUsage, NodeUsage } from "../../protocol/usage.ts"
@@ -10,6 +12,7 @@ import type { StreamHeader } from "../../transport/links/links.ts"
 import type { EngineRunner } from "../engine-runner.ts"
 import type { Log } from "../log.ts"
 import type { NodeStreamOptions } from "../platform/node-streams.ts"
+import { replicaHost } from "../replica-host.ts"
 import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
 import { describeImage } from "./engine-image.ts"
@@ -70,6 +73,12 @@ export class NodeServer {
     )
   }
 
+  /** It goes on if the manager gives up, so that a restart does not end after its stop. */
+  startReplica(request: ContainerStart): Effect.Effect<null, ApiError> {
+    const { runner, node } = this.#options
+    return Effect.uninterruptible(startMovedReplica(replicaHost(runner.address, node()?.agent?.followReplica), request))
+  }
+
   #relay(request: NodeRequest, to: string, stream: Duplex): void {
     const open = Effect.suspend(() => {
       const onward = this.#options.streams().links.openStream(to, { ...request, type: requestType, to, relayed: true })
@@ -92,6 +101,7 @@ export class NodeServer {
     else if (request.op === "volume")
       sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))
     else if (request.op === "remove-volume") sendAnswer(stream, this.removeVolume(request.name))
+    else if (request.op === "start-replica") sendAnswer(stream, this.startReplica(request))
     else sendAnswer(stream, measureTasks(this.#options.runner.address, request.serviceIds))
   }
 

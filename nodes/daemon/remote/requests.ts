@@ -27,6 +27,11 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("volume"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
+  Schema.Struct({
+    op: Schema.Literal("start-replica"),
+    containerId: Id,
+    stop: Schema.optional(Schema.Struct({ t: Schema.optional(Schema.String), signal: Schema.optional(Schema.String) })),
+  }),
   /** The stream then carries an archive: see archive-streams.ts. */
   Schema.Struct({
     op: Schema.Literal("export-volume"),
@@ -119,8 +124,8 @@ export const volumeAnswer = {
   timeout_ms: 30_000,
 }
 
-/** Deleting millions of files takes minutes. */
-export const removalAnswer = {
+/** Deleting millions of files takes minutes, and so can a container's grace period. */
+export const doneAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Null),
   bytes_max: 2 ** 16,
   timeout_ms: 600_000,

@@ -7,10 +7,10 @@ import { type Entry, partsOf } from "../../../core/files/entry.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { defaultStopGracePeriod } from "../../../core/model/defaults.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
-import { type Gateway, guestHeader } from "../../../nodes/api/backend.ts"
+import { type Gateway, guestHeader, type StopQuery } from "../../../nodes/api/backend.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
 import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
-import { startReplica } from "../../../nodes/api/replica-starts.ts"
+import { type ReplicaHost, startReplica } from "../../../nodes/api/replica-starts.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../nodes/api/route.ts"
 import { movedVolumeError } from "../../../nodes/api/volume-guards.ts"
@@ -49,7 +49,7 @@ export const containerRoutes = (gateway: Gateway, engine: LocalEngine): Readonly
     Effect.flatMap(find(engine, call), (container) => containerLogs(engine, container, call)),
   ),
   route("POST", "/containers/:name/kill", (call) => kill(engine, call)),
-  route("POST", "/containers/:name/stop", (call) => stop(engine, call, call.param("name"))),
+  route("POST", "/containers/:name/stop", (call) => stop(engine, call.param("name"), stopQuery(call))),
   route("POST", "/containers/:name/start", (call) => start(gateway, engine, call)),
   route("POST", "/containers/:name/restart", (call) => restart(gateway, engine, call)),
   route("POST", "/containers/:name/wait", (call) => wait(engine, call)),
@@ -192,17 +192,21 @@ function modeError(body: unknown): string | undefined {
   return wrong === undefined ? undefined : `invalid mode: ${wrong}`
 }
 
-const startOf = (engine: LocalEngine, { Id }: SimulatedContainer) => ({
-  containerId: Id,
-  start: (id: string) => Effect.flatMap(findContainer(engine, id), (found) => begin(engine, found)),
-  isRunning: (id: string) =>
-    Effect.sync(() => engine.containers().some((other) => other.Id === id && isRunning(other))),
+export const replicaHost = (gateway: Gateway, engine: LocalEngine): ReplicaHost => ({
+  follow: gateway.local().followReplica,
+  isRunning: (id) => Effect.sync(() => engine.containers().some((other) => other.Id === id && isRunning(other))),
+  start: (id) => Effect.flatMap(findContainer(engine, id), (found) => begin(engine, found)),
+  stop: (id, query) => stop(engine, id, query),
 })
 
+const startAsReplica = (gateway: Gateway, engine: LocalEngine, { Id }: SimulatedContainer, stop?: StopQuery) =>
+  startReplica(gateway, replicaHost(gateway, engine), { containerId: Id, stop }, () => engine.hasListener(Id))
+
+const stopQuery = (call: Call): StopQuery => ({ t: call.query("t"), signal: call.query("signal") })
+
 const restart = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
-  const asked = startOf(engine, yield* find(engine, call))
-  if (yield* startReplica(gateway, { ...asked, stop: (id) => stop(engine, call, id) })) return nothing(204)
-  yield* stop(engine, call, asked.containerId)
+  if (yield* startAsReplica(gateway, engine, yield* find(engine, call), stopQuery(call))) return nothing(204)
+  yield* stop(engine, call.param("name"), stopQuery(call))
   const container = yield* find(engine, call)
   return yield* begin(engine, container)
 })
@@ -297,16 +301,15 @@ const kill = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   return nothing(204)
 })
 
-const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call, name: string) {
+const stop = Effect.fnUntraced(function* (engine: LocalEngine, name: string, { t, signal }: StopQuery) {
   const container = yield* findContainer(engine, name)
   if (!isActive(container)) return nothing(304)
-  const given = Number(call.query("t") ?? Number.NaN)
+  const given = Number(t ?? Number.NaN)
   const spec = container.Request.spec.ContainerSpec ?? {}
   const own = nanosToMillis(spec.StopGracePeriod ?? defaultStopGracePeriod)
   const grace_ms = Number.isInteger(given) ? (given < 0 ? Number.POSITIVE_INFINITY : given * 1_000) : own
-  const signal = call.query("signal")
   if (signal && !isSignal(signal)) {
-    const text = `cannot stop container: ${call.param("name")}: invalid signal: ${signal}`
+    const text = `cannot stop container: ${name}: invalid signal: ${signal}`
     return yield* Effect.fail(apiError(400, text))
   }
   yield* engine.request({ op: "stop", containerId: container.Id, grace_ms, ...(signal && { signal }) })
@@ -317,7 +320,7 @@ const start = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine
   const container = yield* find(engine, call)
   if (container.State.Status === "paused")
     return yield* Effect.fail(apiError(409, "cannot start a paused container, try unpause instead"))
-  if (yield* startReplica(gateway, startOf(engine, container))) return nothing(204)
+  if (yield* startAsReplica(gateway, engine, container)) return nothing(204)
   return isRunning(container) ? nothing(304) : yield* begin(engine, container)
 })
 

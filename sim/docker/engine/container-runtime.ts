@@ -298,6 +298,10 @@ export class ContainerRuntime {
     }
   }
 
+  hasListener(id: string): boolean {
+    return this.#listeners.has(id)
+  }
+
   /** Something was written, by a container or a command in it. */
   tell(id: string, print: Print): void {
     for (const listener of this.#listeners.get(id) ?? []) listener(print)

@@ -344,6 +344,10 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#runtime.listen(id, listener)
   }
 
+  hasListener(id: string): boolean {
+    return this.#runtime.hasListener(id)
+  }
+
   /** A running container's kernel. Undefined until something needs it. */
   kernel(containerId: string): Kernel | undefined {
     return this.#runtime.kernel(containerId)

@@ -117,5 +117,5 @@ it.each([
   const host = describeHost("old")
   const Description = { ...host, Engine: { ...host.Engine, Labels: { "drydock.release": release } } }
   const message = `node old runs Drydock ${release}: exec and stats across nodes need 0.4.0 or later there`
-  expect(releaseError({ ID: "id", Description })?.message).toBe(isTooOld ? message : undefined)
+  expect(releaseError({ ID: "id", Description }, "remote-tasks")?.message).toBe(isTooOld ? message : undefined)
 })

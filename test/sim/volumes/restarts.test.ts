@@ -59,6 +59,48 @@ describe("through the engine's socket", () => {
     expect(seen.mostRunning).toBe(1)
   })
 
+  it("a restart of one of two replicas on a volume leaves the other running, and adds no third writer", async () => {
+    const troubled = new Troubled()
+    const deploy = "deploy: { replicas: 2, labels: { drydock.keep: 'true' } }"
+    await troubled.release(file(`image: nginx, volumes: ["data:/data"], ${deploy}`))
+    const { cluster } = troubled
+    const { old, running, seen, start, restart } = atEngine(cluster, troubled.home)
+    const [, other] = running()
+    restart()
+    cluster.run("30s")
+    start()
+    expect(running()).toEqual([other, expect.not.stringMatching(old)])
+    expect(seen.mostRunning).toBe(2)
+  })
+
+  it("a successor waits for a fence that fails at first", () => {
+    const { cluster } = database("follow")
+    const { old, running, seen, start, stop } = atEngine(cluster)
+    const fault = { kind: "fail-next", op: "fence", error: "connection reset" } as const
+    cluster.apply({ type: "engine", host: "worker1", request: { op: "fault", fault } })
+    stop()
+    cluster.runUntil(() => running().length > 0)
+    start()
+    expect(running()).toEqual([expect.not.stringMatching(old)])
+    expect(seen.mostRunning).toBe(1)
+  })
+
+  it("a replaced container that lacks its fence is killed when it starts, and is fenced then", () => {
+    const { cluster } = database("follow")
+    const { containers, running, seen, start, stop } = atEngine(cluster)
+    stop()
+    cluster.run("30s")
+    const successors = running()
+    for (const { State } of containers()) Object.assign(State, { IsFenced: undefined })
+    start()
+    expect(running()).toHaveLength(2)
+
+    cluster.run("5s")
+    start()
+    expect(running()).toEqual(successors)
+    expect(seen.signals.at(-1)).toBe("9")
+  })
+
   it("a container cannot start on the copy that a move has left behind", () => {
     const { cluster, move, runsOn } = database("follow")
     const { running, start, restart } = atEngine(cluster)
@@ -154,8 +196,36 @@ describe("through Drydock's socket", () => {
     const first = await writer()
     await succeed("worker1", `restart ${first}`)
     const last = await writer()
-    await succeed("worker1", `restart ${first}`)
-    expect(await writer()).toBe(last)
+    const startTimes = new Set<string>()
+    for (const line of [`restart ${first}`, `restart ${first}`, `start ${first}`]) {
+      await succeed("worker1", line)
+      expect(await writer()).toBe(last)
+      startTimes.add(await succeed("worker1", `inspect -f {{.State.StartedAt}} ${last}`))
+    }
+    expect(startTimes.size).toBe(2)
+  })
+
+  it("a start with --attach fails if another container takes over, and names the service's logs", async () => {
+    const writer = await create("attached", "--restart-delay 1s")
+    const id = await writer()
+    await succeed("worker1", `stop ${id}`)
+    expect(await on("worker1", `start --attach ${id}`)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("service logs --follow attached"),
+    })
+    expect(await writer()).not.toBe(id)
+  })
+
+  it("a killed job goes on in its next attempt, and a completed one runs again in its own container", async () => {
+    const writer = await create("job", "--mode replicated-job")
+    const first = await writer()
+    await succeed("worker1", `restart --signal KILL ${first}`)
+    const second = await writer()
+    expect(second).not.toBe(first)
+
+    await succeed("worker1", `stop ${second}`)
+    await succeed("worker1", `start ${second}`)
+    expect(await writer()).toBe(second)
   })
 
   it("if no successor comes in time, the container starts itself, and gives way later", async () => {
@@ -176,15 +246,44 @@ describe("through Drydock's socket", () => {
     expect(await writer()).not.toBe(id)
   })
 
-  it("after a move, a start finds the replica on its new node, and a restart names that node", async () => {
-    const id = await (await create("moved", "--restart-delay 1s", "manager1"))()
-    const constraints = "--constraint-rm node.hostname==manager1 --constraint-add node.hostname==worker1"
-    await succeed("manager1", `service update ${constraints} moved`)
-    await succeed("manager1", `start ${id}`)
-    expect(await on("manager1", `restart ${id}`)).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining("moved to worker1"),
-    })
-    expect(await succeed("manager1", "ps -q -f volume=moved")).toBe("")
+  it("a restart waits for the successor even if the history limit removes the old container first", async () => {
+    const writer = await create("brief", "--restart-delay 1s")
+    const id = await writer()
+    await succeed("manager1", "swarm update --task-history-limit 1")
+    await succeed("manager1", "node update --availability pause worker1")
+    const restart = on("worker1", `restart ${id}`)
+    await eventually("it is removed", async () => (await succeed("worker1", "ps -aq -f volume=brief")) === "")
+    await succeed("manager1", "swarm update --task-history-limit 5")
+    await succeed("manager1", "node update --availability active worker1")
+    expect(await restart).toMatchObject({ code: 0 })
+    expect(await writer()).not.toBe(id)
+  })
+
+  /** Returns the container that stays behind. */
+  async function createAndMove(name: string, options: string, from: string, to: string): Promise<string> {
+    const id = await (await create(name, options, from))()
+    const constraints = `--constraint-rm node.hostname==${from} --constraint-add node.hostname==${to}`
+    await succeed("manager1", `service update ${constraints} ${name}`)
+    return id
+  }
+
+  it.each(["any", "none"])("a manager restarts a replica that has moved, with the policy %s", async (policy) => {
+    const name = `moved-${policy}`
+    const id = await createAndMove(name, `--restart-condition ${policy}`, "manager1", "worker1")
+    const startTime = async () =>
+      succeed("worker1", `inspect -f {{.State.StartedAt}} ${await succeed("worker1", `ps -q -f volume=${name}`)}`)
+    for (const command of ["start", "restart", "restart"]) {
+      const before = await startTime()
+      await succeed("manager1", `${command} ${id}`)
+      expect((await startTime()) !== before).toBe(command === "restart")
+    }
+    expect(await succeed("manager1", `ps -q -f volume=${name}`)).toBe("")
+  })
+
+  it("a worker refuses to start or restart a replica that has moved, and names its new node", async () => {
+    const id = await createAndMove("left", "--restart-delay 1s", "worker1", "manager1")
+    const refusal = { code: 1, stderr: expect.stringContaining("moved to manager1") }
+    for (const command of ["start", "restart"]) expect(await on("worker1", `${command} ${id}`)).toMatchObject(refusal)
+    expect(await succeed("worker1", "ps -q -f volume=left")).toBe("")
   })
 })

@@ -1,6 +1,5 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
-import { orReport } from "../../../../core/or-report.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"
 import { ApiLevel, splitVersion } from "../../../api/protocol-version.ts"
@@ -11,6 +10,8 @@ import { type Call, fromAnswer, limitOf, type Route, route } from "../../../api/
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { addressOption } from "../../../engine/docker/attachments.ts"
 import { callEngine } from "../../engine-client.ts"
+import { inspectIfPresent, replicaHost } from "../../replica-host.ts"
+import type { AttachedClients } from "../proxy/attached-clients.ts"
 import type { Change } from "../proxy/forward-json.ts"
 import { swarmNetworkIds } from "./networks.ts"
 
@@ -65,22 +66,17 @@ export const startsContainer = (method: string, url: string): boolean =>
   method === "POST" && starting.test(splitVersion(url).url)
 
 /** Answers a start or restart of a container that another one replaces, and passes other requests to `next`. */
-export const startReplicas = (engine: UnixAddress, gateway: Gateway, next: Change): Change =>
+export const startReplicas = (engine: UnixAddress, gateway: Gateway, attached: AttachedClients, next: Change): Change =>
   Effect.fnUntraced(function* (asked) {
     const [, name, isRestart, query = ""] = starting.exec(splitVersion(asked.url).url) ?? []
     if (name === undefined) return yield* next(asked)
 
     // The engine reports a missing container itself.
-    const inspect = (id: string) =>
-      callEngine(engine, { path: `/containers/${id}/json` }).pipe(orReport("cannot inspect a container", 404, 503))
-    const isDone = yield* startReplica(gateway, {
-      containerId: String(objectAt(yield* inspect(name)).Id),
-      isRunning: (id) => Effect.map(inspect(id), (found) => objectAt(found, "State").Running === true),
-      start: (id) => callEngine(engine, { method: "POST", path: `/containers/${id}/start` }),
-      ...(isRestart && {
-        stop: (id: string) => callEngine(engine, { method: "POST", path: `/containers/${id}/stop${query}` }),
-      }),
-    })
+    const { Id, Name } = yield* inspectIfPresent(engine, name)
+    const { t, signal } = Object.fromEntries(new URLSearchParams(query))
+    const request = { containerId: String(Id), ...(isRestart && { stop: { t, signal } }) }
+    const host = replicaHost(engine, gateway.local().followReplica)
+    const isDone = yield* startReplica(gateway, host, request, () => attached.has(String(Id), String(Name)))
     return isDone ? ("done" as const) : yield* next(asked)
   })
 

@@ -1,0 +1,25 @@
+import type { Duplex } from "node:stream"
+
+const attaching = /^\/containers\/([^/]+)\/attach/
+
+/** The clients that are attached to containers through this daemon. The engine does not report them. */
+export class AttachedClients {
+  /** The name or ID that each has used. */
+  readonly #targets = new Map<Duplex, string>()
+
+  /** Ignores other requests than an attach. */
+  add(path: string, client: Duplex): void {
+    const [, target] = attaching.exec(path) ?? []
+    if (target === undefined || client.destroyed) return
+    this.#targets.set(client, target)
+    client.once("close", () => this.#targets.delete(client))
+  }
+
+  /** `name` begins with a slash, as the engine reports it. */
+  has(id: string, name: string): boolean {
+    return [...this.#targets].some(
+      // The engine has ended its side if the container has exited since.
+      ([client, target]) => client.writable && (id.startsWith(target) || name === `/${target}`),
+    )
+  }
+}
