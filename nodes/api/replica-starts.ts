@@ -23,12 +23,15 @@ export interface ReplicaHost {
 
 const poll_ms = 100
 
-/** Returns false if the request is the engine's, because no other container takes over. */
+/**
+ * Returns false if the request is the engine's, because no other container takes over.
+ * `takeAttachedClient` reports each client only once, because its connection may outlast it.
+ */
 export const startReplica = Effect.fnUntraced(function* (
   gateway: Gateway,
   host: ReplicaHost,
   asked: ContainerStart,
-  hasAttachedClient: () => boolean,
+  takeAttachedClient: () => boolean,
 ): Effect.fn.Return<boolean, ApiError> {
   const look = host.follow?.(asked.containerId)
   if (look === undefined) return false
@@ -37,7 +40,7 @@ export const startReplica = Effect.fnUntraced(function* (
   if (outcome === "own") return false
   if (outcome === "moved") yield* startElsewhere(gateway, asked, look())
   // After a success, `docker start --attach` would wait for this container for ever.
-  if (asked.stop === undefined && hasAttachedClient()) return yield* Effect.fail(attachError(look()))
+  if (asked.stop === undefined && takeAttachedClient()) return yield* Effect.fail(attachError(look()))
   return true
 })
 

@@ -46,6 +46,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     const old = await writer()
     await swarm("stop", old)
     await expect(swarm("start", "--attach", old)).rejects.toThrow("has started in another one")
+    await swarm("start", old)
     await expectOneWriterAndAllRows()
   })
 

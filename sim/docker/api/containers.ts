@@ -200,7 +200,7 @@ export const replicaHost = (gateway: Gateway, engine: LocalEngine): ReplicaHost 
 })
 
 const startAsReplica = (gateway: Gateway, engine: LocalEngine, { Id }: SimulatedContainer, stop?: StopQuery) =>
-  startReplica(gateway, replicaHost(gateway, engine), { containerId: Id, stop }, () => engine.hasListener(Id))
+  startReplica(gateway, replicaHost(gateway, engine), { containerId: Id, stop }, () => engine.dropListener(Id))
 
 const stopQuery = (call: Call): StopQuery => ({ t: call.query("t"), signal: call.query("signal") })
 

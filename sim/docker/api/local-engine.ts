@@ -77,7 +77,7 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly healthLog: (containerId: string) => ReadonlyArray<object>
   /** Subscribes to the output of a container or an exec. Returns a function that unsubscribes. */
   readonly listen: (id: string, listener: (print: Print) => void) => () => void
-  readonly hasListener: (id: string) => boolean
+  readonly dropListener: (id: string) => boolean
   /** What a container has written so far. */
   readonly output: (containerId: string) => ReadonlyArray<Print>
   readonly execs: Map<string, ExecInstance>

@@ -68,7 +68,7 @@ export function simulatedLocalEngine(
     kernel: (id) => engine().kernel(id),
     healthLog: (id) => engine().healthLog(id),
     listen: (id, listener) => engine().listen(id, listener),
-    hasListener: (id) => engine().hasListener(id),
+    dropListener: (id) => engine().dropListener(id),
     output: (id) => engine().logs(id, {}),
     ended: (id) =>
       until(

@@ -294,12 +294,15 @@ export class ContainerRuntime {
     this.#listeners.set(id, listeners.add(listener))
     return () => {
       listeners.delete(listener)
-      if (listeners.size === 0) this.#listeners.delete(id)
+      if (this.#listeners.get(id)?.size === 0) this.#listeners.delete(id)
     }
   }
 
-  hasListener(id: string): boolean {
-    return this.#listeners.has(id)
+  /** Unsubscribes the newest listener. Returns false if there is none. */
+  dropListener(id: string): boolean {
+    const listeners = this.#listeners.get(id) ?? new Set()
+    const newest = [...listeners].at(-1)
+    return newest !== undefined && listeners.delete(newest)
   }
 
   /** Something was written, by a container or a command in it. */

@@ -344,8 +344,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#runtime.listen(id, listener)
   }
 
-  hasListener(id: string): boolean {
-    return this.#runtime.hasListener(id)
+  dropListener(id: string): boolean {
+    return this.#runtime.dropListener(id)
   }
 
   /** A running container's kernel. Undefined until something needs it. */

@@ -213,6 +213,7 @@ describe("through Drydock's socket", () => {
       code: 1,
       stderr: expect.stringContaining("service logs --follow attached"),
     })
+    await succeed("worker1", `start ${id}`)
     expect(await writer()).not.toBe(id)
   })
 

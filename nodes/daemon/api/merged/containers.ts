@@ -76,7 +76,7 @@ export const startReplicas = (engine: UnixAddress, gateway: Gateway, attached: A
     const { t, signal } = Object.fromEntries(new URLSearchParams(query))
     const request = { containerId: String(Id), ...(isRestart && { stop: { t, signal } }) }
     const host = replicaHost(engine, gateway.local().followReplica)
-    const isDone = yield* startReplica(gateway, host, request, () => attached.has(String(Id), String(Name)))
+    const isDone = yield* startReplica(gateway, host, request, () => attached.take(String(Id), String(Name)))
     return isDone ? ("done" as const) : yield* next(asked)
   })
 

@@ -15,11 +15,12 @@ export class AttachedClients {
     client.once("close", () => this.#targets.delete(client))
   }
 
-  /** `name` begins with a slash, as the engine reports it. */
-  has(id: string, name: string): boolean {
-    return [...this.#targets].some(
+  /** Forgets a container's newest client. Returns false if it has none. `name` begins with a slash. */
+  take(id: string, name: string): boolean {
+    const newest = [...this.#targets].findLast(
       // The engine has ended its side if the container has exited since.
       ([client, target]) => client.writable && (id.startsWith(target) || name === `/${target}`),
     )
+    return newest !== undefined && this.#targets.delete(newest[0])
   }
 }
