@@ -11,6 +11,7 @@
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
+import type { Network } from "../../core/model/network.ts"
 import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
@@ -27,6 +28,7 @@ export interface LocalTask {
   readonly containerId: string | undefined
   /** The volumes that its container can write to. */
   readonly written: ReadonlyArray<string>
+  readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean
   /** Its container runs or is being started, by the agent or by a user. */
   readonly mayWrite: boolean
@@ -99,6 +101,8 @@ export interface Replica {
   readonly isReplaced: boolean
   /** The newest of its containers that have run and can still be started. */
   readonly lastContainerId: string | undefined
+  /** Those of the container that was asked about, until its task ends. */
+  readonly networks: ReadonlyArray<Network>
   readonly now: SlotState
 }
 
@@ -125,6 +129,7 @@ export function followReplica(
     ...names,
     isReplaced: task.retirement !== undefined || task.isRemoving,
     lastContainerId: lastContainerOf(slotOf(task, node)),
+    networks: task.networks,
     now: stateOfSlot(task, node, hasLeader()),
   })
 }

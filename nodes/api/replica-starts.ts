@@ -6,8 +6,11 @@
  */
 
 import * as Effect from "effect/Effect"
+import type { Scope } from "effect/Scope"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts"
+import type { Network } from "../../core/model/network.ts"
+import { isOverlay } from "../../scheduler/allocator/networks.ts"
 import type { Replica } from "../agent/succession.ts"
 import type { ContainerStart, Gateway, LocalView, StopQuery } from "./backend.ts"
 import { ask } from "./control-request.ts"
@@ -19,6 +22,8 @@ export interface ReplicaHost {
   readonly isRunning: (containerId: string) => Effect.Effect<boolean, ApiError>
   readonly start: (containerId: string) => Effect.Effect<unknown, ApiError>
   readonly stop: (containerId: string, query: StopQuery) => Effect.Effect<unknown, ApiError>
+  /** Keeps a network on the engine. Absent: the engine needs none to start a container. */
+  readonly holdNetwork?: (network: Network) => Effect.Effect<unknown, ApiError, Scope>
 }
 
 const poll_ms = 100
@@ -66,7 +71,7 @@ const startHere = Effect.fnUntraced(function* (
   host: ReplicaHost,
   { containerId, stop }: ContainerStart,
   look: () => Replica,
-): Effect.fn.Return<Outcome, ApiError> {
+): Effect.fn.Return<Outcome, ApiError, Scope> {
   if (stop === undefined && (yield* host.isRunning(containerId))) return "own"
   const { now, lastContainerId = containerId } = look()
   if (now.state === "moved") return "moved"
@@ -74,13 +79,18 @@ const startHere = Effect.fnUntraced(function* (
   const current = "containerId" in now ? now.containerId : lastContainerId
   const lookAtCurrent = host.follow?.(current) ?? look
   if (now.state === "ended" && lookAtCurrent().isReplaced) return yield* Effect.fail(replacedError(look()))
-  if (stop) yield* host.stop(current, stop)
+
+  if (stop) {
+    // The node leaves a network with its last task there, and the container could then not start again.
+    if (host.holdNetwork) yield* Effect.forEach(lookAtCurrent().networks.filter(isOverlay), host.holdNetwork)
+    yield* host.stop(current, stop)
+  }
 
   const outcome = yield* awaitSuccessor(host, lookAtCurrent)
-  if (outcome !== "own" || current === containerId) return outcome
+  if (outcome !== "own" || (stop === undefined && current === containerId)) return outcome
   yield* host.start(current)
   return "done"
-})
+}, Effect.scoped)
 
 const awaitSuccessor = Effect.fnUntraced(function* (
   { isRunning }: ReplicaHost,

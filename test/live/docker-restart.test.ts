@@ -4,14 +4,14 @@ import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { missingRealImages } from "../../testbed/real-images.ts"
 import { startDatabase } from "../../testbed/volumes/database.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 const slowly = { every_ms: 500 }
 
 describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgres keeps every committed row", () => {
   let fleet: Fleet
   let database: Awaited<ReturnType<typeof startDatabase>>
-  const { swarm } = managerCli(() => fleet)
+  const { swarm, create } = managerCli(() => fleet)
   const node = () => fleet.cluster.nodes[0] ?? expect.unreachable()
   const engine = (...args: ReadonlyArray<string>) => (fleet.engines[0] ?? expect.unreachable()).docker(...args)
   const writer = () => engine("ps", "--quiet", "--filter=volume=data")
@@ -48,6 +48,16 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await expect(swarm("start", "--attach", old)).rejects.toThrow("has started in another one")
     await swarm("start", old)
     await expectOneWriterAndAllRows()
+  })
+
+  it("beside a replica without a successor, which restarts although it is alone on its network", async () => {
+    await swarm("network", "create", "--driver=overlay", "lonely")
+    const volume = ["--label=drydock.volume=follow", "--mount=src=once,dst=/data"]
+    await create("once", ...quick, ...volume, "--network=lonely", "--restart-condition=none", "busybox", "sleep", "1d")
+    const list = () => engine("ps", "--quiet", "--filter=volume=once")
+    const id = await list()
+    for (let round = 0; round < 2; round++) await swarm("restart", id)
+    expect(await list()).toBe(id)
   })
 
   it("after a restart through the engine's socket, and a start while the daemon is down", async () => {

@@ -71,9 +71,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       changed: {
         when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
         change: startReplicas(
-          address,
-          gateway,
-          attached,
+          { engine: address, gateway, attached, hold: attach?.hold },
           refuseMovedVolumes(gateway, attach && withEngineNames(attach)),
         ),
       },

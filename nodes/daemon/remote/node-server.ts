@@ -25,7 +25,7 @@ export interface NodeServerOptions {
   /** Undefined while the daemon starts. */
   readonly node: () => SwarmNode | undefined
   readonly streams: () => NodeStreamOptions
-  readonly runner: Pick<EngineRunner, "address" | "usage" | "volumes">
+  readonly runner: Pick<EngineRunner, "address" | "usage" | "volumes" | "holdNetwork">
   readonly log: Log
   /** Runs work in the background until the daemon stops. */
   readonly fork: (work: Effect.Effect<void>) => void
@@ -76,7 +76,8 @@ export class NodeServer {
   /** It goes on if the manager gives up, so that a restart does not end after its stop. */
   startReplica(request: ContainerStart): Effect.Effect<null, ApiError> {
     const { runner, node } = this.#options
-    return Effect.uninterruptible(startMovedReplica(replicaHost(runner.address, node()?.agent?.followReplica), request))
+    const host = replicaHost(runner.address, node()?.agent?.followReplica, runner.holdNetwork)
+    return Effect.uninterruptible(startMovedReplica(host, request))
   }
 
   #relay(request: NodeRequest, to: string, stream: Duplex): void {

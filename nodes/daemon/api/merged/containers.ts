@@ -10,6 +10,7 @@ import { type Call, fromAnswer, limitOf, type Route, route } from "../../../api/
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { addressOption } from "../../../engine/docker/attachments.ts"
 import { callEngine } from "../../engine-client.ts"
+import type { EngineRunner } from "../../engine-runner.ts"
 import { inspectIfPresent, replicaHost } from "../../replica-host.ts"
 import type { AttachedClients } from "../proxy/attached-clients.ts"
 import type { Change } from "../proxy/forward-json.ts"
@@ -65,8 +66,15 @@ const starting = /^\/containers\/([^/?]+)\/(re)?start(\?.*)?$/
 export const startsContainer = (method: string, url: string): boolean =>
   method === "POST" && starting.test(splitVersion(url).url)
 
+interface StartOptions {
+  readonly engine: UnixAddress
+  readonly gateway: Gateway
+  readonly attached: AttachedClients
+  readonly hold: EngineRunner["holdNetwork"]
+}
+
 /** Answers a start or restart of a container that another one replaces, and passes other requests to `next`. */
-export const startReplicas = (engine: UnixAddress, gateway: Gateway, attached: AttachedClients, next: Change): Change =>
+export const startReplicas = ({ engine, gateway, attached, hold }: StartOptions, next: Change): Change =>
   Effect.fnUntraced(function* (asked) {
     const [, name, isRestart, query = ""] = starting.exec(splitVersion(asked.url).url) ?? []
     if (name === undefined) return yield* next(asked)
@@ -75,7 +83,7 @@ export const startReplicas = (engine: UnixAddress, gateway: Gateway, attached: A
     const { Id, Name } = yield* inspectIfPresent(engine, name)
     const { t, signal } = Object.fromEntries(new URLSearchParams(query))
     const request = { containerId: String(Id), ...(isRestart && { stop: { t, signal } }) }
-    const host = replicaHost(engine, gateway.local().followReplica)
+    const host = replicaHost(engine, gateway.local().followReplica, hold)
     const isDone = yield* startReplica(gateway, host, request, () => attached.take(String(Id), String(Name)))
     return isDone ? ("done" as const) : yield* next(asked)
   })
