@@ -7,14 +7,15 @@ import { eventually } from "../../support/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 import { database, withVolume } from "./helper.ts"
 
-/** An operator at the engine's own socket, with the first container of a host. */
+/** An operator at the engine's own socket, with one container of a host. */
 function atEngine(
   cluster: Pick<ReturnType<typeof database>["cluster"], "world" | "apply" | "runUntil">,
   host = "worker1",
+  index = 0,
 ) {
   const containers = () => cluster.world.host(host)?.engine.containers() ?? []
   const running = () => containers().flatMap(({ Id, State }) => (isUp(State) ? Id : []))
-  const [containerId = ""] = running()
+  const containerId = running()[index] ?? ""
   const seen = { mostRunning: 0, signals: [] as Array<string | undefined> }
   cluster.world.listen((_, { Action, Actor }) => {
     seen.mostRunning = Math.max(seen.mostRunning, running().length)
@@ -59,18 +60,17 @@ describe("through the engine's socket", () => {
     expect(seen.mostRunning).toBe(1)
   })
 
-  it("a restart of one of two replicas on a volume leaves the other running, and adds no third writer", async () => {
-    const troubled = new Troubled()
-    const deploy = "deploy: { replicas: 2, labels: { drydock.keep: 'true' } }"
-    await troubled.release(file(`image: nginx, volumes: ["data:/data"], ${deploy}`))
-    const { cluster } = troubled
-    const { old, running, seen, start, restart } = atEngine(cluster, troubled.home)
-    const [, other] = running()
+  it("a restart of one of the replicas that share a volume leaves the others running, and adds no writer", () => {
+    const { cluster } = database("follow")
+    cluster.createService({ ...withVolume("app", undefined, "data", 2), Labels: { "drydock.share": "true" } })
+    cluster.run("30s")
+    const { old, running, seen, start, restart } = atEngine(cluster, "worker1", 1)
+    const others = running().filter((id) => id !== old)
     restart()
     cluster.run("30s")
     start()
-    expect(running()).toEqual([other, expect.not.stringMatching(old)])
-    expect(seen.mostRunning).toBe(2)
+    expect(running()).toEqual([...others, expect.not.stringMatching(old)])
+    expect(seen.mostRunning).toBe(3)
   })
 
   it("a successor waits for a fence that fails at first", () => {
