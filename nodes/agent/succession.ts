@@ -11,6 +11,7 @@
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
+import type { Network } from "../../core/model/network.ts"
 import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
@@ -27,9 +28,12 @@ export interface LocalTask {
   readonly containerId: string | undefined
   /** The volumes that its container can write to. */
   readonly written: ReadonlyArray<string>
+  readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean
   /** Its container runs or is being started, by the agent or by a user. */
   readonly mayWrite: boolean
+  /** Its container was started at some time. */
+  readonly hasRun: boolean
   readonly retirement: "due" | "done" | undefined
 }
 
@@ -95,6 +99,10 @@ export interface Replica {
   readonly slot: number | undefined
   /** Whether the container that was asked about can no longer be started. */
   readonly isReplaced: boolean
+  /** The newest of its containers that have run and can still be started. */
+  readonly lastContainerId: string | undefined
+  /** Those of the container that was asked about, until its task ends. */
+  readonly networks: ReadonlyArray<Network>
   readonly now: SlotState
 }
 
@@ -117,7 +125,21 @@ export function followReplica(
   if (task?.assignment === undefined) return undefined
   if (task.retirement === undefined && protectedVolumesOf(task, node).length === 0) return undefined
   const names = { service: task.assignment.serviceName, slot: task.assignment.task.Slot }
-  return () => ({ ...names, isReplaced: task.retirement !== undefined, now: stateOfSlot(task, node, hasLeader()) })
+  return () => ({
+    ...names,
+    isReplaced: task.retirement !== undefined || task.isRemoving,
+    lastContainerId: lastContainerOf(slotOf(task, node)),
+    networks: task.networks,
+    now: stateOfSlot(task, node, hasLeader()),
+  })
+}
+
+function lastContainerOf(slot: ReadonlyArray<LocalTask>): string | undefined {
+  const timeOf = ({ assignment }: LocalTask): number => (assignment ? createdAt(assignment.task) : 0)
+  return slot
+    .filter(({ hasRun, isRemoving, retirement }) => hasRun && !isRemoving && retirement === undefined)
+    .sort((a, b) => timeOf(a) - timeOf(b))
+    .at(-1)?.containerId
 }
 
 function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): SlotState {
@@ -128,6 +150,9 @@ function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): Slo
   if (alive.length > 0) return { state: "due" }
   const home = newHomeOf(task, node)
   if (home !== undefined) return { state: "moved", home }
+
+  // A low history limit removes a task before its successor is assigned.
+  if (slot.length === 0 && protectedVolumesOf(task, node).length > 0) return { state: "due" }
 
   // The leader may not have heard of the exit yet, so the node applies the restart policy itself.
   const tasks = slot
