@@ -6,7 +6,15 @@ import { Cluster } from "../sim/index.ts"
 import { bundledDependencies } from "./manifests.ts"
 
 const inFolder = readdirSync("docs").filter((name) => name.endsWith(".md"))
-const besideCode = ["raft/README.md", "test/README.md", "nodes/transport/README.md"]
+const besideCode = [
+  "raft/README.md",
+  "test/README.md",
+  "nodes/transport/README.md",
+  "packaging/README.md",
+  "sim/actions/README.md",
+  "sim/programs/README.md",
+  "test/releases/README.md",
+]
 const pages = [
   ...besideCode,
   "README.md",

@@ -9,7 +9,7 @@ const fileOf = (version: string): string => `${folder}${version}/offered.json`
 const releases = readdirSync(folder).filter((name) => existsSync(fileOf(name)))
 const today = await offered()
 
-// A release is recorded when it is made: see CONTRIBUTING.md.
+// A release is recorded when it is made: see README.md in this folder.
 if (process.env.DRYDOCK_RECORD_RELEASE) {
   mkdirSync(`${folder}${drydockVersion}`, { recursive: true })
   writeFileSync(fileOf(drydockVersion), `${JSON.stringify(today, undefined, 1)}\n`)

@@ -14,7 +14,7 @@ let today: Names = {}
 beforeAll(async () => {
   mustBeBuilt()
   today = await reportFields(main)
-  // A release is recorded when it is made: see CONTRIBUTING.md.
+  // A release is recorded when it is made: see README.md in this folder.
   if (!process.env.DRYDOCK_RECORD_RELEASE) return
   mkdirSync(`${folder}${drydockVersion}`, { recursive: true })
   writeFileSync(fileOf(drydockVersion), `${JSON.stringify(today, undefined, 2)}\n`)

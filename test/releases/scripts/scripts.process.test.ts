@@ -1,4 +1,4 @@
-// Scripts that were written against a release keep working. CONTRIBUTING.md says how to add one, and how to record a release.
+// Scripts that were written against a release keep working. ../README.md says how to add one, and how to record a release.
 
 import { execFileSync } from "node:child_process"
 import { realpathSync } from "node:fs"
