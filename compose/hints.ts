@@ -46,6 +46,17 @@ const schemaHint = (error: ComposeError): string | undefined => {
   return undefined
 }
 
+const valueHint = ({ message, location }: ComposeError): string | undefined => {
+  const unit = /invalid suffix: '([kmgtp])i'/i.exec(message)?.[1]?.toUpperCase()
+  if (unit) return `write ${unit} instead of ${unit}i: Docker's units are already powers of 1024`
+
+  if (!/^invalid image reference.*invalid reference format$/.test(message)) return undefined
+  const [image = ""] = location.source.slice(location.column - 1).split(/,| #/)
+  const variables = [...image.matchAll(/\$\{?(\w+)\b(?!:[-?])/g)].map(([, name]) => name)
+  if (variables.length === 0) return undefined
+  return `check the value of ${variables.join(" and ")}: an unset variable leaves a part of the image's name empty`
+}
+
 /** In a line's indentation, in its key, or right after the colon. Text that is copied from a web page often has one. */
 const noBreakSpace = /^[^:#"']*:?[\u00a0\u2007\u202f]/
 
@@ -63,7 +74,7 @@ export const hintFor = (error: ComposeError): string | undefined => {
   if (error.hint !== undefined) return error.hint
   if (noBreakSpace.test(error.location.source)) return describeNoBreakSpace(error.location.line)
   if (error.kind === "yaml") return yamlHint(error.message, error.location.source)
-  return error.kind === "schema" ? schemaHint(error) : undefined
+  return error.kind === "schema" ? schemaHint(error) : valueHint(error)
 }
 
 /** Gives the first error, which is always shown, this hint. */

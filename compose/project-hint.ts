@@ -3,7 +3,7 @@ import { absolutePath, withSlashes } from "../core/client-path.ts"
 import type { ComposeError } from "./errors.ts"
 import { withHint } from "./hints.ts"
 import type { LoadInput } from "./load.ts"
-import { loadModel, type ProjectInput } from "./spec/load.ts"
+import { loadModel, loadProject, type ProjectInput } from "./spec/load.ts"
 
 type Errors = ReadonlyArray<ComposeError>
 
@@ -18,8 +18,15 @@ function isProject({ files, workingDir: directory, env, readFile }: LoadInput, e
   if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return false
   const paths = files.map(({ path }) => absolutePath(directory, withSlashes(path).replace(/.*\//, "")))
   const input: ProjectInput = { files, paths, directory, env, readFile, name: "project", profiles: [], forSwarm: true }
-  if (Result.isSuccess(loadModel(input))) return true
+  if (Result.isSuccess(loadModel(input))) return !isValueInvalidInBoth(input, errors)
   // A project is still one while a variable that it requires is unset.
   const isAboutKeys = errors.some(({ kind }) => kind === "schema" || kind === "forbidden" || kind === "version")
   return isAboutKeys && Result.isSuccess(loadModel({ ...input, interpolate: false }))
+}
+
+/** `loadModel` decodes no values, so it accepts one that both dialects refuse, such as `memory: 512Mi`. */
+function isValueInvalidInBoth(input: ProjectInput, errors: Errors): boolean {
+  if (!errors.every(({ kind }) => kind === "decode")) return false
+  const project = loadProject(input)
+  return Result.isFailure(project) && project.failure.some(({ kind }) => kind === "decode")
 }

@@ -142,6 +142,16 @@ describe("a plain deploy", () => {
     expect(() => deploy(text)).toThrow("--compat spec")
   })
 
+  it("does not point there for a unit that both refuse, and names the right one", () => {
+    const text = app("deploy: { resources: { limits: { memory: 512Mi } } }")
+    expect(() => deploy(text)).toThrow(/hint: write M instead of Mi: .*1024$/)
+  })
+
+  it("names the variable that leaves an image without its tag", () => {
+    const text = `services: { app: { image: "\${REPO:-nginx}:\${TAG}", hostname: $NAME } }`
+    expect(() => deploy(text)).toThrow(/invalid reference format.*hint: check the value of TAG: an unset/s)
+  })
+
   it("does not point there for a typo", () => {
     expect(() => deploy(app("portz: []"))).toThrow(/did you mean ports\?$/)
   })
