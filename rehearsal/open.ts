@@ -96,7 +96,7 @@ function clusterSetting(
   { like, managers, workers }: OpenOptions,
   all: ReadonlyArray<RehearsalSettings>,
 ): string | undefined {
-  if (all.some(({ nodes, like }) => nodes ?? like)) return "its cluster settings"
+  if (all.some(({ nodes, like }) => nodes ?? like)) return "its settings"
   if (like) return "--like"
   if ((managers ?? workers) !== undefined) return managers === undefined ? "--workers" : "--managers"
   return all.some(({ tests }) => tests.length > 0) ? "its tests" : undefined
@@ -268,7 +268,7 @@ export function openSnapshot(like: Snapshot, as?: AskedTarget): OpenedRehearsal 
   return {
     stack,
     runner: "stack",
-    why: "of --like",
+    why: "you passed --like, which describes a cluster",
     nodes: like.nodes,
     as,
     read: () => stack,

@@ -1,6 +1,7 @@
 import { linesOf } from "../../client/output.ts"
 import type { Observation, WatchedService } from "../../client/release/events.ts"
 import { exitCodes, type Verdict } from "../../client/release/exit-codes.ts"
+import { gapInReason } from "../../core/model/check.ts"
 import { descope } from "../../core/model/stack.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { type ShownEvent, sentence } from "../../nodes/protocol/history.ts"
@@ -143,6 +144,9 @@ function describeRunning({ condition }: WatchedService): string {
   return running === 1 ? "running" : `${running} tasks running`
 }
 
-/** "passed", or "not run" with the reason. */
-const resultOfCheck = ({ isCheck, reason }: WatchedService, verdict: Verdict): string | undefined =>
-  isCheck && exitCodes[verdict] === 0 ? reason : undefined
+/** "passed", "not run", or "inconclusive" with the reason. */
+function resultOfCheck({ isCheck, reason }: WatchedService, verdict: Verdict): string | undefined {
+  if (!isCheck || exitCodes[verdict] !== 0) return undefined
+  const gap = gapInReason(reason)
+  return gap ? `inconclusive: ${gap}` : reason
+}

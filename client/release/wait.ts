@@ -1,5 +1,5 @@
 import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
-import { notRunMessage } from "../../core/model/check.ts"
+import { gapInReason } from "../../core/model/check.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -90,9 +90,10 @@ async function conclude(
     verdict = undone.verdict
   } else if (release?.Restores && failsOnlyChecks(release.Outcome?.Failures)) caller.err(linesOf([notTheCause]))
 
-  for (const { name, isCheck, reason } of followed)
-    if (isCheck && reason?.startsWith(`${notRunMessage}: `))
-      caller.err(linesOf([`The check ${name} decides nothing, because it was ${reason}`]))
+  for (const { name, isCheck, reason } of followed) {
+    const gap = isCheck && gapInReason(reason)
+    if (gap) caller.err(linesOf([`The check ${name} decides nothing, because the simulation cannot judge it: ${gap}`]))
+  }
 
   const { showSimulationNotes } = await import("./simulation-notes.ts")
   if (verdict === "converged" || verdict === "timed out") await ifAnswered(showSimulationNotes(caller, stack))

@@ -62,5 +62,11 @@ export const checkTimeoutOf = ({ Labels }: ServiceSpec): Millis =>
 /** The message of a script's task that was completed without a container. */
 export const notRunMessage = "not run"
 
+/** What the simulation lacks to judge a check, from the reason of its verdict. Such a check may well have run. */
+export function gapInReason(reason: string | undefined): string | undefined {
+  const prefix = `${notRunMessage}: `
+  return reason?.startsWith(prefix) ? reason.slice(prefix.length) : undefined
+}
+
 export const dependsOnCheckError = (service: string, check: string): string =>
   `service ${service} cannot depend on ${check}, which is a check and starts after all other services`

@@ -11,6 +11,20 @@ const decodedBytes_max = 100_000
 /** Order of importance. An entry is described by its first kind: the new service, not the tasks that follow from it. */
 const kinds: ReadonlyArray<TableName> = ["secrets", "configs", "networks", "services", "nodes", "tasks"]
 
+/** Summaries of an entry that has none of those kinds, also in order of importance. */
+const otherSummaries: ReadonlyArray<readonly [TableName, string]> = [
+  ["releases", "update a stack's release history"],
+  ["volumes", "record the state of a volume"],
+  ["images", "update the list of shipped images"],
+  ["attachments", "update a container's network address"],
+  ["clusters", "update the swarm's settings"],
+]
+
+function summarizeOthers(changes: ChangeSet): string {
+  const found = otherSummaries.find(([name]) => changes.some(({ table }) => table === name))
+  return found?.[1] ?? "update the history of changes and requests"
+}
+
 function describe(change: Change, store: ClusterStore): string {
   const noun = change.table.slice(0, -1)
   if (change.op === "delete") return `${noun} removed`
@@ -37,6 +51,8 @@ function changesIn(data: Uint8Array): ChangeSet | undefined {
 interface Digest {
   readonly named: ReadonlyArray<Change>
   readonly count: number
+  /** The summary if no change is named. */
+  readonly fallback: string
 }
 
 /**
@@ -51,7 +67,7 @@ function digestOf(data: Uint8Array): Digest | undefined {
   const changes = changesIn(data)
   if (changes === undefined) return undefined
   const ordered = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
-  const digest = { named: ordered.slice(0, named_max), count: ordered.length }
+  const digest = { named: ordered.slice(0, named_max), count: ordered.length, fallback: summarizeOthers(changes) }
   digests.set(data, digest)
   return digest
 }
@@ -70,7 +86,7 @@ export function describeEntry({ kind, data }: Entry, store: ClusterStore): Entry
   const digest = digestOf(data)
   if (digest === undefined) return { text: "newer release", summary: "written by a newer release" }
   const [first, second] = digest.named
-  if (first === undefined) return { text: "settings", summary: "update the cluster's own records" }
+  if (first === undefined) return { text: "settings", summary: digest.fallback }
   const text = first.table === second?.table ? first.table : describe(first, store)
   return { text, summary: summarizeChanges(digest.named, digest.count, store) }
 }

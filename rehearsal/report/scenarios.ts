@@ -44,7 +44,7 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
   const services = outcomes[0]?.services.map(({ service }) => service) ?? []
   return {
     name,
-    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. It ran as ${targetName(rehearsed)}, because ${rehearsed.why}`,
+    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. The file was rehearsed as ${targetName(rehearsed)}, because ${rehearsed.why}`,
     items: folded(shown),
     results: findings.flatMap((finding) => statementsOf([finding]).map(itemOf)),
     sections: [
@@ -126,7 +126,7 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
     const ids = new Set(advice.flatMap((one) => (whole.includes(one) ? [] : `[${one.findings[0].id}]`)))
     const parts = [
       ...whole.map(partOf),
-      ...(ids.size > 0 ? [`more advice follows once the problems above are fixed ${[...ids].join(" ")}`] : []),
+      ...(ids.size > 0 ? [`fix the problems above and rehearse again to see the advice on ${[...ids].join(" ")}`] : []),
     ]
     const text = `hardening: ${parts.join("; ")}${count}`
     return [{ verdict: level, subject: wholeStack, text, details: level === "known" ? [inBaseline] : [] }]

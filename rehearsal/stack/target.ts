@@ -41,7 +41,8 @@ export function chooseTarget(
 ): Choice {
   const runners = { compose: ["compose"], swarm: ["stack"], drydock: ["stack", "spec"], deploy: ["spec"] } as const
   if (asked) return { runners: runners[asked], why: "you chose that" }
-  if (cluster) return { runners: ["stack"], why: `of ${cluster}` }
+  if (cluster?.startsWith("--")) return { runners: ["stack"], why: `you passed ${cluster}, which describes a cluster` }
+  if (cluster) return { runners: ["stack"], why: `${cluster} are meant for a cluster` }
   const firstOf = (keys: ReadonlyArray<string>): string | undefined =>
     keys
       .find((key) => roots.some((root) => hasKey(root, key)))

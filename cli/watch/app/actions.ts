@@ -57,10 +57,15 @@ export function propose(state: State, change: Change): Transition {
   return doing({ ...state, requests: request, prompt }, { type: "dry run", change, request })
 }
 
+function howToSelectProblem({ status, unicode, view }: State): string {
+  if (modelOf(status, unicode).cluster.problems.length === 0) return "there is no problem to repair"
+  return view === "cluster" ? "move the cursor up to a line under PROBLEMS first" : "press 1 and select a problem first"
+}
+
 /** Offers the command of the selected problem. A last resort has no key: it has to be typed. */
 export function repair(state: State): Transition {
   const problem = chosenProblem(state)
-  if (problem === undefined) return showMessage(state, "select a problem first (view 1)")
+  if (problem === undefined) return showMessage(state, howToSelectProblem(state))
   const { Subject, Repair, Advice } = problem
   if (Repair === undefined) return showMessage(state, `no command repairs this: ${Advice}`)
   return propose(state, { type: "repair", id: Subject.ID, name: Subject.Name, repair: Repair })

@@ -57,7 +57,7 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
     const drawn = runs.flatMap(({ kinds }) => kinds)
     const count = (...kinds: ReadonlyArray<string>): number => drawn.filter((kind) => kinds.includes(kind)).length
     return [
-      `clusters ${runs.length}, virtual hours ${(sum("virtual_ms") / 3_600_000).toFixed(1)}, events ${sum("events")}, steps ${sum("steps")}, entries ${sum("entries")}, leaders ${sum("leaderships")}`,
+      `clusters ${runs.length}, virtual seconds ${Math.round(sum("virtual_ms") / 1_000)}, events ${sum("events")}, steps ${sum("steps")}, entries ${sum("entries")}, leaders ${sum("leaderships")}`,
       ...drawGroups.map((group) => {
         const kinds = Object.keys(operationsIn(group))
         return `${group}: ${count(...kinds)} (${kinds.map((kind) => `${kind} ${count(kind)}`).join(", ")})`

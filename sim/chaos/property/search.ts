@@ -134,5 +134,7 @@ export function describePass(
 }
 
 /** "shrunk to 1 step (run 4 of fast-check's seed 1)" */
-export const describeShrinking = (steps: number, found: { readonly numRuns: number; readonly seed: number }): string =>
-  `shrunk to ${steps} ${steps === 1 ? "step" : "steps"} (run ${found.numRuns} of fast-check's seed ${found.seed})`
+export function describeShrinking(steps: number, found: { readonly numRuns: number; readonly seed: number }): string {
+  const meaning = steps === 0 ? ", so it fails even if no fault is injected" : ""
+  return `shrunk to ${counted(steps, "step")}${meaning} (run ${found.numRuns} of fast-check's seed ${found.seed})`
+}

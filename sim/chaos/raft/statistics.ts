@@ -67,10 +67,16 @@ const summed = [
   "undecided",
 ] as const
 
+/** For the counters whose names do not say what they count. */
+const labels: Partial<Record<keyof Statistics, string>> = {
+  unknown: "operations with an unknown result",
+  undecided: "histories too complex to check",
+}
+
 export const newStatistics = (): Statistics => new Statistics()
 
 export function describeStatistics(figures: Statistics): ReadonlyArray<string> {
   const { virtual_ms, elected_ms_max } = figures
-  const counts = summed.flatMap((name) => (name === "virtual_ms" ? [] : [`${name} ${figures[name]}`]))
-  return [`virtual hours ${(virtual_ms / 3_600_000).toFixed(1)}`, ...counts, `longest election ${elected_ms_max} ms`]
+  const counts = summed.flatMap((name) => (name === "virtual_ms" ? [] : [`${labels[name] ?? name} ${figures[name]}`]))
+  return [`virtual seconds ${Math.round(virtual_ms / 1_000)}`, ...counts, `longest election ${elected_ms_max} ms`]
 }

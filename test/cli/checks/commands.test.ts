@@ -102,7 +102,9 @@ it.for([
   ["an unknown health check", watching({ image: "example/probe" }, "probe http://web | grep ok")],
 ] as const)("in the simulation, a check with %s is not run and decides nothing", async ([, check]) => {
   const shop = new CheckedShop()
-  expect(await shop.push({ web: web(1, true), check })).toContain("shop_check decides nothing, because it was not run")
+  expect(await shop.push({ web: web(1, true), check })).toContain(
+    "shop_check decides nothing, because the simulation cannot judge it",
+  )
   shop.cluster.converge()
   expect(shop.healthLine()).toBe("all tasks run")
 })
@@ -114,7 +116,8 @@ describe.for(["script", "watching"] as const)("in the simulation, a %s check tha
   it("at the answer of a placeholder decides nothing", async () => {
     const shop = new CheckedShop()
     const text = await shop.push({ api: api(1), check: asking("wget -qO- http://api/cart | grep -q total") })
-    expect(text).toContain("it was not run: it needs an answer from shop_api")
+    expect(text).toContain("the simulation cannot judge it: it needs an answer from shop_api")
+    expect(text).not.toContain("not run")
     shop.cluster.converge()
     expect(shop.healthLine()).toBe("all tasks run")
   })

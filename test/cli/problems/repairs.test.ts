@@ -147,3 +147,7 @@ it("an empty volume is only the last resort for a lost one, and has no key", asy
 it("names stay operands of a command", () => {
   expect(commandLine(["volume", "use"], "-f", "a b$(c)")).toBe("drydock volume use -- -f 'a b$(c)'")
 })
+
+it("the key for a repair says so if there is no problem", async () => {
+  expect(await new Troubled().screen("r")).toContain("there is no problem to repair")
+})

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { encodeChangeSet } from "../../../core/store/change.ts"
 import { storeFormat } from "../../../core/store/migrations.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { describeEntry } from "../../../nodes/manager/entry-text.ts"
@@ -8,6 +9,12 @@ import { Cluster } from "../../../sim/index.ts"
 it("an entry of a later release has words too, so that the status still answers", () => {
   const data = new TextEncoder().encode(JSON.stringify({ format: storeFormat + 1, changes: [] }))
   expect(describeEntry({ index: 2, term: 1, kind: "command", data }, new ClusterStore()).text).toBe("newer release")
+})
+
+it("an entry that changes only a volume's record says so", () => {
+  const data = encodeChangeSet([{ op: "delete", table: "volumes", id: "data" }])
+  const { summary } = describeEntry({ index: 2, term: 1, kind: "command", data }, new ClusterStore())
+  expect(summary).toBe("record the state of a volume")
 })
 
 it("a manager's log is described the same whether or not somebody looked before its entries were applied", () => {
