@@ -33,6 +33,7 @@ const chapters = [
 const outcomes: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   "Start five hosts": [/node5 +Running/],
   "Create a swarm": [/node1 +Ready +Active +Leader/, /node3 +Ready +Active +Reachable/, /node5 +Ready +Active/],
+  "Deploy a project": [/stack guestbook: converged/, /^1 .* good /m, /Removing volume guestbook_data/],
   "Deploy a stack": [/vote_vote +replicated +2\/2/, /vote_db\.1 .* Running/],
   "Scale a service": [/vote_vote scaled to 6/, /vote_vote\.6 .* Running/],
   "Update and roll back": [
