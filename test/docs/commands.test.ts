@@ -14,12 +14,12 @@ const guides: Readonly<Record<string, string>> = {
   "install-plugins": "install.md#plugins-of-the-docker-command",
   machine: "servers.md",
   migrate: "migrating.md",
-  "network doctor": "networking.md#troubleshoot-a-network",
+  "network doctor": "connecting.md#troubleshoot-a-network",
   "node drain": "maintenance.md#drain-a-node",
   "raft play": "raft.md",
   rebalance: "troubleshooting.md#rebalance-tasks",
   rehearse: "rehearsal.md",
-  sim: "terminal.md#break-a-simulated-cluster",
+  sim: "cli.md#break-a-simulated-cluster",
   snapshot: "rehearsal.md",
   "stack diff": "troubleshooting.md#preview-a-change",
   "stack history": "deploying.md",
@@ -63,13 +63,13 @@ it("docs/commands.md lists every command (vitest --update writes it)", async () 
   const page = `# Commands
 
 This page is generated from the source. \`drydock COMMAND --help\` explains a command's options, with examples.
-[Use the terminal](terminal.md) covers addresses, output and exit codes.
+The [terminal reference](cli.md) covers addresses, output and exit codes.
 
 ## As in docker
 
 ${[...shared].map(([group, names]) => `- ${group}: ${code(names)}`).join("\n")}
 
-See the [differences from docker](terminal.md#differences-from-docker).
+See the [differences from docker](cli.md#differences-from-docker).
 
 ## Only in Drydock
 
