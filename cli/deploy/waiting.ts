@@ -6,12 +6,17 @@ import { foldedList } from "../stack/plan/fold.ts"
 
 export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
   if (waits.length === 0) return []
-  const sentences = [...describeWaits(waits, isFolded), advice]
+  const sentences = [...describeWaits(waits, isFolded), adviceFor(waits, isFolded)]
   return waits.length === 1 ? [sentences.join(" ")] : sentences
 }
 
 /** Nothing says which service is a database, so the advice has to be right for one. */
-const advice = `Back up data with 'drydock volume export'. Only for a cache, which may start empty, add "${volumeLabel}: per-node" to its deploy.labels`
+function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
+  const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
+  const names = isFolded ? foldedList(folders) : folders.join(", ")
+  const exception = folders.length > 0 ? `, but ${names} on the node or with 'drydock compose cp'` : ""
+  return `Back up data with 'drydock volume export'${exception}. Only for a cache, which may start empty, add "${volumeLabel}: per-node" to its deploy.labels`
+}
 
 const sentence_columns_max = 140
 

@@ -51,6 +51,8 @@ export type UploadProgress = Parameters<NonNullable<ShipOptions["onProgress"]>>[
 export interface DataWait {
   readonly key: string
   readonly data: ReadonlyArray<string>
+  /** The part of `data` that is in folders of the node, which no export has. */
+  readonly folders: ReadonlyArray<string>
   /** No node has its image yet. */
   readonly mayDeclare: boolean
 }

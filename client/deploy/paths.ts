@@ -4,6 +4,7 @@ import { pathKey } from "../../core/model/project-files.ts"
 import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, isAbsolute, relative } from "../../core/platform/path.ts"
+import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { kindOf, type PathKind, trackedIn } from "./checkout.ts"
 import { isIgnoredWhole } from "./ignored.ts"
 import { type Bind, type DeployableProject, refusalAt } from "./load.ts"
@@ -63,6 +64,8 @@ export interface PathFacts {
   readonly volumes?: ReadonlyArray<string>
   /** Those of them that a container has created, so that a seed would not fill them. */
   readonly created?: ReadonlyArray<string>
+  /** Their records, by which a removed stack finds its data again. */
+  readonly kept?: ReadonlyArray<ShownVolume>
 }
 
 type FoundPath = Omit<ProjectPath, "treatment" | "by" | "withIgnored">
@@ -112,7 +115,7 @@ export function mapPaths<P extends Pick<ProjectPath, "name" | "binds">, A>(
 
 export function decidePaths(
   loaded: DeployableProject,
-  { flagged, remembered, lastAnswers = {}, volumes = [], created = [] }: PathFacts,
+  { flagged, remembered, lastAnswers = {}, volumes = [], created = [], kept = [] }: PathFacts,
   refusals: Array<PathRefusal>,
 ): ReadonlyArray<ProjectPath> {
   const own = loaded.binds.filter(({ isOfProject }) => isOfProject)
@@ -137,20 +140,29 @@ export function decidePaths(
     const { earlier } = path
     if (earlier && isChosen(earlier, path.kind))
       return { ...path, treatment: earlier.treatment, withIgnored: earlier.withIgnored, by: "memory" }
-    const undone = byUndoneAnswer(
-      path,
-      lastAnswers[path.name],
-      created.includes(scope(loaded.project.name, pathKey(path.name))),
-    )
+
+    const volume = scope(loaded.project.name, pathKey(path.name))
+    const data = kept.find(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name) === volume)
+    const undone = byUndoneAnswer(path, lastAnswers[path.name] ?? keptAnswer(path, data), created.includes(volume))
     if (undone) return undone
 
     const isWritable = own.some(({ source, mount }) => !mount.read_only && below(source, path.source) !== undefined)
-    return { ...path, treatment: byRule(path, isWritable, loaded.directory), withIgnored: false, by: "rule" }
+    // The folder was a volume, so local files that git does not track are no reason to ask.
+    const wasData = !earlier && data?.Name === volume && isWritable && path.kind === "folder"
+    const treatment =
+      wasData && trackedIn(path.source).length === 0 ? "empty" : byRule(path, isWritable, loaded.directory)
+    return { ...path, treatment, withIgnored: false, by: "rule" }
   })
   return mapPaths(loaded, decided, refusals, (path) => checkNesting(path, decided))
 }
 
-/** What the answer of a release that was rolled back makes of a path. */
+/** The answer that a path's data was deployed with. A checkout that lacks shipped files must not remove them unasked. */
+function keptAnswer({ kind }: FoundPath, data: ShownVolume | undefined): string | undefined {
+  const ships = data?.PathAnswer === "ship" || data?.PathAnswer === "all"
+  return ships && (kind === "missing" || kind === "empty") ? undefined : data?.PathAnswer
+}
+
+/** What the answer of a release that was rolled back or removed makes of a path. */
 function byUndoneAnswer(path: FoundPath, answer: string | undefined, hasVolume: boolean): ProjectPath | undefined {
   // The answer may be the very mistake that was rolled back, so it never overrules the release that runs.
   if (path.earlier) return undefined

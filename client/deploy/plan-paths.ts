@@ -48,6 +48,7 @@ export async function planPaths(caller: Deployer, facts: Facts, refusals: Array<
   const known = {
     flagged,
     lastAnswers: facts.lastAnswers,
+    kept: facts.volumes.filter(({ Name }) => created.includes(Name)),
     volumes: [...volumes, ...written],
     created: [...created, ...written],
     remembered: rememberedPaths(loaded, [...deployed, ...updated]),

@@ -177,6 +177,19 @@ export const features = {
     what: "[shipping gzip layers as they are](shipped-images.md#how-an-image-travels)",
   },
   "cpu-reports": { since: "0.8.0", on: "the managers", shownBy: "release", what: "reports of a lack of CPU" },
+
+  namesakes: {
+    since: "0.9.0",
+    on: "the managers and the container's node",
+    shownBy: "response",
+    what: "refusing `docker run -v` on a node where the volume never was",
+  },
+  "volume-notes": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "`--path` answers that outlast `down`, and an export's warning about a host folder",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -1,5 +1,7 @@
 import { bool, listOf, struct, type TypeOf, text } from "../go/json/types.ts"
 import { JsonLabel } from "./carried/json-label.ts"
+import { treatmentLabel } from "./project-files.ts"
+import type { ServiceSpec } from "./service.ts"
 
 const Details = struct("Path", {
   Name: text,
@@ -17,3 +19,11 @@ export const detailsLabel: JsonLabel<ReadonlyArray<PathDetails>> = new JsonLabel
   [],
   () => undefined,
 )
+
+/** The answers to `--path` with which a service was deployed. */
+export function answersIn({ Labels }: ServiceSpec): ReadonlyArray<readonly [path: string, answer: string]> {
+  return detailsLabel.value(Labels).flatMap(({ Name = "", IsChosen, WithIgnored }) => {
+    const treatment = Labels?.[treatmentLabel + Name]
+    return IsChosen && treatment ? [[Name, WithIgnored ? "all" : treatment] as const] : []
+  })
+}

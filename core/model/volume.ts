@@ -159,6 +159,10 @@ export interface Doubt {
 /** What the cluster knows of a local volume. ID is its name. volume-state.ts says which fields go together. */
 export interface VolumeRecord extends Meta {
   readonly Origin?: VolumeOrigin | undefined
+  /** Of an anchor: the folder that it stands for. */
+  readonly HostFolder?: string | undefined
+  /** Of a project's path: the last answer to `--path`, for a deploy after its stack was removed. */
+  readonly PathAnswer?: string | undefined
   /** The node with its data, and since when. */
   readonly Home?: string | undefined
   readonly Since?: string | undefined

@@ -136,6 +136,8 @@ export interface NodeAccess {
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>
+  /** The other host that has a protected volume. Workers can ask this too. Undefined also if no manager answers. */
+  readonly homeElsewhere: (name: string) => Effect.Effect<string | undefined>
   /** Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
   readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>

@@ -1,10 +1,11 @@
-import { type ApiError, apiError } from "../../core/errors.ts"
+import * as Effect from "effect/Effect"
+import { apiError } from "../../core/errors.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { FoundMark } from "../../core/model/volume-mark.ts"
-import type { LocalView } from "./backend.ts"
+import type { Gateway, LocalView } from "./backend.ts"
 import { listAt, objectAt } from "./json.ts"
 
-/* Protects the cluster's data from plain docker commands. A node decides by its own orders, without asking a manager. */
+/* Protects the cluster's data from plain docker commands. For the volumes that it has or had, a node decides by its own orders. */
 
 type NodeOrders = Pick<LocalView, "volumeOrders">
 
@@ -47,23 +48,39 @@ function reasonToKeep({ volumeOrders }: NodeOrders, { name, mark }: UnusedVolume
   return wasHome ? "it is protected, and no manager has said that it is unused" : undefined
 }
 
-/** Why a container is not created: it would get an old or empty volume in place of data that has moved away. */
-export function movedVolumeError({ volumeOrders }: NodeOrders, body: unknown): ApiError | undefined {
-  if (objectAt(body, "Labels")[volumeLabel] === "per-node") return undefined
-  const host = objectAt(body, "HostConfig")
-  const sources = [
-    ...listAt(host, "Binds").map((bind) => String(bind).split(":")[0]),
-    ...listAt(host, "Mounts").map((mount) => objectAt(mount).Source),
-  ]
+/** Fails if a new container would get an old or empty volume in place of data that is on another node. */
+export const checkMountedVolumes = Effect.fnUntraced(function* (
+  gateway: Gateway,
+  body: unknown,
+  hasVolume: (name: string) => Effect.Effect<boolean>,
+) {
+  if (objectAt(body, "Labels")[volumeLabel] === "per-node") return
+  const { volumeOrders, swarm } = gateway.local()
 
-  for (const order of sources.flatMap((source) => volumeOrders?.(String(source)) ?? [])) {
-    if (order.type !== "watch" || order.home === undefined) continue
-    const { name, home } = order
-    return apiError(
-      409,
-      `volume ${name} has moved to ${home}, so here it would be outdated or empty. Run the container there, or use ` +
-        `'drydock volume export ${name}'. To mount this node's copy anyway, add --label ${volumeLabel}=per-node`,
-    )
+  for (const name of volumesIn(objectAt(body, "HostConfig"))) {
+    const refuse = (fact: string, override: string) =>
+      Effect.fail(
+        apiError(
+          409,
+          `volume ${name} ${fact}. Run the container there, or use 'drydock volume export ${name}'. ` +
+            `To ${override} anyway, add --label ${volumeLabel}=per-node`,
+        ),
+      )
+
+    const [moved] = (volumeOrders?.(name) ?? []).flatMap((order) => (order.type === "watch" && order.home) || [])
+    if (moved)
+      return yield* refuse(`has moved to ${moved}, so here it would be outdated or empty`, "mount this node's copy")
+
+    if (swarm === "inactive" || gateway.nodes === undefined || (yield* hasVolume(name))) continue
+    const home = yield* gateway.nodes.homeElsewhere(name)
+    if (home) return yield* refuse(`is on ${home}, so here it would be empty`, "create it on this node")
   }
-  return undefined
+})
+
+function volumesIn(host: ReturnType<typeof objectAt>): ReadonlyArray<string> {
+  const sources = [
+    ...listAt(host, "Binds").map((bind) => String(bind).split(":")[0] ?? ""),
+    ...listAt(host, "Mounts").map((mount) => String(objectAt(mount).Source ?? "")),
+  ]
+  return sources.filter((source) => /^[a-zA-Z0-9][\w.-]{0,254}$/.test(source))
 }

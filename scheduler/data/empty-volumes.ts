@@ -11,10 +11,9 @@ export const worthAsking = (
   findings: ReadonlyArray<DataFinding>,
   volumes: ReadonlyArray<ShownVolume>,
 ): ReadonlyArray<ShownVolume> =>
-  volumes.filter(
-    (volume) =>
-      volume.Origin?.Kind === "anonymous" && isAtHome(volume) && findings.some((finding) => takes(finding, volume)),
-  )
+  volumes.filter((volume) => mayProveEmpty(volume) && findings.some((finding) => takes(finding, volume)))
+
+export const mayProveEmpty = (volume: ShownVolume): boolean => volume.Origin?.Kind === "anonymous" && isAtHome(volume)
 
 /** Otherwise the home may have an empty volume under the name of data that is elsewhere. */
 const isAtHome = ({ IsMissing, IsUnconfirmed, Move, Import, WithoutData }: ShownVolume): boolean =>

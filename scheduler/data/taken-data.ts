@@ -72,6 +72,52 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
   })
 }
 
+/** Whether `coveredData` could find something, so that it is worth getting the service's next image. */
+export function mayCoverData(before: ServiceSpec, after: ServiceSpec, hasNewImage: boolean, facts: DataFacts): boolean {
+  if (facts.neverRan?.includes(before.Name)) return false
+  const mounted = usesOf(after).map(({ target }) => target)
+  const places = [...placesOf(before, [], facts).values()]
+  return places.some(holdsData) && (hasNewImage || places.some(({ target }) => !mounted.includes(target)))
+}
+
+/**
+ * The data in whose place a service would get a new, empty volume, because its image declares one where nothing is
+ * mounted. A dropped mount elsewhere, such as a log folder, is not among it.
+ *
+ * @param declared - The volumes of its next image.
+ */
+export function coveredData(
+  before: ServiceSpec,
+  after: ServiceSpec,
+  declared: ReadonlyArray<string>,
+  facts: DataFacts,
+): ReadonlyArray<TakenData> {
+  if (facts.neverRan?.includes(before.Name)) return []
+  const had = placesOf(before, [], facts)
+  const has = placesOf(
+    after,
+    declared.map((path) => ({ Target: `/${path}` })),
+    facts,
+  )
+  const isNewVolume = ({ kind, target, isDisposable }: Place): boolean => {
+    if (kind !== "anonymous" || isDisposable || usesOf(after).some((use) => use.target === target)) return false
+    return had.has(target) ? had.get(target)?.kind !== "anonymous" : facts.declares?.before(before, target) === false
+  }
+
+  return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target): ReadonlyArray<TakenData> => {
+    const [old, next] = [placeAround(Target, had), placeAround(Target, has)]
+    if (!old || !next || !holdsData(old) || !isNewVolume(next)) return []
+    const With = "a new, empty volume of its image"
+    return old.names.map((Volume) => ({ Kind: "swaps", Service: before.Name, Target, Stake: "data", Volume, With }))
+  })
+}
+
+/** The innermost mount that has this path. */
+const placeAround = (path: string, places: ReadonlyMap<string, Place>): Place | undefined =>
+  [...places.values()]
+    .filter(({ target }) => `${path}/`.startsWith(`${target}/`))
+    .sort((a, b) => b.target.length - a.target.length)[0]
+
 /** Whether data that the cluster has would be left behind. A folder of the project belongs to each of its services. */
 function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: Context): boolean {
   const { kind, volume, data, isWritable } = old
@@ -85,7 +131,7 @@ function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: C
 /** For a place that changes without leaving data behind. Undefined if that does not matter. */
 function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
   if (old?.kind === "anchor" || next?.kind === "anchor") return undefined
-  if (old && next && mayBeWritten(old) && hasRun && isMeantForData(old)) return "data"
+  if (old && next && hasRun && holdsData(old)) return "data"
   // A new volume may cover files that the cluster knows nothing of.
   if (mayBeWritten(old) || (next?.isWritable && next.mount.Source)) return "possible data"
   if (old === undefined || next === undefined) return (old ?? next)?.isWritable ? "files" : undefined
@@ -93,6 +139,8 @@ function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolea
   const areShared = old.kind === "path" && next.kind === "path"
   return areShared || old.mount.Source || next.mount.Source ? "files" : undefined
 }
+
+const holdsData = (place: Place): boolean => mayBeWritten(place) && isMeantForData(place) && !isOpenToAll(place)
 
 /** A deploy swaps the others unasked: its author has written that edit. */
 const isMeantForData = ({ kind, isDisposable, target }: Place): boolean =>

@@ -6,6 +6,7 @@ import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { updatedAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { notesOf } from "../data/outside.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import {
@@ -139,7 +140,7 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
   })
   const isUnknown = Home === undefined && Copies.length === 0 && Query === undefined && !record.Unconfirmed
   if (live.length === 0 && !record.Import && (isUnknown || NotLocal)) tx.delete("volumes", name)
-  else changeVolume(tx, name, { Users })
+  else changeVolume(tx, name, { Users, ...notesOf(record, live) })
 }
 
 /** Nothing checks the home of such a volume, so it has to be found again if it is protected once more. */

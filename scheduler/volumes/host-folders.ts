@@ -3,7 +3,7 @@
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { liveUsers } from "./binding.ts"
+import { type LiveUser, liveUsers } from "./binding.ts"
 
 export interface HostFolder {
   readonly path: string
@@ -11,15 +11,19 @@ export interface HostFolder {
   readonly anchor: string
 }
 
+/** The host folder of an anchor, as its services show it. An export of the anchor lacks it. */
+export const anchoredFolder = (users: ReadonlyArray<LiveUser>): string | undefined =>
+  users.flatMap(({ service, claim }) =>
+    usesOf(service.Spec).flatMap(({ kind, volume = "" }) =>
+      kind === "host" && anchorTarget(volume) === claim.mount.Target ? volume : [],
+    ),
+  )[0]
+
 /** The host folders whose anchors are among these volumes. */
 export function hostFoldersOf(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): ReadonlyArray<HostFolder> {
   return volumes.flatMap((record) => {
-    const paths = liveUsers(reader, record).flatMap(({ service, claim }) =>
-      usesOf(service.Spec).flatMap(({ kind, volume = "" }) =>
-        kind === "host" && anchorTarget(volume) === claim.mount.Target ? volume : [],
-      ),
-    )
-    return [...new Set(paths)].map((path) => ({ path, anchor: record.ID }))
+    const path = anchoredFolder(liveUsers(reader, record))
+    return path === undefined ? [] : { path, anchor: record.ID }
   })
 }
 

@@ -13,6 +13,7 @@ import type { ImportOutcome } from "../../core/model/volume-import.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
+import { anchoredFolder } from "./host-folders.ts"
 import { originStatus } from "./kept/words.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
 import { copyOn, hostOf } from "./records.ts"
@@ -23,6 +24,10 @@ export interface ShownVolume {
   readonly Name: string
   /** What it stands for, if no service names it. */
   readonly Origin?: VolumeOrigin
+  /** It is empty, and only keeps its services on the node with this folder. */
+  readonly HostFolder?: string
+  /** The last answer to `--path` for the path that it holds. */
+  readonly PathAnswer?: string
   readonly Policy: VolumePolicy
   /** With "per-node": where a task last started. */
   readonly Home?: string
@@ -90,6 +95,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
   }
 
   const users = liveUsers(reader, record)
+  const HostFolder = record.HostFolder ?? anchoredFolder(users)
   const left = withoutData(reader, record)
   const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
 
@@ -97,6 +103,8 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     Name: ID,
     ...(record.Origin?.Stack && { Stack: record.Origin.Stack }),
     ...(record.Origin && { Origin: record.Origin }),
+    ...(HostFolder && { HostFolder }),
+    ...(record.PathAnswer && { PathAnswer: record.PathAnswer }),
     Policy: bindingOf(reader, record).policy,
     ...(Home && { Home: host(Home), HomeID: Home }),
     Epoch,

@@ -7,6 +7,7 @@ import { fromAnswer } from "../../nodes/api/route.ts"
 import { contentOf } from "../../nodes/engine/volumes.ts"
 import { nodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
+import { homeElsewhere } from "../../scheduler/data/outside.ts"
 import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
 import type { LinkedEngine, SimulatedGateway } from "../docker/api/local-engine.ts"
@@ -57,6 +58,7 @@ export class SimulatedNodes {
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
           Effect.map(({ host }) => contentOf(inspect(host.engine, { name, id: "" }))),
         ),
+      homeElsewhere: (name) => Effect.sync(() => this.#homeElsewhere(manager, name)),
       removeVolume: (nodeId, name) => Effect.flatMap(linkTo(nodeId), ({ engine }) => removeVolume(engine, name, true)),
       exportVolume: (nodeId, request) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
@@ -84,6 +86,13 @@ export class SimulatedNodes {
           : apiError(503, `lost the connection to node ${host.name}: the command may still be running`)
       return { engine: this.#gateway(host).engine, failure }
     })
+  }
+
+  /** A manager reads its own store, and a worker asks its leader. */
+  #homeElsewhere(host: Host, volume: string): string | undefined {
+    const asked = host.manager ? host : this.#world.host(host.node?.agent?.manager ?? "")
+    const store = asked && this.#isOpen([host, asked]) ? asked.manager?.store : undefined
+    return store && homeElsewhere(store, volume, host.node?.identity?.nodeId ?? "")
   }
 
   /** The archive becomes one input, so that a recording has it. */

@@ -105,7 +105,7 @@ describe("volume export and import", () => {
   it("start the service on its old data again if a standalone container is in the way", async () => {
     const shop = await exported()
     await shop.does("service update --detach --constraint-rm node.role==worker shop_db")
-    await shop.does("run --detach --name other -v shop_data:/data alpine sleep 1d")
+    await shop.does("run --label drydock.volume=per-node --detach --name other -v shop_data:/data alpine sleep 1d")
     expect(await shop.does("volume import --node manager1 -i data.tar shop_data", 1)).toContain(
       "in use by the container other",
     )

@@ -185,6 +185,12 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await worker(1).docker("stop", "other")
     expect(await readRows("busy")).toBe("1,2")
 
+    // Neither the manager nor the other worker has ever had the volume.
+    for (const node of fleet.cluster.nodes.filter((_, index) => index !== 1))
+      await expect(drydockOn(node, ...words("run --rm -v busy:/data real/postgres true"))).rejects.toThrow(
+        "is on worker1",
+      )
+
     await drydock("volume move busy worker2")
     await expect(atWorker1("run --rm -v busy:/data real/postgres true")).rejects.toThrow("has moved to worker2")
   })

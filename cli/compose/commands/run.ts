@@ -25,7 +25,7 @@ import { atLeast, type Input } from "../../command.ts"
 import { attachTo } from "../../container/attach.ts"
 import { composeCommand, hidden, orphansFlag } from "../command.ts"
 import { refuseFlags } from "../deployed/checks.ts"
-import { type Deployed, findDeployed } from "../deployed/find.ts"
+import { type Deployed, findDeployed, refuseMissedData } from "../deployed/find.ts"
 import { runDeployed } from "../deployed/run.ts"
 import { openProject } from "../open.ts"
 
@@ -189,6 +189,7 @@ export const run = composeCommand({
     const service = oneOff(cli, opened, input)
     const deployed = await findDeployed(cli, opened, { starts: true })
     if (deployed) return runOnCluster(cli, deployed, input)
+    await refuseMissedData(cli, opened)
 
     const created = await bringUp(cli, opened, flags, {
       services: [key],

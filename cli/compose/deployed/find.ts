@@ -3,12 +3,20 @@
 import * as api from "../../../client/api/index.ts"
 import type { OpenProject } from "../../../client/compose/open.ts"
 import { allContainers, isUp } from "../../../client/compose/state.ts"
-import { CliError } from "../../../client/errors.ts"
+import { emptyAmong } from "../../../client/deploy/data/empty-volumes.ts"
+import { anchorOf } from "../../../client/deploy/host-folders.ts"
+import { pathName } from "../../../client/deploy/paths.ts"
+import { CliError, ifAnswered } from "../../../client/errors.ts"
 import { stackFilter } from "../../../client/release/namespace.ts"
 import type { Service } from "../../../client/types.ts"
 import { volumesIfKnown } from "../../../client/volumes.ts"
 import { volumeName } from "../../../compose/engine/project.ts"
+import { pathKey } from "../../../core/model/project-files.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { shownLine } from "../../../core/shown-text.ts"
+import { mayProveEmpty } from "../../../scheduler/data/empty-volumes.ts"
+import { missedData } from "../../../scheduler/data/outside.ts"
 import type { Cli } from "../../cli.ts"
 
 export interface Deployed {
@@ -75,10 +83,50 @@ async function refuseSecondWriter(cli: Cli, opened: OpenProject): Promise<void> 
 
 /** For commands that create the project's containers on the engine. */
 export async function refuseSecondCopy(cli: Cli, opened: OpenProject): Promise<void> {
-  if ((await findDeployed(cli, opened, { starts: true })) === undefined) return
+  if ((await findDeployed(cli, opened, { starts: true })) === undefined) return refuseMissedData(cli, opened)
   throw new CliError(
     `project ${opened.project.name} is deployed on this cluster, and this command would run a second copy beside it. Use 'drydock deploy', or another name with -p`,
   )
+}
+
+/** After `down`, the cluster still has the project's data, and containers on the engine may not get it. */
+export async function refuseMissedData(cli: Cli, opened: OpenProject): Promise<void> {
+  const stack = opened.project.name
+  const { ControlAvailable, NodeID: nodeId = "" } = (await api.getInfo(cli.engine)).Swarm ?? {}
+  if (!ControlAvailable) return
+  const own = await allContainers(cli, stack)
+  if (own.some(({ State }) => isUp(State))) return
+
+  // A project that the engine has already must also start without a quorum.
+  const known = await (own.length > 0 ? ifAnswered(volumesIfKnown(cli)) : volumesIfKnown(cli))
+  const folders = mountedFolders(opened)
+  const mounted = [
+    ...declaredVolumes(opened),
+    ...own.flatMap(({ Mounts }) => Mounts ?? []).flatMap(({ Name }) => Name ?? []),
+    ...folders.map((folder) => anchorOf(stack, folder)),
+  ]
+  const paths = folders.map((folder) => scope(stack, pathKey(pathName(opened.directory, folder))))
+  const missed = missedData({ stack, nodeId, mounted, paths }, known?.Volumes ?? [])
+  const empty = await emptyAmong(cli, missed.filter(mayProveEmpty))
+  const places = missed
+    .filter((volume) => !empty.includes(volume))
+    .map(({ Name, HostFolder, Home }) => `${HostFolder ?? Name} on ${Home}`)
+  if (places.length === 0) return
+
+  const fact = `the cluster keeps data of project ${stack} that these containers would not get: ${places.join(", ")}`
+  throw new CliError(
+    `${shownLine(fact)}\nTo start the project with its data, use 'drydock deploy'. For a fresh start, use another name with -p`,
+  )
+}
+
+/** The sources of bind mounts, and the folders behind volumes with a `device`. */
+function mountedFolders({ whole, disabled, directory }: OpenProject): ReadonlyArray<string> {
+  const mounts = [...whole.services.values(), ...disabled.values()].flatMap(({ volumes = [] }) => volumes)
+  return mounts.flatMap(({ type, source = "", volume }) => {
+    if (type === "bind") return source
+    const device = whole.volumes.get(source)?.driver_opts?.get("device")
+    return device ? resolve(directory, device, volume?.subpath ?? "") : []
+  })
 }
 
 export const keyOf = ({ stack }: Deployed, { Spec }: Service): string => descope(stack, Spec.Name)

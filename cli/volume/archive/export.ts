@@ -1,7 +1,8 @@
 import { at } from "../../../client/engine-client.ts"
-import { CliError, ConnectionError } from "../../../client/errors.ts"
+import { CliError, ConnectionError, ifAnswered } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
 import { needing } from "../../../client/missing-routes.ts"
+import { findVolume } from "../../../client/volumes.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
@@ -42,6 +43,11 @@ export const command = define({
     const { paused_ms, progress } = download
     const pause = paused_ms > 0 ? ` Its containers were paused for ${(paused_ms / 1_000).toFixed(1)} s.` : ""
     cli.err(`${shownLine(`Exported ${name} (${humanSize(progress.bytes, 3)}).${pause}`)}\n`)
+
+    const { HostFolder, Home } = (await ifAnswered(findVolume(cli, name))) ?? {}
+    if (HostFolder === undefined) return
+    const lack = `Warning: the archive lacks the files of ${HostFolder} on ${Home}, because ${name} only marks their node.`
+    cli.err(`${shownLine(`${lack} Back up that folder there, or with 'drydock compose cp'`)}\n`)
   },
 })
 

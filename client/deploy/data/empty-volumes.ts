@@ -28,13 +28,21 @@ export async function sortOutEmptyVolumes(
   findings: ReadonlyArray<DataFinding>,
   volumes: ReadonlyArray<ShownVolume>,
 ): Promise<Sorted> {
-  const asked = worthAsking(findings, volumes)
-  const contents = await Promise.all(asked.map((volume) => askHome(caller, volume)))
-  const empty = asked.filter((_, index) => contents[index]?.IsEmpty)
+  const empty = await emptyAmong(caller, worthAsking(findings, volumes))
   return { atStake: stillAtStake(findings, empty), empty }
 }
 
-const askHome = (caller: Deployer, { HomeID, Name }: ShownVolume): Promise<VolumeContent | undefined> =>
+type Asker = Deadline["caller"]
+
+export async function emptyAmong(
+  caller: Asker,
+  volumes: ReadonlyArray<ShownVolume>,
+): Promise<ReadonlyArray<ShownVolume>> {
+  const contents = await Promise.all(volumes.map((volume) => askHome(caller, volume)))
+  return volumes.filter((_, index) => contents[index]?.IsEmpty)
+}
+
+const askHome = (caller: Asker, { HomeID, Name }: ShownVolume): Promise<VolumeContent | undefined> =>
   Deadline.within(caller, answer_ms_max, async (deadline) =>
     HomeID === undefined ? undefined : await ifAnswered(api.inspectNodeVolume(deadline.caller.engine, HomeID, Name)),
   )

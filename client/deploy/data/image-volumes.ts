@@ -1,12 +1,14 @@
-// A new image may no longer declare a volume that holds data. That shows only once the image is built or pulled.
+// An image may no longer declare a volume that holds data, or put a new one in the place of data.
+// That shows only once the image is built or pulled.
 
 import { renderErrors } from "../../../compose/render.ts"
 import { cleanPath } from "../../../core/go/path.ts"
+import { taggedImage } from "../../../core/image-name.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { descope } from "../../../core/model/stack.ts"
-import { takenData } from "../../../scheduler/data/taken-data.ts"
+import { coveredData, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { CliError, interrupted } from "../../errors.ts"
@@ -15,11 +17,13 @@ import { Unanswered, withAnswers } from "../answers.ts"
 import { imageOf } from "../convert.ts"
 import type { BuiltDeployment } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
+import { tagOf } from "../images/held-tags.ts"
 import { findOnNodes } from "../images/moved-tags.ts"
+import { mayHaveRun } from "../present.ts"
 import { sortOutEmptyVolumes } from "./empty-volumes.ts"
 import { dataQuestions } from "./questions.ts"
 
-/** Asks before an image takes an anonymous volume from its service. Returns those that are empty, and need no question. */
+/** Asks before an image takes data from its service. Returns the volumes that are empty, and need no question. */
 export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment): Promise<ReadonlyArray<ShownVolume>> {
   const { specs, deployed, held, nodes, volumes } = built
   const reliesOnImage = (spec: ServiceSpec): boolean =>
@@ -27,24 +31,39 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
       if (Origin?.Kind !== "anonymous" || Origin.Service !== spec.Name) return false
       return !usesOf(spec).some(({ target }) => target === Origin.Target)
     })
-  const wanted = specs.services.filter((spec) => !held.has(spec.Name) && reliesOnImage(spec))
+  const neverRan = (built.present ?? []).filter((service) => !mayHaveRun(service)).map(({ spec }) => spec.Name)
+  const facts = { volumes, unrecorded: [], nodes, neverRan }
+  const earlier = ({ Name }: ServiceSpec) => deployed.filter((spec) => spec.Name === Name)
+  const keepsTag = (spec: ServiceSpec): boolean =>
+    earlier(spec).some((old) => imageOf(old) === imageOf(spec) || tagOf(old) === taggedImage(imageOf(spec)))
+  const mayDrop = (spec: ServiceSpec): boolean => !held.has(spec.Name) && reliesOnImage(spec)
+  const mayCover = (spec: ServiceSpec): boolean =>
+    earlier(spec).some((old) => mayCoverData(old, spec, !keepsTag(spec), facts))
+  const wanted = specs.services.filter((spec) => mayDrop(spec) || mayCover(spec))
   const present = deployed.filter(({ Name }) => wanted.some((spec) => spec.Name === Name))
   if (present.length === 0) return []
 
   const onNodes = await findOnNodes(caller, present.map(imageOf), nodes)
   const next = new Map<string, ReadonlyArray<string> | undefined>()
-  for (const spec of wanted) next.set(spec.Name, await volumesOfImage(caller, built, spec))
+  for (const spec of wanted) {
+    const [same] = keepsTag(spec) ? earlier(spec).map((old) => onNodes.get(imageOf(old))?.Volumes) : []
+    const isKnown = same !== undefined && held.has(spec.Name)
+    next.set(spec.Name, isKnown ? same : ((await volumesOfImage(caller, built, spec)) ?? same))
+  }
   const declares = {
     before: (spec: ServiceSpec, target: string) => mayInclude(onNodes.get(imageOf(spec))?.Volumes, target),
     after: (spec: ServiceSpec, target: string) => mayInclude(next.get(spec.Name), target),
   }
 
-  const findings = takenData(present, wanted, { volumes, unrecorded: [], nodes, declares })
+  const findings = takenData(present, wanted.filter(mayDrop), { ...facts, declares })
+  const covered = wanted.flatMap((spec) =>
+    earlier(spec).flatMap((old) => coveredData(old, spec, next.get(spec.Name) ?? [], { ...facts, declares })),
+  )
   // The others were asked about before the build.
   const dropped = findings.filter(({ Kind, Volume }) => Kind === "loses" && isAnonymous(built, Volume))
   const { atStake, empty } = await sortOutEmptyVolumes(caller, dropped, volumes)
   await withAnswers(caller, built.flagged, async (flagged) => {
-    const questions = dataQuestions(atStake, { ...built, unrecorded: [], flagged })
+    const questions = dataQuestions([...atStake, ...covered], { ...built, unrecorded: [], flagged })
     const [first] = questions
     if (first) throw new Unanswered(`${renderErrors(questions, "deploy")}\n\nNo service was changed.`, first)
   })

@@ -2,6 +2,7 @@
 
 import { InvariantViolation } from "../../../core/errors.ts"
 import { cleanPath } from "../../../core/go/path.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { resolve } from "../../../core/platform/path.ts"
@@ -48,7 +49,12 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
     const isUnrecorded = unrecorded.some(({ Name }) => Name === Volume)
     const unchanged = finding.Kind === "swaps" ? "without the new mount" : "with the old mount"
     const isDropped = finding.Kind === "loses" && origin?.Kind === "anonymous"
-    const mount = isDropped ? `add ${Target} to its volumes` : howToMount(name, path !== undefined)
+    const isInnerFolder =
+      origin?.Kind !== "anonymous" &&
+      !isUnrecorded &&
+      !deployed.some((spec) => spec.Name === finding.Service && usesOf(spec).some(({ target }) => target === Target))
+    const remount = isInnerFolder ? `mount that folder of ${name} there too` : howToMount(name, path !== undefined)
+    const mount = isDropped ? `add ${Target} to its volumes` : remount
     const advice = isUnrecorded ? `first deploy once ${unchanged}` : mount
     const loss = `${service} would lose its data in ${Target}${replacement}. To keep it, ${advice}`
     const { message, hint, question } = undecided(name, loss, ["detach"])

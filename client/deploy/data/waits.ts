@@ -7,6 +7,7 @@ import { descope } from "../../../core/model/stack.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import { awaitedData, neededBy } from "../../../scheduler/data/awaited.ts"
+import { writtenFolders } from "../../../scheduler/data/holdings.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import * as api from "../../api/index.ts"
 import { ifAnswered } from "../../errors.ts"
@@ -51,7 +52,9 @@ export async function findDataWaits(
     const isNews = awaited.some((name) => !known.includes(name))
 
     const mayDeclare = !declaredBy(spec) && !before && spec.Labels?.[volumeLabel] !== "per-node"
-    return isNews || mayDeclare ? { key: descope(namespace, spec.Name), data: isNews ? awaited : [], mayDeclare } : []
+    const data = isNews ? awaited : []
+    const folders = writtenFolders(spec.TaskTemplate).filter((folder) => data.includes(folder))
+    return isNews || mayDeclare ? { key: descope(namespace, spec.Name), data, folders, mayDeclare } : []
   })
 }
 

@@ -15,7 +15,7 @@ import { infoRoutes } from "./merged/info.ts"
 import { networkRoutes } from "./merged/networks.ts"
 import { pingRoutes } from "./merged/ping.ts"
 import { versionRoutes } from "./merged/version.ts"
-import { createsContainer, prunesVolumes, refuseMovedVolumes, volumePruneRoute } from "./merged/volumes.ts"
+import { createsContainer, prunesVolumes, refuseDistantVolumes, volumePruneRoute } from "./merged/volumes.ts"
 
 export interface ApiServerOptions {
   readonly gateway: Gateway
@@ -67,7 +67,11 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       taskExec: options.taskExec,
       changed: {
         when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
-        change: startReplicas(address, gateway, refuseMovedVolumes(gateway, attach && withEngineNames(attach))),
+        change: startReplicas(
+          address,
+          gateway,
+          refuseDistantVolumes(address, gateway, attach && withEngineNames(attach)),
+        ),
       },
       ...(answered && { answered }),
     })

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import { type ApiError, apiError, notFound } from "../../../core/errors.ts"
 import { features, releaseOf, supports } from "../../../core/model/features.ts"
 import type { Node } from "../../../core/model/node.ts"
+import { homeElsewhere } from "../../../scheduler/data/outside.ts"
 import type { Gateway, NodeAccess } from "../../api/backend.ts"
 import { acceptTaskExec, endSession, errorFrame, type TaskPlace } from "../../api/task-exec.ts"
 import type { NodeUsage } from "../../protocol/usage.ts"
@@ -17,6 +18,7 @@ import {
   type AnswerFormat,
   awaitLink,
   clusterUsageAnswer,
+  homeAnswer,
   imageAnswer,
   type NodeRequest,
   notAnswering,
@@ -76,6 +78,20 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? describeVolume(this.#options.runner.volumes.execute, name)
       : this.#ask(nodeId, { op: "volume", name }, volumeAnswer)
+
+  readonly homeElsewhere: NodeAccess["homeElsewhere"] = (name) =>
+    Effect.suspend(() => {
+      const { nodeId, links, leader } = this.#options.streams()
+      const store = this.#options.node()?.manager?.store
+      if (store) return Effect.succeed(homeElsewhere(store, name, nodeId))
+
+      // Plain containers must work without a manager. A leader of an earlier release closes the stream.
+      const to = leader()
+      const stream =
+        to === undefined ? undefined : links.openStream(to, { op: "volume-home", name, type: requestType, to })
+      if (stream?.destroyed !== false) return Effect.succeed(undefined)
+      return Effect.orElseSucceed(readAnswer(stream, "leader", homeAnswer), () => undefined)
+    })
 
   readonly removeVolume: NodeAccess["removeVolume"] = (nodeId, name) =>
     this.#isSelf(nodeId)

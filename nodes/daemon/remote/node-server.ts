@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
+import { homeElsewhere } from "../../../scheduler/data/outside.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { ClusterUsage, NodeUsage } from "../../protocol/usage.ts"
@@ -46,8 +47,10 @@ export class NodeServer {
     const { nodeId } = this.#options.streams()
     const { to, relayed } = header
     const request = decodeRequest(header)
+    if (Result.isFailure(request)) stream.destroy()
+    else if (request.success.op === "volume-home") this.#nameHome(peer, request.success.name, stream)
     // This is checked before relaying, too: the next node sees only this one's certificate.
-    if (!this.#isManager(peer) || Result.isFailure(request)) stream.destroy()
+    else if (!this.#isManager(peer)) stream.destroy()
     else if (to === nodeId) this.#answer(request.success, stream)
     else if (typeof to === "string" && relayed === undefined) this.#relay(request.success, to, stream)
     else stream.destroy()
@@ -82,7 +85,13 @@ export class NodeServer {
     this.#options.fork(relay)
   }
 
-  #answer(request: NodeRequest, stream: Duplex): void {
+  #nameHome(peer: Peer, volume: string, stream: Duplex): void {
+    const store = this.#options.node()?.manager?.store
+    if (store?.get("nodes", peer.id)) sendAnswer(stream, Effect.succeed(homeElsewhere(store, volume, peer.id)))
+    else stream.destroy()
+  }
+
+  #answer(request: Exclude<NodeRequest, { op: "volume-home" }>, stream: Duplex): void {
     if (request.op === "exec") this.exec(request, stream)
     else if (request.op === "export-volume" || request.op === "stage-volume") this.archive(request, stream)
     else if (request.op === "usage") sendAnswer(stream, this.usage)

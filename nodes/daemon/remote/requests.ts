@@ -35,6 +35,8 @@ const NodeRequest = Schema.Union([
     pause_ms_max: Schema.Finite,
   }),
   Schema.Struct({ op: Schema.Literal("stage-volume"), name: Schema.String }),
+  /** To the leader. It is the only request that a worker may send. */
+  Schema.Struct({ op: Schema.Literal("volume-home"), name: Schema.String }),
   /** To the leader, which measures the nodes for all managers. */
   Schema.Struct({ op: Schema.Literal("cluster-usage") }),
 ])
@@ -117,6 +119,12 @@ export const volumeAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Struct({ IsEmpty: Schema.Boolean, HasWriter: Schema.Boolean })),
   bytes_max: 2 ** 16,
   timeout_ms: 30_000,
+}
+
+export const homeAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.UndefinedOr(Schema.String)),
+  bytes_max: 2 ** 16,
+  timeout_ms: 10_000,
 }
 
 /** Deleting millions of files takes minutes. */

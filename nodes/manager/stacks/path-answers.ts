@@ -1,5 +1,4 @@
-import { detailsLabel } from "../../../core/model/path-details.ts"
-import { treatmentLabel } from "../../../core/model/project-files.ts"
+import { answersIn } from "../../../core/model/path-details.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 
@@ -12,11 +11,4 @@ export function pathAnswersOf(records: ReadonlyArray<ReleaseRecord>): Readonly<R
     specs = [...specs.filter(isSkipped), ...Services.filter((spec) => !isSkipped(spec))]
   }
   return Object.fromEntries(specs.flatMap(answersIn))
-}
-
-function answersIn({ Labels }: ServiceSpec): ReadonlyArray<readonly [path: string, answer: string]> {
-  return detailsLabel.value(Labels).flatMap(({ Name = "", IsChosen, WithIgnored }) => {
-    const treatment = Labels?.[treatmentLabel + Name]
-    return IsChosen && treatment ? [[Name, WithIgnored ? "all" : treatment] as const] : []
-  })
 }

@@ -13,7 +13,7 @@ import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { startReplica } from "../../../nodes/api/replica-starts.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../nodes/api/route.ts"
-import { movedVolumeError } from "../../../nodes/api/volume-guards.ts"
+import { checkMountedVolumes } from "../../../nodes/api/volume-guards.ts"
 import { explainClosedPort } from "../../../nodes/diagnosis/closed-ports.ts"
 import type { ContainerRequest } from "../../../nodes/engine/engine.ts"
 import { hostnameOf, isUp, type SimulatedContainer } from "../engine/container.ts"
@@ -111,8 +111,9 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     return yield* Effect.fail(
       apiError(400, "container-wide MAC address no longer supported; use endpoint-specific MAC address instead"),
     )
-  const moved = movedVolumeError(gateway.local(), body)
-  if (moved) return yield* Effect.fail(moved)
+  yield* checkMountedVolumes(gateway, body, (volume) =>
+    Effect.succeed(engine.volumes().some(({ Name }) => Name === volume)),
+  )
   const host = objectAt(body, "HostConfig")
   const named = (container: string) => networkOwner(`container:${container}`, engine.containers())
   const refused = hostConfigError(host, { cpus: gateway.local().cpus, find: named }, body)

@@ -4,6 +4,7 @@ import type { Mount } from "../../../core/model/container-spec.ts"
 import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
 import type { MountKind } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
+import { namespaceLabel } from "../../../core/model/stack.ts"
 
 export interface Setting {
   /** Deployed with `stack deploy`, which adds no labels. Otherwise with `drydock deploy`. */
@@ -43,7 +44,7 @@ export const kinds = {
     shipped: {
       Type: "volume",
       Target: "/data",
-      VolumeOptions: { Labels: { ...files, [sharedPathLabel]: "shop_site" } },
+      VolumeOptions: { Labels: { ...files, [sharedPathLabel]: "shop_site", [namespaceLabel]: "shop" } },
     },
   },
   "a host folder": { volumes: ["/srv/data:/data"] },

@@ -1,19 +1,24 @@
 // Each operation runs the code that decides it, and says in a word what has come of it.
 
 import { complete, each } from "../../../core/files/work.ts"
+import { mountsOf, namedVolumesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { Random } from "../../../core/random.ts"
 import { stillAtStake, worthAsking } from "../../../scheduler/data/empty-volumes.ts"
 import { takesData } from "../../../scheduler/data/finding.ts"
 import { dataFactsOf } from "../../../scheduler/data/known-data.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
-import { lossWarnings, takenData } from "../../../scheduler/data/taken-data.ts"
+import { homeElsewhere, missedData } from "../../../scheduler/data/outside.ts"
+import { coveredData, lossWarnings, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { rebalancing } from "../../../scheduler/rebalance.ts"
+import { showVolume } from "../../../scheduler/volumes/view.ts"
 import { commandsOf, problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { declaringImage, type Site } from "./site.ts"
 
 const isDb = ({ Service }: { readonly Service: string }): boolean => Service === "shop_db"
+
+const volumesOf = ({ store }: Site) => [...store.all("volumes")].map((record) => showVolume(store, record))
 
 export const operations = {
   /** `drydock deploy` of a file without the mount. Its client knows the images' volumes, and the node answers. */
@@ -26,6 +31,32 @@ export const operations = {
     return stillAtStake(taken, empty).some((finding) => takesData(finding) && finding.Stake === "data")
       ? "asks"
       : "goes on"
+  },
+
+  /** `drydock deploy` of a file that has the mount at another path, while the image declares the old one. */
+  remount(site: Site) {
+    const facts = complete(dataFactsOf(site.opened().store, "shop"))
+    const { Spec } = site.named("db")
+    const Mounts = mountsOf(Spec).map((mount) => (mount.Target === "/data" ? { ...mount, Target: "/other" } : mount))
+    const moved = { ...Spec, TaskTemplate: { ContainerSpec: { Mounts } } }
+    const asks = mayCoverData(Spec, moved, false, facts) && coveredData(Spec, moved, ["/data"], facts).length > 0
+    return asks ? "asks" : "goes on"
+  },
+
+  /** `compose up` after the service was removed. Its client also asks whether an anonymous volume is empty. */
+  upAfterDown(site: Site) {
+    const mounted = namedVolumesOf(site.opened().named("db").Spec).flatMap(({ Source }) => Source ?? [])
+    const volumes = volumesOf(site.release({ lacksDb: true }))
+    const isRefused = (nodeId: string) => missedData({ stack: "shop", nodeId, mounted, paths: [] }, volumes).length > 0
+    if (isRefused("node1")) return "refused"
+    return isRefused("node2") ? "only at its home" : "runs"
+  },
+
+  /** `docker run -v` on a node that lacks the volume, and `volume export`. */
+  backup(site: Site) {
+    const volumes = volumesOf(site.opened())
+    if (volumes.some(({ HostFolder }) => HostFolder === "/srv/data")) return "names the folder"
+    return volumes.some(({ Name }) => homeElsewhere(site.store, Name, "node2")) ? "names the home" : "unguarded"
   },
 
   /** `stack deploy` of a file without the mount. */

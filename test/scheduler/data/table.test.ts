@@ -12,6 +12,9 @@ type Cell<O extends Operation> = Answer<O> | { readonly empty: Answer<O>; readon
 const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = {
   "a named volume": {
     deploy: "asks",
+    remount: "asks",
+    upAfterDown: "only at its home",
+    backup: "names the home",
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -24,6 +27,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a stack's volume without a label": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -36,6 +42,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a volume that stays": {
     deploy: "asks",
+    remount: "asks",
+    upAfterDown: "only at its home",
+    backup: "names the home",
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -48,6 +57,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a per-node volume": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -60,6 +72,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a shared volume": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "only at its home",
+    backup: "names the home",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -72,6 +87,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a subpath": {
     deploy: "asks",
+    remount: "asks",
+    upAfterDown: "only at its home",
+    backup: "names the home",
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -84,6 +102,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a network driver's volume": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -96,6 +117,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "an anonymous volume": {
     deploy: { empty: "goes on", data: "asks" },
+    remount: "goes on",
+    upAfterDown: "refused",
+    backup: "names the home",
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -109,6 +133,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   // As in Docker, it ends with its task. So a deploy asks even if it is empty: a late write would be lost.
   "a stack's anonymous volume": {
     deploy: "asks",
+    remount: "goes on",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "warns",
     update: "stops first",
     rollback: "asks",
@@ -121,6 +148,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "an image's VOLUME": {
     deploy: { empty: "goes on", data: "asks" },
+    remount: "goes on",
+    upAfterDown: "refused",
+    backup: "names the home",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -133,6 +163,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "shipped files": {
     deploy: "goes on",
+    remount: "goes on",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "starts first",
     rollback: "goes on",
@@ -145,6 +178,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "writable shipped files": {
     deploy: { empty: "goes on", data: "asks" },
+    remount: { empty: "goes on", data: "asks" },
+    upAfterDown: { empty: "runs", data: "refused" },
+    backup: { empty: "unguarded", data: "names the home" },
     stackDeploy: { empty: "goes on", data: "warns" },
     update: { empty: "starts first", data: "stops first" },
     // Nodes report a write only after a while, and nobody has written the edit that a rollback makes.
@@ -158,6 +194,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a host folder": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "only at its home",
+    backup: "names the folder",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -170,6 +209,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a stack's host folder": {
     deploy: "goes on",
+    remount: "asks",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "stops first",
     rollback: "asks",
@@ -182,6 +224,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a system path": {
     deploy: "goes on",
+    remount: "goes on",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "starts first",
     rollback: "goes on",
@@ -194,6 +239,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a socket": {
     deploy: "goes on",
+    remount: "goes on",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "starts first",
     rollback: "goes on",
@@ -206,6 +254,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
   },
   "a tmpfs": {
     deploy: "goes on",
+    remount: "goes on",
+    upAfterDown: "runs",
+    backup: "unguarded",
     stackDeploy: "goes on",
     update: "starts first",
     rollback: "goes on",

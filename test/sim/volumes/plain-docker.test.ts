@@ -65,3 +65,16 @@ it("run -v on a former home fails and names the home, also once the old copy is 
   )
   expect((await run("worker1")).stderr).toContain("has moved to manager1")
 })
+
+it("run -v creates no empty namesake on a manager or a worker, but mounts one that the node has", async () => {
+  await createOnWorker("far", "far")
+  const protect = "--label drydock.volume=follow --mount src=near,dst=/data"
+  await on("manager1", `service create --name near --constraint node.role==manager ${protect} nginx:1`)
+  expect((await on("manager1", "run --rm --mount src=far,dst=/data busybox true")).stderr).toContain("is on worker1")
+
+  const run = (options = "--rm") => on("worker1", `run ${options} -v near:/data busybox true`)
+  expect(await run()).toMatchObject({ code: 125, stderr: expect.stringContaining("is on manager1") })
+  expect(volumes()).not.toContain("near")
+  expect((await run("--rm --label drydock.volume=per-node")).code).toBe(0)
+  expect((await run()).code).toBe(0)
+})

@@ -7,7 +7,7 @@ import { splitVersion } from "../../../api/protocol-version.ts"
 import { volumeChoiceOf } from "../../../api/prune.ts"
 import { json } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
-import { movedVolumeError, planPrune } from "../../../api/volume-guards.ts"
+import { checkMountedVolumes, planPrune } from "../../../api/volume-guards.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { decodeVolumeList, plainFolder } from "../../copier/engine-volumes.ts"
 import { readMark } from "../../copier/marks.ts"
@@ -24,12 +24,17 @@ export const createsContainer = (method: string, url: string): boolean =>
 
 const unchanged: Change = (asked) => Effect.succeed({ ...asked, release: () => {} })
 
-/** Refuses a container whose volume has moved away, and passes other requests to `next`. */
-export const refuseMovedVolumes =
-  (gateway: Gateway, next: Change = unchanged): Change =>
+/** Refuses a container whose volume is on another node, and passes other requests to `next`. */
+export const refuseDistantVolumes =
+  (engine: UnixAddress, gateway: Gateway, next: Change = unchanged): Change =>
   (asked) => {
-    const error = movedVolumeError(gateway.local(), asked.body)
-    return error ? Effect.fail(error) : next(asked)
+    // After any other error, the engine's own response to the request says more.
+    const hasVolume = (name: string) =>
+      Effect.match(callEngine(engine, { path: `/volumes/${name}` }), {
+        onSuccess: () => true,
+        onFailure: ({ status }) => status !== 404,
+      })
+    return Effect.flatMap(checkMountedVolumes(gateway, asked.body, hasVolume), () => next(asked))
   }
 
 /** A prune that spares the cluster's data. `warn` is for users of the docker CLI, which does not print the warnings. */

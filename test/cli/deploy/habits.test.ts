@@ -1,0 +1,134 @@
+// What the manuals of projects tell their users to do after the first day.
+
+import { describe, expect, it } from "vitest"
+import { Checkout, sleeper } from "./project.ts"
+
+const server = { ...sleeper, restart: "always" }
+const onWorker = { placement: { constraints: ["node.role==worker"] } }
+const volumes = { data: {} }
+
+/** Deploys the service "app", which then writes a row. */
+async function withRow(shop: Checkout, app: object, ...flags: ReadonlyArray<string>): Promise<string> {
+  shop.save({ app: { ...server, ...app } }, { volumes })
+  const text = await shop.deploys(0, ...flags)
+  shop.shell("app", "echo precious >/data/row")
+  shop.cluster.run("20s")
+  return text
+}
+
+async function runs(shop: Checkout, line: string, exitCode = 0): Promise<string> {
+  const { code, text } = await shop.run(...line.split(" "))
+  expect(code, text).toBe(exitCode)
+  return text
+}
+
+describe("after down", () => {
+  it.each([
+    ["a folder of the project", { volumes: ["./state:/data"] }],
+    ["an anonymous volume", { volumes: ["/data"] }],
+    ["a volume on another node", { volumes: ["data:/data"], deploy: onWorker }],
+    ["a folder of another node", { volumes: ["/srv/data:/data"], deploy: onWorker }],
+  ])("up and run do not start without %s, and a deploy finds it again", async (_, app) => {
+    const shop = new Checkout()
+    await withRow(shop, app)
+    await runs(shop, "compose down --yes")
+    for (const line of ["up -d", "create", "run --rm app true"])
+      expect(await runs(shop, `compose ${line}`, 1)).toMatch(/would not get.*'drydock deploy'.* -p/s)
+    await runs(shop, "compose -p other --dry-run create")
+
+    shop.write("state/log", "of a local test")
+    await shop.deploys()
+    expect(shop.shell("app", "cat /data/*")).toBe("precious")
+  })
+
+  it("with --volumes, the engine may start afresh", async () => {
+    const shop = new Checkout()
+    await withRow(shop, { volumes: ["./state:/data", "data:/more"], deploy: onWorker })
+    await runs(shop, "compose down --yes --volumes")
+    await runs(shop, "compose --dry-run create")
+  })
+
+  it("the engine may run a project whose volumes it has, or are empty and anonymous", async () => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, { volumes: ["data:/data", "/cache"], network_mode: "none" })
+    await runs(shop, "compose down --yes")
+    await runs(shop, "compose create")
+  })
+
+  it.each([
+    ["seed", true],
+    ["seed", false],
+    ["all", false],
+  ])("a deploy remembers the answer %s for a path with data (tracked: %s)", async (answer, isTracked) => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("state/row", "local")
+    if (isTracked) shop.track("state")
+    await withRow(shop, { volumes: ["./state:/data"] }, "--path", `./state=${answer}`)
+    await runs(shop, "compose down --yes")
+    await shop.deploys()
+    expect(shop.shell("app", "cat /data/row")).toBe("precious")
+  })
+
+  it("a deploy finds a seeded file again", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("row", "local")
+    await withRow(shop, { volumes: ["./row:/data/row"] }, "--path", "./row=seed")
+    await runs(shop, "compose down --yes")
+    await shop.deploys()
+    expect(shop.shell("app", "cat /data/row")).toBe("precious")
+  })
+})
+
+it("a backup can be restored with run -v once the volume's home is down", async () => {
+  const shop = new Checkout()
+  await withRow(shop, { volumes: ["data:/data"], deploy: onWorker })
+  const create = () => shop.run("run", "-d", "-v", "shop_data:/data", "alpine")
+  expect((await create()).text).toContain("is on worker1")
+  shop.cluster.apply({ type: "crash", host: "worker1" })
+  shop.cluster.run("1m")
+  expect((await create()).code).toBe(0)
+})
+
+it("the deploy and an export name the host folder that no archive has, also after down", async () => {
+  const shop = new Checkout({ workers: 0 })
+  expect(await withRow(shop, { volumes: ["/srv/data:/data", "data:/more"] })).toContain("but /srv/data on the node")
+  await runs(shop, "compose down --yes")
+  const [volume, anchor] = (await runs(shop, "volume ls --cluster -q")).split("\n")
+  expect(await runs(shop, `volume export ${anchor}`)).toContain("lacks the files of /srv/data on manager1")
+  expect(await runs(shop, `volume export ${volume}`)).not.toContain("lacks")
+})
+
+describe("where the image declares a volume, a deploy", () => {
+  const redis = (...mounts: ReadonlyArray<string>) => ({ ...server, image: "redis:alpine", volumes: mounts })
+
+  it.each([
+    ["drops a host folder", "/srv/data", redis("/srv/data:/data"), redis()],
+    ["moves a mount", "shop_data", redis("data:/data"), redis("data:/other")],
+  ])("asks before it %s", async (_, name, before, app) => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, before)
+    shop.save({ app }, { volumes })
+    expect(await shop.deploys(1)).toContain("app would lose its data in /data, and get a new, empty volume")
+    expect(shop.shell("app", "cat /data/row")).toBe("precious")
+    await shop.deploys(0, "--path", `${name}=detach`)
+    expect(shop.shell("app", "ls /data")).toBe("")
+  })
+
+  it("asks before a new image covers a folder within a mount", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("Dockerfile", "FROM alpine\nVOLUME /data/cache")
+    await withRow(shop, { image: "app", build: ".", volumes: ["data:/data"] })
+    shop.write("Dockerfile", "FROM alpine\nVOLUME /data/cache /data/db")
+    const text = await shop.deploys(1)
+    expect(text).toMatch(/its data in \/data\/db.*mount that folder of shop_data there too/)
+    expect(text).not.toContain("its data in /data/cache")
+  })
+
+  it("drops log folders unasked, also within that volume", async () => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, redis("/srv/a:/logs", "/srv/b:/data/logs"))
+    shop.save({ app: redis() })
+    await shop.deploys()
+    expect(shop.shell("app", "cat /data/row")).toBe("precious")
+  })
+})
