@@ -54,7 +54,7 @@ export function withImageOf(spec: ServiceSpec, found: api.Distribution | undefin
 const withDigest = (image: string, digest: string): string =>
   digest === "" || image.includes("@") ? image : `${image}@${digest}`
 
-const withImage = (spec: ServiceSpec, image: string): ServiceSpec =>
+export const withImage = (spec: ServiceSpec, image: string): ServiceSpec =>
   spec.TaskTemplate.ContainerSpec === undefined || image === ""
     ? spec
     : {

@@ -56,6 +56,7 @@ export async function openProject(
     whole: { ...whole, separator },
     disabled,
     tree: root,
+    input,
     env,
     variables,
     files: input.paths,

@@ -1,6 +1,7 @@
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { runOnceLabel } from "../../core/model/carried/dependencies.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
+import { imageNameLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, imageLabel, scope } from "../../core/model/stack.ts"
 import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
@@ -52,5 +53,5 @@ export function newsOf(
 function isRoutine({ path }: Change): boolean {
   const container = "TaskTemplate.ContainerSpec"
   if (path === `${container}.Image` || path.startsWith(`${container}.Env.`)) return true
-  return [imageLabel, filesLabel, runOnceLabel].some((label) => path.endsWith(`Labels.${label}`))
+  return [imageLabel, imageNameLabel, filesLabel, runOnceLabel].some((label) => path.endsWith(`Labels.${label}`))
 }

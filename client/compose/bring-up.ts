@@ -139,8 +139,7 @@ export async function restartServices(
 
 /** The project as if its file said what `--scale`, `--pull` and `--build` do. */
 function withFlags({ project, env }: OpenProject, { scale = [], pull, build }: UpFlags): EngineProject {
-  if (pull && !["policy", "always", "never", "build", "missing", "if_not_present"].includes(pull))
-    throw new CliError(`invalid --pull option ${JSON.stringify(pull)}`)
+  checkPullFlag(pull)
   const counts = new Map(scale.map((pair) => readScale(project, pair)))
   return mapServices(project, (service, key) => ({
     ...withPlatform(service, key, env),
@@ -236,4 +235,9 @@ async function volumesToReplace(
     replaced.push(name)
   }
   return replaced
+}
+
+export function checkPullFlag(pull: string | undefined): void {
+  if (pull && !["policy", "always", "never", "build", "missing", "if_not_present"].includes(pull))
+    throw new CliError(`invalid --pull option ${JSON.stringify(pull)}`)
 }

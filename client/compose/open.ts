@@ -2,7 +2,7 @@ import type { Node } from "../../compose/document.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { EngineProject } from "../../compose/engine/project.ts"
 import type { ProjectContainer } from "../../compose/engine/state.ts"
-import { hashedNetwork, hashedService, hashedVolume } from "../../compose/index.ts"
+import { hashedNetwork, hashedService, hashedVolume, type ProjectInput } from "../../compose/index.ts"
 import type { Dependency, Network, Project, Service, Volume } from "../../compose/spec/types.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import * as api from "../api/index.ts"
@@ -20,6 +20,8 @@ export interface OpenProject {
   readonly disabled: ReadonlyMap<string, Service>
   /** The merged files, for keys that docker compose keeps out of its model and its hashes. */
   readonly tree?: Node
+  /** What it was loaded from, if it has files. */
+  readonly input?: ProjectInput
   /** The command's environment over that of `.env`. */
   readonly env: Environment
   /** What secrets and configs take from variables: by `secrets.NAME`, `configs.NAME`. */

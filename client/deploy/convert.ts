@@ -1,16 +1,20 @@
 import * as Result from "effect/Result"
 import type { StackTarget } from "../../compose/convert/project/target.ts"
 import { convertStack, type StackSpecs } from "../../compose/convert.ts"
+import { imageOf as imageInFile } from "../../compose/engine/project.ts"
 import type { ComposeError } from "../../compose/errors.ts"
 import type { LoadedStack, ReadFile } from "../../compose/load.ts"
 import { stackOf } from "../../compose/spec/stack.ts"
+import { taggedImage } from "../../core/image-name.ts"
 import { checkLabel } from "../../core/model/check.ts"
 import type { Labels } from "../../core/model/common.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { pathKey } from "../../core/model/project-files.ts"
-import { earlyNamesLabel, rotateLogsLabel } from "../../core/model/project-labels.ts"
+import { earlyNamesLabel, imageNameLabel, rotateLogsLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { adaptProject, closedNetworkLabels, impossibleKeys, type Shipments } from "./adapt.ts"
@@ -69,7 +73,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
       const [builder = key] = [...shipped.images].find(([, { name }]) => name === imageOf(spec)) ?? []
       const placed = onPlatform(spec, platforms?.get(key) ?? platforms?.get(builder))
       const deployed = options.present?.find((service) => service.spec.Name === spec.Name)?.spec
-      const proxied = withProxySupport(placed, key, loaded.project, deployed)
+      const proxied = withProxySupport(withImageName(placed, key, loaded, deployed), key, loaded.project, deployed)
       return withSafeUpdates(proxied, shipped.images.get(key)?.hasHealthCheck)
     }),
   )
@@ -113,6 +117,21 @@ function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, optio
   return withRestartDefault(mounted, descope(namespace, spec.Name), loaded.project, own)
 }
 
+/** A service from before this label gets it with its next image, so that an unchanged project stays unchanged. */
+function withImageName(
+  spec: ServiceSpec,
+  key: string,
+  { project }: DeployableProject,
+  deployed?: ServiceSpec,
+): ServiceSpec {
+  if (!isShipped(imageOf(spec)) || !project.services.has(key)) return spec
+  const earlier = deployed?.Labels?.[imageNameLabel]
+  // A changed label would run a job again.
+  const isKept = deployed && imageOf(deployed) === imageOf(spec) && (!earlier || isJobMode(modeOf(spec)))
+  const name = isKept ? earlier : taggedImage(imageInFile(project, key))
+  return name ? { ...spec, Labels: { ...spec.Labels, [imageNameLabel]: name } } : spec
+}
+
 export const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""
 
 /** Shipped files are in a volume without a name, which has no home unless a container writes to it. */
@@ -127,7 +146,7 @@ function withOwnCopies(spec: ServiceSpec, copies: ReadonlyArray<string>): Servic
   }
 }
 
-function onPlatform(spec: ServiceSpec, platform: Platform | undefined): ServiceSpec {
+export function onPlatform(spec: ServiceSpec, platform: Platform | undefined): ServiceSpec {
   const { TaskTemplate } = spec
   if (platform === undefined) return spec
   return { ...spec, TaskTemplate: { ...TaskTemplate, Placement: { ...TaskTemplate.Placement, Platforms: [platform] } } }

@@ -93,7 +93,7 @@ export async function planDeploy(
   return { built, release }
 }
 
-function deployerOf(context: DeployContext, { onEvent: emit = () => {}, ask }: DeployListener): Deployer {
+export function deployerOf(context: DeployContext, { onEvent: emit = () => {}, ask }: DeployListener): Deployer {
   const err: Deployer["err"] = (text) => {
     if (text.length > 0) emit({ type: "notice", text })
   }

@@ -47,6 +47,9 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly ignored: ConvertedProject["ignored"]
 }
 
+/** What it takes to build and ship the images. */
+export type ImagePlan = Pick<Deployment, "loaded" | "namespace" | "selected" | "deployed" | "images" | "umasks">
+
 export interface BuiltDeployment extends Deployment {
   readonly shipped: Shipments
   /** By service: the images that the builder has. */

@@ -95,10 +95,10 @@ function checkAnswers(flagged: Answers, { binds, directory }: DeployableProject)
 }
 
 /** Whether the last release has exactly these files. */
-async function isDeployed(
+export async function isDeployed(
   caller: Deployer,
   stack: string,
-  { name, earlier }: ProjectPath,
+  { name, earlier }: Pick<ProjectPath, "name" | "earlier">,
   contents: PlannedPaths["contents"],
 ): Promise<boolean> {
   const tar = contents.get(name)?.tar

@@ -182,7 +182,10 @@ async function prepare(
   }
 }
 
-async function presentServices({ engine, now }: Deployer, stack: string): Promise<ReadonlyArray<PresentService>> {
+export async function presentServices(
+  { engine, now }: Deployer,
+  stack: string,
+): Promise<ReadonlyArray<PresentService>> {
   const filters = [stackFilter(stack)]
   const services = await api.listServices(engine, { filters })
   const tasks = await api.listTasks(engine, { filters })

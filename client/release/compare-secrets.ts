@@ -22,7 +22,7 @@ export async function comparedSecrets(
 }
 
 /** A manager checks an update's content before its version. No object has version 0, so nothing is written. */
-async function hasData({ engine }: ReleaseCaller, { ID, Spec }: Secret, Data: string): Promise<boolean> {
+export async function hasData({ engine }: ReleaseCaller, { ID, Spec }: Secret, Data: string): Promise<boolean> {
   try {
     await engine.post(at("secrets", ID, "/update"), { query: { version: "0" }, body: { ...Spec, Data } })
   } catch (error) {

@@ -190,6 +190,12 @@ export const features = {
     shownBy: "response",
     what: "`--path` answers that outlast `down`, and an export's warning about a host folder",
   },
+  "run-images": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "release",
+    what: "`compose run` with `--build` or `--pull`",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -10,6 +10,9 @@ export const stoppedReason = "stopped until 'drydock compose start' or the next 
 /** On a job of `compose run` and on its container: the name of the service that it is a copy of. */
 export const oneOffLabel = "drydock.one-off"
 
+/** On such a job that has the checkout's image: that of its service, by which it counts as the same program. */
+export const deployedImageLabel = "drydock.deployed-image"
+
 /** A label of a job. Its container is created, and starts when the label is gone, so that a client can attach first. */
 export const attachingLabel = "drydock.attaching"
 

@@ -38,6 +38,9 @@ export function withCreatedPaths(spec: ContainerSpec, labels: Labels | undefined
   return { ...spec, Mounts }
 }
 
+/** What the project's file calls an image that was shipped under another name. */
+export const imageNameLabel = "drydock.image-name"
+
 /** The order `start-first` is only a default: an old task stops first if there is no room for both. */
 export const mayStopFirstLabel = "drydock.may-stop-first"
 

@@ -4,6 +4,7 @@
 import { fromRfc3339, seconds } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { deployedImageLabel } from "../../core/model/lifecycle.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -95,8 +96,8 @@ export interface SecondWriter {
 const writtenClaims = (spec: ServiceSpec): ReadonlyArray<Claim> =>
   modeOf(spec) === "replicated" && replicasOf(spec) > 0 ? claimsOfSpec(spec).filter(({ isWritable }) => isWritable) : []
 
-const repository = ({ TaskTemplate }: ServiceSpec): string | undefined =>
-  TaskTemplate.ContainerSpec?.Image?.replace(/(:[^/@]+)?(@.*)?$/, "")
+const repository = ({ Labels, TaskTemplate }: ServiceSpec): string | undefined =>
+  (Labels?.[deployedImageLabel] ?? TaskTemplate.ContainerSpec?.Image)?.replace(/(:[^/@]+)?(@.*)?$/, "")
 
 /** `wanted`: the services of a deploy. `present`: those that exist, and that it does not remove. */
 export function secondWriters(

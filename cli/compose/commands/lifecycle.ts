@@ -69,6 +69,8 @@ export const restart = composeCommand({
       const finished = args.length > 0 ? [] : await finishedAmong(cli, services)
       const isMeant = (service: Service): boolean =>
         args.length > 0 || !(service.JobStatus || finished.includes(service))
+      const { noteDifferences } = await import("../deployed/checkout.ts")
+      await noteDifferences(cli, deployed, services.filter(isMeant), "restart")
       return restartDeployed(cli, deployed, services.filter(isMeant))
     }
     checkServices(opened, args)

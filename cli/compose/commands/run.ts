@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { bringUp } from "../../../client/compose/bring-up.ts"
+import { bringUp, checkPullFlag } from "../../../client/compose/bring-up.ts"
 import { makeContainer } from "../../../client/compose/create-container.ts"
 import { assignments, withValues } from "../../../client/compose/environment.ts"
 import { execute } from "../../../client/compose/execute.ts"
@@ -149,21 +149,13 @@ function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
 function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<void> {
   const { flags, changed, args } = input
   const [key = "", ...command] = args
-  refuseFlags(changed, [
-    "build",
-    "cap-add",
-    "cap-drop",
-    "publish",
-    "pull",
-    "service-ports",
-    "use-aliases",
-    "volume",
-    "volumes",
-  ])
+  refuseFlags(changed, ["cap-add", "cap-drop", "publish", "service-ports", "use-aliases", "volume", "volumes"])
+  checkPullFlag(flags.pull)
   if (flags.detach && flags.rm) throw new CliError("--detach cannot be combined with --rm on a deployed project")
 
   return runDeployed(cli, deployed, key, {
     ...flags,
+    quiet: flags.quiet || flags["quiet-build"],
     command,
     entrypoint: changed.has("entrypoint") ? orFail(splitWords(flags.entrypoint)) : undefined,
     environment: environmentOf(cli, deployed.opened, input),

@@ -31,11 +31,15 @@ export function noteTimeout(cli: Cli, changed: ReadonlySet<string>): void {
 }
 
 /** Earlier releases ignore the labels, or lack the requests. `nodeIds`: those that take part besides the managers. */
-export async function requireUpgrade(cli: Cli, nodeIds: ReadonlyArray<string | undefined> = []): Promise<void> {
+export async function requireUpgrade(
+  cli: Cli,
+  nodeIds: ReadonlyArray<string | undefined> = [],
+  feature: "compose-commands" | "run-images" = "compose-commands",
+): Promise<void> {
   const outdated = (await api.listNodes(cli.engine))
     .filter(({ ID, Spec }) => Spec.Role === "manager" || nodeIds.includes(ID))
-    .filter((node) => !supports(node, "compose-commands"))
+    .filter((node) => !supports(node, feature))
     .map(({ Description }) => Description.Hostname)
   if (outdated.length > 0)
-    throw new CliError(`this command needs ${releaseFor("compose-commands")} or later: upgrade ${outdated.join(", ")}`)
+    throw new CliError(`this command needs ${releaseFor(feature)} or later: upgrade ${outdated.join(", ")}`)
 }

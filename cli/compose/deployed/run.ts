@@ -2,12 +2,13 @@
 
 import * as api from "../../../client/api/index.ts"
 import { unless } from "../../../client/compose/state.ts"
+import type { ImageWish } from "../../../client/deploy/ahead.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, interrupted } from "../../../client/errors.ts"
 import { registryAuth } from "../../../client/registry-auth.ts"
 import { runInTask } from "../../../client/task-exec.ts"
 import type { Task } from "../../../client/types.ts"
-import { attachingLabel } from "../../../core/model/lifecycle.ts"
+import { attachingLabel, deployedImageLabel } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
@@ -23,17 +24,25 @@ export async function runDeployed(
   cli: Cli,
   deployed: Deployed,
   key: string,
-  options: OneOff & { readonly noDependencies: boolean },
+  options: OneOff & ImageWish & { readonly noDependencies: boolean; readonly quiet: boolean },
 ): Promise<void> {
   const service = serviceNamed(deployed, key)
-  await requireUpgrade(cli)
+  const wantsNewImage = options.build || options.pull !== ""
+  await requireUpgrade(cli, [], wantsNewImage ? "run-images" : "compose-commands")
+  // A project on the engine has no need of the code of a deploy.
+  const { noteDifferences, withNewImage } = await import("./checkout.ts")
+  await noteDifferences(cli, deployed, [service], wantsNewImage ? "new image" : "run")
+  const { isDry } = deployed.opened.progress
+  const spec = wantsNewImage && !isDry ? await withNewImage(cli, deployed, service, options) : service.Spec
   if (!options.noDependencies) await startDeployed(cli, deployed, withDependencies(deployed, [service]).slice(1))
-  if (deployed.opened.progress.isDry) return
+  if (isDry) return
 
   const last = (await tasksOf(cli, service))
     .toSorted(newestFirst)
     .find(({ Status }) => Status.ContainerStatus?.ContainerID)
-  const body = oneOffSpec(service.Spec, options, last?.NodeID)
+  const job = oneOffSpec(spec, options, last?.NodeID)
+  const { Image = "" } = service.Spec.TaskTemplate.ContainerSpec ?? {}
+  const body = wantsNewImage ? { ...job, Labels: { ...job.Labels, [deployedImageLabel]: Image } } : job
   const headers = registryAuth(cli, body.TaskTemplate.ContainerSpec?.Image ?? "")
   const { ID } = await api.createService(cli.engine, { body, headers })
   if (options.detach) return cli.out(`${body.Name}\n`)

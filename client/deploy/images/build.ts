@@ -8,7 +8,7 @@ import { buildImages } from "../../compose/images/build.ts"
 import { plainProgress } from "../../compose/progress.ts"
 import { CliError, ConnectionError, interrupted } from "../../errors.ts"
 import { ContextCopies } from "../context-copies.ts"
-import type { Deployment } from "../deployment.ts"
+import type { ImagePlan } from "../deployment.ts"
 import type { BuildOutcome, Deployer } from "../events.ts"
 import { platformName } from "./platforms.ts"
 
@@ -34,7 +34,7 @@ function pullAdvice({ services }: Project, built: ReadonlyArray<string>): string
 }
 
 /** What events call a service's image. Services with the same build share one. */
-export function titleOf({ loaded: { project }, selected }: Deployment, key: string): string {
+export function titleOf({ loaded: { project }, selected }: ImagePlan, key: string): string {
   const buildOf = (name: string) =>
     [...project.services].find(([other, { build }]) => build && imageOf(project, other) === imageOf(project, name))?.[1]
       .build
@@ -46,7 +46,7 @@ export function titleOf({ loaded: { project }, selected }: Deployment, key: stri
 /** Returns the failure, since a dry run goes on after it. `tagOf`: a further tag for the image of a service. */
 export async function build(
   builder: Deployer,
-  deployment: Deployment,
+  deployment: ImagePlan,
   keys: ReadonlyArray<string>,
   tagOf: (key: string) => string | undefined,
 ): Promise<BuildFailure | undefined> {

@@ -17,7 +17,8 @@ import { importImage } from "../../shipping/import.ts"
 import { removeOldBuilds } from "../../shipping/old-builds.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
-import type { BuiltDeployment, Deployment } from "../deployment.ts"
+import type { Shipments } from "../adapt.ts"
+import type { BuiltDeployment, Deployment, ImagePlan } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
 import { shippedFiles, specsOf } from "../prepare.ts"
 import { type BuildFailure, build, titleOf } from "./build.ts"
@@ -47,7 +48,33 @@ export async function buildAndShip(
   options: Options,
 ): Promise<BuiltDeployment> {
   const caller = interruptedByTermination(given)
-  const { loaded, images, contents, paths, namespace } = deployment
+  const { contents, paths, namespace } = deployment
+  const { images, inspected, failure } = await shipImages(given, deployment, options)
+  const shipped = { images, files: new Map(deployment.seeds) }
+  const upload = uploader(caller, namespace, options)
+  for (const path of paths) {
+    const { tar } = contents.get(path.name) ?? {}
+    if (tar === undefined) continue
+    const { image } = await upload(path.name, `files-${pathKey(path.name)}`, (how) => shipFiles(tar, how))
+    caller.emit({ type: "path-shipped", title: path.name })
+    shipped.files.set(path.name, shippedFiles(path, image))
+  }
+
+  // Somebody may have scaled a service during the build.
+  const services = await Deadline.within(caller, options.timeout_ms, ({ caller: { engine } }) =>
+    api.listServices(engine, { filters: [stackFilter(namespace)] }),
+  )
+  const current = { ...deployment, deployed: services.map(({ Spec }) => Spec) }
+  return { ...current, shipped, inspected, failure, specs: specsOf(current, shipped) }
+}
+
+export async function shipImages(
+  given: Deployer,
+  deployment: ImagePlan,
+  options: Pick<Options, "dryRun">,
+): Promise<Pick<BuiltDeployment, "inspected" | "failure"> & Pick<Shipments, "images">> {
+  const caller = interruptedByTermination(given)
+  const { loaded, images, namespace } = deployment
   const builder = overlay(caller, images.builder ?? {})
   const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
   // A service may name the image that another one builds.
@@ -61,10 +88,7 @@ export async function buildAndShip(
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
   if (images.builder) allowHeapToGrow()
   const upload = uploader(caller, namespace, options)
-  const shipped = {
-    images: new Map<string, { name: string; hasHealthCheck: boolean }>(),
-    files: new Map(deployment.seeds),
-  }
+  const shipped = new Map<string, { name: string; hasHealthCheck: boolean }>()
   const inspected = new Map<string, api.InspectedImage>()
   const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
   const results = new Map<string, ReadonlySet<Shipped>>()
@@ -75,7 +99,7 @@ export async function buildAndShip(
 
     for (const key of deployedFirst(deployment)) {
       if (failure && ownTags.has(nameOf(key))) {
-        shipped.images.set(key, { name: unbuiltImage, hasHealthCheck: startsFirst(deployment, key) })
+        shipped.set(key, { name: unbuiltImage, hasHealthCheck: startsFirst(deployment, key) })
         continue
       }
 
@@ -108,7 +132,7 @@ export async function buildAndShip(
 
       results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))
       const [check = "NONE"] = image.Config?.Healthcheck?.Test ?? []
-      shipped.images.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
+      shipped.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
     }
   } finally {
     for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
@@ -117,43 +141,30 @@ export async function buildAndShip(
   for (const title of new Set([...unused, ...results.keys()]))
     caller.emit({ type: "image-shipped", title, uploads: [...(results.get(title) ?? [])] })
 
-  const replaced = options.dryRun ? [] : built.flatMap((key) => shipped.images.get(key)?.name ?? [])
+  const replaced = options.dryRun ? [] : built.flatMap((key) => shipped.get(key)?.name ?? [])
   await removeOldBuilds(builder.engine, caller.engine, replaced).catch(reporting("cannot remove old builds"))
 
-  for (const path of paths) {
-    const { tar } = contents.get(path.name) ?? {}
-    if (tar === undefined) continue
-    const { image } = await upload(path.name, `files-${pathKey(path.name)}`, (how) => shipFiles(tar, how))
-    caller.emit({ type: "path-shipped", title: path.name })
-    shipped.files.set(path.name, shippedFiles(path, image))
-  }
-
-  // Somebody may have scaled a service during the build.
-  const services = await Deadline.within(caller, options.timeout_ms, ({ caller: { engine } }) =>
-    api.listServices(engine, { filters: [stackFilter(namespace)] }),
-  )
-  const current = { ...deployment, deployed: services.map(({ Spec }) => Spec) }
-  return { ...current, shipped, inspected, failure, specs: specsOf(current, shipped) }
+  return { images: shipped, inspected, failure }
 }
 
 /** An image's health check decides the order of updates. Without the image, the plan assumes that the order stays. */
-const startsFirst = ({ deployed, namespace }: Deployment, key: string): boolean =>
+const startsFirst = ({ deployed, namespace }: ImagePlan, key: string): boolean =>
   deployed.some(({ Name, UpdateConfig }) => Name === scope(namespace, key) && UpdateConfig?.Order === "start-first")
 
-function deployedFirst(deployment: Deployment): ReadonlyArray<string> {
+function deployedFirst(deployment: ImagePlan): ReadonlyArray<string> {
   const rank = (key: string): number => (deployedRepository(deployment, key) === undefined ? 1 : 0)
   return deployment.selected.toSorted().sort((a, b) => rank(a) - rank(b))
 }
 
 /** The NAME of the shipped image that a service has now. */
-function deployedRepository({ deployed, namespace }: Deployment, key: string): string | undefined {
+function deployedRepository({ deployed, namespace }: ImagePlan, key: string): string | undefined {
   const image = deployed.find(({ Name }) => Name === scope(namespace, key))?.TaskTemplate.ContainerSpec?.Image ?? ""
   return isShipped(image) ? image.replace(/^.*\/|:.*$/g, "") : undefined
 }
 
 type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
 
-function uploader(caller: Deployer, stack: string, { dryRun }: Options): Upload {
+function uploader(caller: Deployer, stack: string, { dryRun }: Pick<Options, "dryRun">): Upload {
   return async (title, name, ship) => {
     const onProgress: ShipOptions["onProgress"] = (progress) =>
       caller.emit({ type: "upload-progress", title, progress })

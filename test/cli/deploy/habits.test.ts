@@ -132,3 +132,68 @@ describe("where the image declares a volume, a deploy", () => {
     expect(shop.shell("app", "cat /data/row")).toBe("precious")
   })
 })
+
+describe("when the checkout is ahead of the cluster", () => {
+  it("run and restart name the edited files of their service, and nothing else", async () => {
+    const shop = new Checkout({ workers: 0 })
+    const files = ["conf/access", "token", "settings"]
+    for (const file of files) shop.write(file, "old")
+    const app = { ...server, volumes: ["./conf:/conf:ro", "./state:/data"], secrets: ["token"], configs: ["settings"] }
+    shop.save(
+      { app, other: server },
+      { secrets: { token: { file: "token" } }, configs: { settings: { file: "settings" } } },
+    )
+    await shop.deploys()
+    shop.write("state/log", "of a local test")
+    expect(await runs(shop, "compose run app true")).toBe("")
+
+    for (const file of files) shop.write(file, "new")
+    const warning = "differs in ./token, ./settings, ./conf. To apply that: drydock deploy app"
+    for (const line of ["restart", "run app true"]) expect(await runs(shop, `compose ${line}`)).toContain(warning)
+    for (const line of ["restart other", "-p shop restart"])
+      expect(await runs(shop, `compose ${line}`)).not.toContain("Warning")
+    await shop.deploys(0, "app")
+    expect(await runs(shop, "compose run app cat /conf/access")).toBe("new")
+  })
+
+  it("run --build has the new image, the deployed variables and the data, and prints only the command's output", async () => {
+    const shop = new Checkout()
+    const version = (number: number) => {
+      shop.write("Dockerfile", `FROM alpine\nENV SCHEMA=${number}`)
+      return {
+        ...server,
+        image: `app:${number}`,
+        build: ".",
+        environment: { SETTING: number },
+        volumes: ["data:/data"],
+        deploy: onWorker,
+      }
+    }
+    await withRow(shop, version(1))
+    shop.save({ app: version(2) }, { volumes })
+    const before = shop.objects()
+    expect(await runs(shop, "compose run app env")).toMatch(/image app:1, but the file names app:2.*SCHEMA=1/s)
+
+    shop.parts = { err: () => {} }
+    for (const flag of ["--build", "--pull=missing"]) {
+      const outcome = await shop.run("compose", "run", flag, "app", "sh", "-c", "echo $SCHEMA $SETTING; cat /data/row")
+      expect(outcome).toEqual({ code: 0, text: "2 1\nprecious\n" })
+    }
+    expect(shop.objects()).toEqual(before)
+  })
+
+  it("run --pull has the file's image, but starts no second server on the volume", async () => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, { volumes: ["data:/data"] })
+    shop.save({ app: { ...server, image: "nginx:1.27", volumes: ["data:/data"] } }, { volumes })
+    expect(await runs(shop, "compose restart")).toContain("but the file names nginx:1.27")
+    expect(await runs(shop, "compose run --pull never app env", 1)).toContain("No such image")
+    expect(await runs(shop, "compose run --pull often app env", 1)).toContain("invalid --pull")
+    expect(await runs(shop, "compose run --pull always app env")).toContain("NGINX_VERSION=1.27")
+
+    await runs(shop, "compose run --pull always --detach --name shop_twin app")
+    shop.cluster.run("30s")
+    expect(shop.started("twin")).toEqual([])
+    expect(await runs(shop, "service ps --no-trunc shop_twin")).toContain("writes to")
+  })
+})
