@@ -1,6 +1,9 @@
+import { replicasOf } from "../core/model/defaults.ts"
+import { containerNameLabel, earlyNamesLabel } from "../core/model/project-labels.ts"
+import { descope, stackNameOf } from "../core/model/stack.ts"
 import * as api from "./api/index.ts"
 import type { Engine, Filters } from "./engine-client.ts"
-import { CliError, isNotFound, ResponseError } from "./errors.ts"
+import { CliError, ifAnswered, isNotFound, ResponseError } from "./errors.ts"
 import { findHint } from "./name-hint.ts"
 import type { Service, Task } from "./types.ts"
 
@@ -11,7 +14,8 @@ export type Target =
 
 /**
  * Looks for, in this order: a container of this engine by its name or ID, SERVICE, SERVICE.SLOT or SERVICE.NODE, a
- * container by a prefix of its ID, a task by its ID, and a task by the ID of its container. Throws CliError.
+ * container by a prefix of its ID, a task by its ID, a task by the ID of its container, and a name that docker
+ * compose would give. Throws CliError.
  */
 export async function findTarget(engine: Engine, name: string): Promise<Target> {
   const container = await orUndefined(api.inspectContainer(engine, name))
@@ -19,7 +23,9 @@ export async function findTarget(engine: Engine, name: string): Promise<Target> 
   if (container && (container.Name.replace(/^\//, "") === name || name.length >= 12 || !container.Id.startsWith(name)))
     return { type: "container", id: container.Id }
   try {
-    const tasks = (await findInService(engine, name)) ?? (container ? undefined : await findById(engine, name))
+    const tasks =
+      (await findInService(engine, name)) ??
+      (container ? undefined : ((await findById(engine, name)) ?? (await findByComposeName(engine, name))))
     if (tasks) return { type: "tasks", tasks }
   } catch (error) {
     if (!container) throw isNoManager(error) ? noSuchContainer(name, error) : error
@@ -57,6 +63,27 @@ async function findInService(engine: Engine, name: string): Promise<ReadonlyArra
   const tasks = rest.length === 0 ? live : await select(engine, live, rest.join("."))
   if (tasks.length === 0) throw noTask(name, service)
   return tasks.toSorted(byPreference)
+}
+
+async function findByComposeName(engine: Engine, name: string): Promise<ReadonlyArray<Task> | undefined> {
+  const own = await translateComposeName(engine, name)
+  return own === undefined ? undefined : findInService(engine, own)
+}
+
+/** SERVICE or SERVICE.SLOT for a project's `container_name`, PROJECT-SERVICE-N or PROJECT_SERVICE_N. Throws CliError if several match. */
+export async function translateComposeName(engine: Engine, name: string): Promise<string | undefined> {
+  const number = /[1-9]\d*$/.exec(name)?.[0]
+  const services = (await ifAnswered(api.listServices(engine, { filters: [["label", earlyNamesLabel]] }))) ?? []
+  const found = services.flatMap(({ Spec }) => {
+    if (Spec.Labels?.[containerNameLabel] === name) return Spec.Name
+    const stack = stackNameOf(Spec) ?? ""
+    const parts = [stack, descope(stack, Spec.Name), number]
+    if (number === undefined || ![parts.join("-"), parts.join("_")].includes(name)) return []
+    // After scaling down, the only replica may be in any slot.
+    return number === "1" && replicasOf(Spec) <= 1 ? Spec.Name : `${Spec.Name}.${number}`
+  })
+  if (found.length > 1) throw new CliError(`${name} is ambiguous: name one of ${found.sort().join(", ")}`)
+  return found[0]
 }
 
 /** `which`: a slot, a node, or what follows the service in the name of a task's container. */

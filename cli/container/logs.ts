@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
-import { findTarget } from "../../client/find-target.ts"
+import { findTarget, translateComposeName } from "../../client/find-target.ts"
 import { findHint } from "../../client/name-hint.ts"
 import { text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
@@ -77,5 +77,9 @@ async function findInSwarm({ engine }: Cli, name: string): Promise<ReadonlyArray
   if (service?.Spec.Name === name) return [serviceTarget(name, service.Spec)]
 
   const target = await findTarget(engine, name).catch(orNone)
-  return target?.type === "tasks" ? target.tasks.map(taskTarget) : []
+  if (target?.type === "tasks") return target.tasks.map(taskTarget)
+
+  const own = await translateComposeName(engine, name)
+  const stopped = own === undefined ? undefined : await api.inspectService(engine, own).catch(orNone)
+  return stopped ? [serviceTarget(stopped.Spec.Name, stopped.Spec)] : []
 }

@@ -14,7 +14,7 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
 import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
-import { createPathLabel } from "../../core/model/project-labels.ts"
+import { createPathLabel, optionalPath } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
@@ -117,7 +117,16 @@ function hostRows({ among, where }: News): ReadonlyArray<Row> {
   const needed = among((spec) => hostPaths(spec, "needed"))
   const anchored = where((spec) => usesOf(spec).some(({ kind }) => kind === "anchor"))
   return [
-    ...rowFor("host", needed, "the node's own, which must exist there, and does not move with a service"),
+    ...rowFor(
+      "host",
+      needed.filter((path) => optionalPath.test(path)),
+      "the node's own, and not mounted if it is missing there",
+    ),
+    ...rowFor(
+      "host",
+      needed.filter((path) => !optionalPath.test(path)),
+      "the node's own, which must exist there, and does not move with a service",
+    ),
     ...rowFor("host", created, "the node's own, which is created empty if it is missing there"),
     ...rowFor(
       "host",

@@ -12,7 +12,12 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { pathKey } from "../../core/model/project-files.ts"
-import { earlyNamesLabel, imageNameLabel, rotateLogsLabel } from "../../core/model/project-labels.ts"
+import {
+  containerNameLabel,
+  earlyNamesLabel,
+  imageNameLabel,
+  rotateLogsLabel,
+} from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
@@ -105,9 +110,12 @@ function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, optio
   const { namespace, present = [], labels } = options
   const own = present.find((service) => service.spec.Name === spec.Name)
   const closed = closedNetworkLabels(loaded, namespace)
+  const name = loaded.project.services.get(descope(namespace, spec.Name))?.container_name
+  const wouldRerun = own && isJobMode(modeOf(spec)) && !own.spec.Labels?.[containerNameLabel]
+  const named = name && !wouldRerun ? { [containerNameLabel]: name } : {}
   const labelled = {
     ...spec,
-    Labels: { [earlyNamesLabel]: "true", [rotateLogsLabel]: "true", ...closed, ...labels, ...spec.Labels },
+    Labels: { [earlyNamesLabel]: "true", [rotateLogsLabel]: "true", ...closed, ...named, ...labels, ...spec.Labels },
   }
   const literal = withLiteralVariables(
     labelled,

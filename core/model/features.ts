@@ -196,6 +196,12 @@ export const features = {
     shownBy: "release",
     what: "`compose run` with `--build` or `--pull`",
   },
+  "optional-paths": {
+    since: "0.9.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "starting a project without a missing `/etc/timezone`",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { isOptionalMount } from "../../../core/model/project-labels.ts"
 import { orReport } from "../../../core/or-report.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import {
@@ -15,7 +16,7 @@ import type { ContainerInspect, ContainerListItem } from "./api-types.ts"
 import type { ContainerObservation, ContainerTracker } from "./container-tracker.ts"
 import { type Attachment, createBody } from "./create-body.ts"
 import { EngineError } from "./error.ts"
-import type { TaskFiles } from "./files.ts"
+import { missingSource, type TaskFiles } from "./files.ts"
 import { runHook } from "./hook.ts"
 import { LogReaders } from "./log-readers.ts"
 import { LogRotation } from "./log-rotation.ts"
@@ -142,7 +143,7 @@ export class Commands {
       case "create":
         return Effect.map(
           Effect.flatMap(this.#rotation.apply(command.container), (container) =>
-            this.#projectFiles.with(container, (request) => this.#create(request)),
+            this.#projectFiles.with(container, (request) => this.#createWithPresentPaths(request)),
           ),
           (created) => {
             this.#options.tracker.created(created.containerId)
@@ -194,6 +195,22 @@ export class Commands {
         this.#logs.stop(command.command)
         return Effect.map(Effect.yieldNow, () => answer({ op: "logs-stop" }))
     }
+  }
+
+  /** Only the engine knows which paths it sees, and it names one missing path at a time. */
+  #createWithPresentPaths(request: ContainerRequest): Effect.Effect<string, EngineError> {
+    return Effect.catch(this.#create(request), (failed) => {
+      const container = request.spec.ContainerSpec ?? {}
+      const { Mounts: all = [] } = container
+      const Mounts = all.filter(
+        (mount) => !(isOptionalMount(container, mount) && failed.message.endsWith(`${missingSource}: ${mount.Source}`)),
+      )
+      if (Mounts.length === all.length) return Effect.fail(failed)
+      return this.#createWithPresentPaths({
+        ...request,
+        spec: { ...request.spec, ContainerSpec: { ...container, Mounts } },
+      })
+    })
   }
 
   #create(asked: ContainerRequest): Effect.Effect<string, EngineError> {

@@ -5,6 +5,7 @@ import { familiarName } from "../../../core/image-name.ts"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
+import { isOptionalMount } from "../../../core/model/project-labels.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import type { Random } from "../../../core/random.ts"
 import {
@@ -89,7 +90,7 @@ export class ContainerLifecycle {
       ("com.docker.swarm.task.id" in request.labels ? mountsError(spec.Mounts ?? []) : undefined) ??
       containerError(request.spec, this.#engine.size, this.plugins) ??
       (spec.Mounts ?? [])
-        .map((mount) => mountError(mount, this.#engine.hostPath))
+        .map((mount) => mountError(mount, (path) => isOptionalMount(spec, mount) || this.#engine.hostPath(path)))
         .find((error) => error !== undefined) ??
       duplicateMount(spec.Mounts ?? []) ??
       missingReference(spec, request) ??

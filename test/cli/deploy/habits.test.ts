@@ -197,3 +197,31 @@ describe("when the checkout is ahead of the cluster", () => {
     expect(await runs(shop, "service ps --no-trunc shop_twin")).toContain("writes to")
   })
 })
+
+it("exec and logs take the names that compose would give, after their own", async () => {
+  const shop = new Checkout()
+  const named = {
+    ...server,
+    command: "sh -c 'echo $$WHO; sleep 1d'",
+    environment: { WHO: "{{.Service.Name}}.{{.Task.Slot}}" },
+  }
+  shop.save({ db: { ...named, container_name: "store" }, "my-web": { ...named, deploy: { replicas: 2 } } })
+  await shop.deploys()
+  for (const [name, who] of Object.entries({
+    store: "shop_db.1",
+    "shop-my-web-2": "shop_my-web.2",
+    "shop_my-web_1": "shop_my-web.1",
+  })) {
+    expect(await runs(shop, `exec ${name} env`)).toContain(`WHO=${who}`)
+    expect(await runs(shop, `logs ${name}`)).toContain(`| ${who}`)
+  }
+  await runs(shop, "exec shop-db-2 env", 1)
+  await runs(shop, "compose stop --yes db")
+  expect(await runs(shop, "logs store")).toContain("| shop_db.1")
+
+  await shop.deploys(0, "-p", "staging")
+  for (const line of ["exec store env", "logs store"])
+    expect(await runs(shop, line, 1)).toContain("one of shop_db, staging_db")
+  await runs(shop, "service create --name store --env WHO=itself alpine sleep 1d")
+  expect(await runs(shop, "exec store env")).toContain("WHO=itself")
+})

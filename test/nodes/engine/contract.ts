@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { earlyNamesLabel, withCreatedPaths } from "../../../core/model/project-labels.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 
@@ -152,6 +153,18 @@ export function engineContract(name: string, options: ContractOptions): void {
       const containerId = await create(container)
       expect(await failure({ op: "create", container })).toBe(
         `Conflict. The container name "/${container.name}" is already in use by container "${containerId}". You have to remove (or rename) that container to be able to reuse that name.`,
+      )
+    })
+
+    test("a project's container does without the time zones that its host lacks, but not without other paths", async () => {
+      const mounting = (...paths: ReadonlyArray<string>) => {
+        const Mounts = paths.map((path) => ({ Type: "bind", Source: path, Target: path }))
+        return request(["true"], withCreatedPaths({ Mounts }, { [earlyNamesLabel]: "true" }))
+      }
+      const zones = ["/usr/share/zoneinfo/Nowhere", "/usr/share/zoneinfo/Never"]
+      await create(mounting(...zones))
+      expect(await failure({ op: "create", container: mounting(...zones, "/no/such") })).toContain(
+        "not exist: /no/such",
       )
     })
 
