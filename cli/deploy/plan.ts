@@ -5,10 +5,14 @@ import { whyStopFirst } from "../../client/deploy/defaults.ts"
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { scaledServices } from "../../client/deploy/replicas.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { imageVolume, useOf } from "../../core/model/mounts.ts"
+import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
+import { overlapLabel } from "../../core/model/volume-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
+import { needsOneWriter } from "../../scheduler/data/holdings.ts"
+import { allowsOverlap, renewedPaths } from "../../scheduler/data/sharing.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import { changeRows, foldRows, planLines, type Row, rowFor } from "../stack/plan/rows.ts"
 import { rollbackRows } from "../stack/rollback-notes.ts"
@@ -31,7 +35,7 @@ export function projectPlanLines(
   const { namespace, nodes, specs } = built
   const notes = [
     ...replicaRows(built, plan, isComplete),
-    ...rowFor("updates", stoppingFirst(built, plan), "each task stops before its replacement starts"),
+    ...updateRows(built, plan),
     ...adviceRows(built, plan, isComplete),
     ...groupRows(namespace, plan, isComplete),
     ...rollbackRows(specs, plan, nodes, isComplete),
@@ -75,23 +79,58 @@ function replicaRows(built: BuiltDeployment, { Steps }: Deployed, isComplete: bo
   return [...rowFor("replicas", kept, "the file names no number"), ...needed]
 }
 
-/** The services that this release interrupts although their file has not asked for that, each with the reason. */
-function stoppingFirst(built: BuiltDeployment, { Steps, Effects }: Deployed): ReadonlyArray<string> {
-  const { specs, namespace, loaded, shipped, volumes } = built
-  return specs.services.flatMap((spec) => {
+/** Names the services that this release interrupts although their file has not asked for that, each with the reason. */
+function updateRows(built: BuiltDeployment, { Steps, Effects }: Deployed): ReadonlyArray<Row> {
+  const { specs, namespace, loaded, shipped } = built
+  const stopping: Array<string> = []
+  const mayOverlap: Array<string> = []
+  for (const spec of specs.services) {
     const key = descope(namespace, spec.Name)
     const restarts = Steps.some(({ Name, Changes }) => Name === spec.Name && Changes?.some((change) => change.restarts))
-    if (!restarts || isJobMode(modeOf(spec)) || loaded.project.services.get(key)?.deploy?.update_config?.order)
-      return []
+    if (!restarts || isJobMode(modeOf(spec)) || loaded.project.services.get(key)?.deploy?.update_config?.order) continue
 
-    const hasData =
-      unnamedVolumes(built, key).some((path) => !useOf(imageVolume(path)).isDisposable) ||
-      volumes.some(({ Origin, Services }) => Origin && Services.includes(spec.Name))
-    const reason = hasData ? "writable volume" : whyStopFirst(spec, shipped.images.get(key)?.hasHealthCheck)
-    if (reason) return `${key} (${reason})`
+    const renewsData = renewsWrittenPath(built, spec)
+    if (renewsData && allowsOverlap(spec)) {
+      stopping.push(`${key} (new files in a written folder)`)
+      continue
+    }
+
+    const written = allowsOverlap(spec) ? [] : writtenTargets(built, spec)
+    const reason = written.length > 0 ? "writable volume" : whyStopFirst(spec, shipped.images.get(key)?.hasHealthCheck)
     const lacksRoom = spec.Labels?.[mayStopFirstLabel] && Effects && stopsBeforeStart(Effects, spec.Name)
-    return lacksRoom ? `${key} (no room for both)` : []
+    if (reason || lacksRoom) stopping.push(`${key} (${reason ?? "no room for both"})`)
+
+    // Whoever has written "false" has decided.
+    const labelled = { ...spec, Labels: { [overlapLabel]: "true", ...spec.Labels } }
+    if (written.length > 0 && !renewsData && allowsOverlap(labelled) && !whyStopFirst(labelled))
+      mayOverlap.push(`${key} (${written.join(", ")})`)
+  }
+
+  const advice = `if two containers may write there at once, add ${overlapLabel}: "true" to deploy.labels. That can destroy an embedded database, such as SQLite`
+  return [
+    ...rowFor("updates", stopping, "each task stops before its replacement starts"),
+    ...rowFor("updates", mayOverlap, advice),
+  ]
+}
+
+function renewsWrittenPath({ deployed, volumes }: BuiltDeployment, spec: ServiceSpec): boolean {
+  const renewed = renewedPaths(deployed.find(({ Name }) => Name === spec.Name)?.TaskTemplate, spec)
+  return volumes.some(({ Name, Origin }) => renewed.includes(Origin?.Kind === "path" ? Origin.Path : Name))
+}
+
+/** Where a service has data that its replacement would use too. */
+function writtenTargets(built: BuiltDeployment, spec: ServiceSpec): ReadonlyArray<string> {
+  const uses = usesOf(spec)
+  const named = uses.filter(({ mount, kind }) => needsOneWriter(mount) && kind !== "anchor").map(({ target }) => target)
+  const unnamed = unnamedVolumes(built, descope(built.namespace, spec.Name)).filter(
+    (path) => !useOf(imageVolume(path)).isDisposable,
+  )
+  const recorded = built.volumes.flatMap(({ Origin, Services }) => {
+    if (Origin === undefined || !Services.includes(spec.Name)) return []
+    if (Origin.Kind === "anonymous") return Origin.Target
+    return uses.filter(({ volume }) => volume === Origin.Path).map(({ target }) => target)
   })
+  return [...new Set([...named, ...unnamed, ...recorded])]
 }
 
 function stopsBeforeStart({ Steps }: Plan, service: string): boolean {

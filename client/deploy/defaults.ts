@@ -10,6 +10,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { usesHostNetwork } from "../../core/model/together.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { needsOneWriter } from "../../scheduler/data/holdings.ts"
+import { allowsOverlap } from "../../scheduler/data/sharing.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { PresentService } from "./present.ts"
@@ -50,11 +51,15 @@ export function splitVolumes(spec: ServiceSpec, all: ReadonlyArray<ServiceSpec>)
 /** Why two tasks of one slot should not run at once; undefined if they can. */
 export function whyStopFirst(spec: ServiceSpec, imageHasCheck = false): string | undefined {
   const { TaskTemplate, EndpointSpec } = spec
-  if (mountsOf(spec).some(needsOneWriter)) return "writable volume"
+  const overlaps = allowsOverlap(spec)
+  // The label says nothing of a device.
+  if (usesOf(spec).some(({ mount, kind }) => needsOneWriter(mount) && (!overlaps || kind === "system")))
+    return "writable volume"
   if (usesHostNetwork(spec) || EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"))
     return "host port"
   // The replacement might find no node.
   if (TaskTemplate.Placement?.MaxReplicas) return "max_replicas_per_node"
+  if (overlaps) return undefined
   const [check] = TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? []
   return (check === undefined ? imageHasCheck : check !== "NONE") ? undefined : "no health check"
 }

@@ -202,6 +202,12 @@ export const features = {
     shownBy: "nothing",
     what: "starting a project without a missing `/etc/timezone`",
   },
+  overlap: {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "the label [`drydock.overlap`](volumes.md#update-without-an-outage)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

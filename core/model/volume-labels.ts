@@ -12,6 +12,11 @@ export const shareLabel = "drydock.share"
 
 export const hasShareLabel = (labels: Labels | null | undefined): boolean => labels?.[shareLabel] === "true"
 
+/** The label of a service of which two containers may use its volumes at once, so that an update can start first. */
+export const overlapLabel = "drydock.overlap"
+
+const looksLikeOverlap = (key: string): boolean => /^\s*drydock[._-]overlap/i.test(key)
+
 const mountPrefix = `${volumeLabel}.`
 
 /** Labels that are reserved for features which do not exist, with what they would ask for. */
@@ -56,6 +61,9 @@ export function volumeLabelError(spec: ServiceSpec, before?: ServiceSpec): strin
     if (before?.Labels?.[key] === value) continue
     const feature = unsupportedFeature(key)
     if (feature !== undefined) return `label ${key}: ${feature}`
+    if (looksLikeOverlap(key) && key !== overlapLabel) return `label ${key} is unknown: did you mean ${overlapLabel}?`
+    if (key === overlapLabel && value !== "true" && value !== "false")
+      return `label ${key} must be true or false, not ${JSON.stringify(value)}`
     if (!looksLikePolicy(key, value)) continue
     if (!isPolicyKey(key)) return `label ${key} is unknown: did you mean ${volumeLabel}?`
     if (!isVolumePolicy(value)) return `label ${key} must be follow, stay or per-node, not ${JSON.stringify(value)}`
@@ -83,7 +91,7 @@ function misplacedLabel(place: string, labels: Labels, earlier: Labels): string 
     if (earlier[key] === value) continue
     const feature = unsupportedFeature(key)
     if (feature !== undefined) return `label ${key}: ${feature}`
-    if (looksLikePolicy(key, value))
+    if (looksLikePolicy(key, value) || looksLikeOverlap(key))
       return `label ${key}: it must be a label of the service (deploy.labels, or 'drydock service create --label'), not of its ${place}`
   }
   return undefined

@@ -20,7 +20,7 @@ export const overlappingWriters: Rule<string> = {
   },
   find(subject) {
     const { service, stack } = subject
-    // Drydock always stops such a service first.
+    // Drydock stops such a service first, unless its label says that two may write.
     if (hasHome(subject, service)) return undefined
     const mount = mostFragile(service.data)
     const isInRollback = service.spec.RollbackConfig?.Order === "start-first"

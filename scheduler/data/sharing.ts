@@ -5,19 +5,32 @@ import { fromRfc3339, seconds } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { deployedImageLabel } from "../../core/model/lifecycle.ts"
+import { usesOf } from "../../core/model/mounts.ts"
+import { filesImageOf } from "../../core/model/project-files.ts"
+import { imageNameLabel } from "../../core/model/project-labels.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
+import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { usesHostNetwork } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { hasShareLabel } from "../../core/model/volume-labels.ts"
+import { hasShareLabel, overlapLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { acceptsNode, isBoundTask, isSpread, type LiveUser, liveUsers } from "../volumes/binding.ts"
+import {
+  acceptsNode,
+  boundVolumes,
+  canRunOn,
+  isBoundTask,
+  isSpread,
+  type LiveUser,
+  liveUsers,
+} from "../volumes/binding.ts"
 import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
-import { hasAnonymousData, keepsVolumes } from "../volumes/kept/mounts.ts"
+import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/kept/mounts.ts"
 import { isOwnData } from "./holdings.ts"
 
 /** `docker stack deploy` does not say what its file has, but creates its services within this time. */
@@ -125,9 +138,61 @@ export function secondWriters(
 
 /** Whether the task's replacement must not start before it has stopped, because both would write to one folder. */
 export const mustStopFirst = (reader: Reader, service: Service, task: Task): boolean =>
-  isBoundTask(reader, task) ||
-  (hasAnonymousData(task) && keepsVolumes(reader, service)) ||
-  returningWriter(reader, service) !== undefined
+  isBoundTask(reader, task)
+    ? !overlapsAtHome(reader, service, task)
+    : (hasAnonymousData(task) && keepsVolumes(reader, service)) || returningWriter(reader, service) !== undefined
+
+/** The last part of the names of images whose servers own their folder. */
+const databases = new Set(
+  `postgres postgresql postgis pgvector pgvecto-rs timescaledb timescaledb-ha mysql mysql-server mariadb percona percona-server
+  mongo mongodb mongodb-community-server redis redis-stack redis-stack-server valkey keydb rabbitmq kafka cp-kafka zookeeper etcd
+  elasticsearch opensearch meilisearch solr clickhouse clickhouse-server influxdb prometheus cassandra couchdb cockroach neo4j`.split(
+    /\s+/,
+  ),
+)
+
+/** An image that a project builds from a database's has another name, but the same folder. */
+const databaseFolder = /^\/var\/(lib\/(postgresql|mysql)|opt\/mssql)(\/|$)/
+
+export function isKnownDatabase(spec: ServiceSpec): boolean {
+  const image = repository(spec) ?? ""
+  // A shipped image is named after its service, which proves nothing.
+  const name = isShipped(image) ? (spec.Labels?.[imageNameLabel] ?? "") : image
+  const ownsFolder = usesOf(spec).some(({ target, isWritable }) => isWritable && databaseFolder.test(target))
+  return ownsFolder || databases.has(name.replace(/^.*\//, "").replace(/[:@].*/, ""))
+}
+
+/** Whether two of its containers may use its volumes at once. Only its own label says so. */
+export const allowsOverlap = (spec: ServiceSpec): boolean =>
+  spec.Labels?.[overlapLabel] === "true" && !isKnownDatabase(spec)
+
+/** A service that has the label from an earlier release can still be changed. The label does nothing there. */
+export function overlapError(spec: ServiceSpec, before: ServiceSpec | undefined): string | undefined {
+  const isWrong = (given: ServiceSpec): boolean => given.Labels?.[overlapLabel] === "true" && isKnownDatabase(given)
+  if (!isWrong(spec) || (before && isWrong(before))) return undefined
+  return `label ${overlapLabel}: ${spec.Name} is a database, and two of them on one folder destroy it. Remove the label`
+}
+
+/**
+ * The shared paths that get other files. If they have data, the new task's start changes them in place, so an old task
+ * that outlived a failed release would go on with that release's files.
+ */
+export function renewedPaths(before: TaskSpec | undefined, after: ServiceSpec): ReadonlyArray<string> {
+  const images = before?.ContainerSpec?.Mounts?.map(filesImageOf) ?? []
+  return usesOf(after).flatMap(({ kind, mount, volume = "" }) =>
+    kind === "path" && !images.includes(filesImageOf(mount)) ? volume : [],
+  )
+}
+
+/** Whether the replacement of a task with protected volumes may start beside it. Data that has to move has one writer. */
+export function overlapsAtHome(reader: Reader, service: Service, task: Task): boolean {
+  if (!allowsOverlap(service.Spec) || usesHostNetwork(service.Spec)) return false
+  if (renewedPaths(specOf(reader, task), service.Spec).some((path) => dataOfPath(reader, path))) return false
+  const volumes = boundVolumes(reader, task)
+  const node = reader.get("nodes", task.NodeID ?? volumes[0]?.Home ?? "")
+  if (node?.Spec.Availability !== "active" || !canRunOn(service, node)) return false
+  return volumes.every(({ Fixed, Home, Move, Import }) => Fixed && Home === node.ID && !Move && !Import)
+}
 
 /**
  * The volume to which the service's next task returns as its only writer. With a single eligible node, Swarm too starts

@@ -4,16 +4,16 @@ import { modeOf } from "../../core/model/defaults.ts"
 import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
-import { asksForHomes, labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
+import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../core/model/volume-labels.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { groupOf, keyTies, servicesOf } from "../groups/graph.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { acceptsNode, bindingOf, isSpread, liveUsers, recordsOf } from "../volumes/binding.ts"
+import { acceptsNode, bindingOf, defaultPolicy, isSpread, liveUsers, protects, recordsOf } from "../volumes/binding.ts"
 import { claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hostOf } from "../volumes/records.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
-import { returningWriter, secondWriters } from "./sharing.ts"
+import { allowsOverlap, isKnownDatabase, returningWriter, secondWriters } from "./sharing.ts"
 
 /** Says where volumes make a service run otherwise than its spec suggests. */
 export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<string> | null {
@@ -70,10 +70,20 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
 function changedOrder(reader: Reader, service: Service): ReadonlyArray<string> {
   const { Name, UpdateConfig, RollbackConfig } = service.Spec
   const startsFirst = UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first"
+  const overlaps = allowsOverlap(service.Spec)
+  if (overlaps && UpdateConfig?.Order !== "start-first")
+    return [`${overlapLabel} has no effect on the updates of ${Name}: their order is not start-first`]
+
   const claim = startsFirst ? returningWriter(reader, service) : undefined
   if (!claim?.mount.Source) return []
   const reason = `so that two tasks do not write to volume ${claim.name}`
-  return [`${Name} is updated stop-first, ${reason}. If they may, set ${volumeLabel}=per-node`]
+  const isProtected = reader.get("volumes", claim.name)?.Fixed || protects(claim.label ?? defaultPolicy(reader))
+  if (overlaps && isProtected) return []
+
+  const fact = `${Name} is updated stop-first, ${reason}`
+  if (isKnownDatabase(service.Spec)) return [fact]
+  const labels = [...(isProtected ? [] : [`${volumeLabel}=follow`]), ...(overlaps ? [] : [`${overlapLabel}=true`])]
+  return [`${fact}. If they may, and it has no embedded database, set ${labels.join(" and ")}`]
 }
 
 /** `docker stack deploy` leaves a renamed service running. Two that run the same command are probably such a pair. */

@@ -6,6 +6,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { onNode } from "../causes.ts"
+import { overlapsAtHome } from "../data/sharing.ts"
 import type { CycleInput } from "../loop.ts"
 import { mayGetTask } from "../orchestrator/nodes.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
@@ -86,7 +87,8 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   // A start-first update or drain had begun before the volume was bound. Two tasks must not write to it.
   const successor = user.tasks.find((other) => other.Slot === task.Slot && !other.NodeID && isDesiredRunning(other))
   // A job's next run waits for the earlier one by itself.
-  if (successor && isOfIteration(task, user.service)) return successor.Cause ?? moved
+  if (successor && isOfIteration(task, user.service) && !overlapsAtHome(tx, user.service, task))
+    return successor.Cause ?? moved
   if (node === undefined || node.Status.State === "down" || isKeptForMove(tx, task)) return undefined
   if (node.Spec.Availability === "drain") return onNode("node-drained", node)
   // The constraint enforcer has spared the task for a move that is over now.

@@ -11,6 +11,7 @@ import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import { rollbackLabel } from "../../../core/model/rollback-label.ts"
 import { unbuiltImage } from "../../../core/model/shipped-image.ts"
+import { overlapLabel } from "../../../core/model/volume-labels.ts"
 import type { ShownStep } from "../../../nodes/protocol/release.ts"
 import { mayFinishLabel } from "../../../scheduler/orchestrator/restart-policy.ts"
 import type { Change } from "../../../scheduler/spec-diff.ts"
@@ -76,7 +77,7 @@ function describeChange(change: Change, isRollback: boolean): string | undefined
   if (path === `Labels.${stoppedLabel}`) return after ? "is stopped" : "is started again"
   if (path === `Labels.${runOnceLabel}` && before && after) return isRollback ? undefined : "runs again"
   if (path === `Labels.${dependsOnLabel.name}`) return `depends_on ${verbOf(change)}`
-  if (path === `Labels.${rollbackLabel}`) return describeSetting(change)
+  if (path === `Labels.${rollbackLabel}` || path === `Labels.${overlapLabel}`) return describeSetting(change)
   return /^Labels\.(drydock|com\.docker\.stack)\./.test(path) ? undefined : describeSetting(change)
 }
 

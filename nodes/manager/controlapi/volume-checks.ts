@@ -6,6 +6,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { asksForHomes, volumeLabel, volumeLabelError } from "../../../core/model/volume-labels.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { overlapError } from "../../../scheduler/data/sharing.ts"
 import { homesError, keepError } from "../cluster-format.ts"
 
 /** Refuses volume labels that are wrong, or that some node could not honour. Docker's swarm takes any label. */
@@ -15,7 +16,7 @@ export function volumeLabelsError(
   before: ServiceSpec | undefined,
 ): ApiError | undefined {
   if (!policyOf(reader).knowsVolumes) return undefined
-  const error = volumeLabelError(spec, before)
+  const error = volumeLabelError(spec, before) ?? overlapError(spec, before)
   if (error !== undefined) return rpcError("InvalidArgument", error)
   const older = hasKeepLabel(spec.Labels) && !hasKeepLabel(before?.Labels) ? keepError(reader) : undefined
   if (older) return older

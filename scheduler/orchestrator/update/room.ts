@@ -1,11 +1,14 @@
 import { mayStopFirstLabel } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { allowsOverlap } from "../../data/sharing.ts"
 import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
-import { isDesiredRunning } from "../../tasks.ts"
+import { isDesiredRunning, recordSpec } from "../../tasks.ts"
 import { isUnderWay } from "./status.ts"
 
 /** The old task of a slot, if its replacement can be placed only once it has stopped, and the service allows that. */
@@ -18,18 +21,27 @@ export function taskInTheWay(reader: Reader, service: Service, next: Task): Task
     .find((task) => isDesiredRunning(task) && isOnNode(task.Status.State))
   if (old?.NodeID === undefined) return undefined
 
-  const fitsOn = (nodeId: string, without?: Task): boolean => {
-    const nodes = new NodeIndex()
-    const node = reader.get("nodes", nodeId)
-    if (node) nodes.putNode(node)
-    // Tasks that are stopping will make room by themselves.
-    for (const task of reader.find("tasks", "node", nodeId))
-      if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
-    const info = nodes.get(nodeId)
-    return info !== undefined && new Pipeline(nodes.requestOf(reader, next)).passes(info)
-  }
-
-  if (!fitsOn(old.NodeID, old)) return undefined
+  if (!fitsOn(reader, next, old.NodeID, old)) return undefined
   const candidates = next.NodeID ? [next.NodeID] : Array.from(reader.all("nodes"), ({ ID }) => ID)
-  return candidates.some((nodeId) => fitsOn(nodeId)) ? undefined : old
+  return candidates.some((nodeId) => fitsOn(reader, next, nodeId)) ? undefined : old
+}
+
+/** Whether the task's replacement belongs on the same node, and fits there only in its place. */
+export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): boolean {
+  if (!allowsOverlap(service.Spec) || !policyOf(tx).knowsVolumes) return false
+  if (old.NodeID === undefined || !isDesiredRunning(old)) return false
+  recordSpec(tx, service)
+  const next = { ...old, SpecVersion: service.SpecVersion }
+  return !fitsOn(tx, next, old.NodeID) && fitsOn(tx, next, old.NodeID, old)
+}
+
+function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boolean {
+  const nodes = new NodeIndex()
+  const node = reader.get("nodes", nodeId)
+  if (node) nodes.putNode(node)
+  // Tasks that are stopping will make room by themselves.
+  for (const task of reader.find("tasks", "node", nodeId))
+    if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
+  const info = nodes.get(nodeId)
+  return info !== undefined && new Pipeline(nodes.requestOf(reader, next)).passes(info)
 }

@@ -13,7 +13,7 @@ import type { DelayedStarts } from "../starts.ts"
 import { updateSettingsOf } from "./config.ts"
 import { isTaskDirty } from "./dirty.ts"
 import { prefetch, rejectReplacement } from "./prefetch.ts"
-import { taskInTheWay } from "./room.ts"
+import { lacksRoomBeside, taskInTheWay } from "./room.ts"
 
 /** Progress of one slot's update. */
 export type SlotUpdate =
@@ -61,10 +61,9 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
     return watch(context, { phase: "coming-up", slot, taskId: existing.ID, startFirst: false })
   }
   // Two tasks must not write to one volume.
-  const own =
-    context.startFirst && updatable.some((task) => mustStopFirst(tx, context.service, task))
-      ? { ...context, startFirst: false }
-      : context
+  const isInTheWay = (task: Task): boolean =>
+    mustStopFirst(tx, context.service, task) || (!existing && lacksRoomBeside(tx, context.service, task))
+  const own = context.startFirst && updatable.some(isInTheWay) ? { ...context, startFirst: false } : context
   // An update that starts first finds a missing image by itself, but would try it for ever if it ignores failures.
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
   const serving = findsOut || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)

@@ -1,6 +1,7 @@
 // What the manuals of projects tell their users to do after the first day.
 
 import { describe, expect, it } from "vitest"
+import { endOf, startOf } from "../stack/project.ts"
 import { Checkout, sleeper } from "./project.ts"
 
 const server = { ...sleeper, restart: "always" }
@@ -224,4 +225,100 @@ it("exec and logs take the names that compose would give, after their own", asyn
     expect(await runs(shop, line, 1)).toContain("one of shop_db, staging_db")
   await runs(shop, "service create --name store --env WHO=itself alpine sleep 1d")
   expect(await runs(shop, "exec store env")).toContain("WHO=itself")
+})
+
+describe("an app with uploads", () => {
+  const labels = { "drydock.overlap": "true" }
+  const app = (V: number, deploy: object = { labels }, more: object = {}) => ({
+    ...server,
+    environment: { V },
+    healthcheck: { test: "true", interval: "10s" },
+    volumes: ["data:/data"],
+    deploy,
+    ...more,
+  })
+
+  /** Returns what the deploy prints. */
+  async function update(shop: Checkout, next: object, overlaps: boolean): Promise<string> {
+    shop.save({ app: next }, { volumes })
+    const text = await shop.deploys()
+    shop.cluster.run("20s")
+    const [old, fresh] = shop.started("app").slice(-2)
+    expect(startOf(fresh) < endOf(old)).toBe(overlaps)
+    expect(shop.shell("app", "cat /data/row")).toBe("precious")
+    return text
+  }
+
+  it.each(["data:/data", "/data", "./site:/data", "/srv/data:/data"])(
+    "in %s starts first only with the label that the plan names",
+    async (mount) => {
+      const shop = new Checkout()
+      shop.write("site/logo", "logo")
+      shop.track("site")
+      const more = { volumes: [mount] }
+      await withRow(shop, app(1, {}, more))
+      const advice = /app \(\/data\): .*drydock\.overlap.*embedded database/
+      expect(await update(shop, app(2, { labels: { "drydock.share": "true" } }, more), false)).toMatch(advice)
+      expect(await update(shop, app(3, { labels }, more), true)).not.toMatch(/stops before|stop-first/)
+    },
+  )
+
+  it("keeps its container through a release that fails", async () => {
+    const shop = new Checkout()
+    await withRow(shop, app(1))
+    const [{ ID } = expect.unreachable()] = shop.cluster.running("shop_app")
+    shop.save({ app: app(2, { labels }, { command: "false" }) }, { volumes })
+    await shop.deploys(4)
+    expect(shop.cluster.running("shop_app")).toMatchObject([{ ID }])
+  })
+
+  it("has its earlier project files again after a release that fails", async () => {
+    const shop = new Checkout()
+    shop.write("site/page", "good")
+    shop.track("site")
+    const more = { volumes: ["./site:/data"] }
+    await withRow(shop, app(1, { labels }, more))
+    shop.write("site/page", "broken")
+    shop.save({ app: app(2, { labels }, { ...more, command: "false" }) })
+    expect(await shop.deploys(4)).toContain("app (new files in a written folder)")
+    expect(shop.shell("app", "cat /data/page /data/row")).toBe("goodprecious")
+  })
+
+  it("stops first if its port is taken, or its data has to move", async () => {
+    const shop = new Checkout()
+    const deploy = { labels, update_config: { order: "start-first" }, ...onWorker }
+    const more = { ports: [{ target: 80, published: 8080, mode: "host" }] }
+    await withRow(shop, app(1, deploy, more))
+    await update(shop, app(2, deploy, more), false)
+    await update(shop, app(3, { labels, placement: { constraints: ["node.role==manager"] } }), false)
+  })
+
+  it("takes its data along if its node is drained while both containers run", async () => {
+    const shop = new Checkout({ workers: 2 })
+    await withRow(shop, app(1, { labels, ...onWorker }))
+    const home = shop.cluster.hostOf(shop.cluster.running("shop_app")[0] ?? expect.unreachable())
+    shop.save({ app: app(2, { labels, ...onWorker }) }, { volumes })
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("5s")
+    const running = () => shop.started("app").filter(({ State }) => State.Status === "running")
+    expect(running()).toHaveLength(2)
+    await runs(shop, `node drain ${home}`)
+    shop.cluster.run("1m")
+    expect(running()).toHaveLength(1)
+    expect(shop.shell("app", "echo $V $(cat /data/row)")).toBe("2 precious")
+  })
+
+  it("is refused as a database, or with a mistyped label", async () => {
+    const shop = new Checkout({ workers: 0 })
+    for (const [wrong, error] of [
+      [app(1, { labels }, { image: "redis:alpine" }), "is a database"],
+      [app(1, { labels }, { volumes: ["data:/var/lib/mysql"] }), "is a database"],
+      [app(1, { labels: { "drydock.overlap": "yes" } }), "must be true or false"],
+      [app(1, { labels: { "drydock.overlaps": "true" } }), "did you mean drydock.overlap?"],
+      [app(1, {}, { labels }), "deploy.labels"],
+    ] as const) {
+      shop.save({ app: wrong }, { volumes })
+      expect(await shop.deploys(1)).toContain(error)
+    }
+  })
 })

@@ -14,11 +14,20 @@ import { planOf } from "../../../scheduler/plan/plan.ts"
 import { rebalancing } from "../../../scheduler/rebalance.ts"
 import { showVolume } from "../../../scheduler/volumes/view.ts"
 import { commandsOf, problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
-import { declaringImage, type Site } from "./site.ts"
+import { declaringImage, type Site, type Variant } from "./site.ts"
 
 const isDb = ({ Service }: { readonly Service: string }): boolean => Service === "shop_db"
 
 const volumesOf = ({ store }: Site) => [...store.all("volumes")].map((record) => showVolume(store, record))
+
+function orderOfUpdate(site: Site, variant: Variant) {
+  const since = site.opened().elapsed
+  const { ID } = site.release(variant).named("db")
+  const [started = Number.NaN] = site.times(ID, "running", since)
+  const [stopped = Number.NaN] = site.times(ID, "shutdown", since)
+  if (started < stopped) return "starts first"
+  return stopped < started ? "stops first" : "hangs"
+}
 
 export const operations = {
   /** `drydock deploy` of a file without the mount. Its client knows the images' volumes, and the node answers. */
@@ -66,14 +75,10 @@ export const operations = {
   },
 
   /** A changed variable. The service has a health check. */
-  update(site: Site) {
-    const since = site.opened().elapsed
-    const { ID } = site.release({ version: 2 }).named("db")
-    const [started = Number.NaN] = site.times(ID, "running", since)
-    const [stopped = Number.NaN] = site.times(ID, "shutdown", since)
-    if (started < stopped) return "starts first"
-    return stopped < started ? "stops first" : "hangs"
-  },
+  update: (site: Site) => orderOfUpdate(site, { version: 2 }),
+
+  /** The same with the label drydock.overlap. A stack file keeps its default order. */
+  overlap: (site: Site) => orderOfUpdate(site, { version: 2, overlaps: true }),
 
   /** `stack rollback` to a release without the mount. */
   rollback(site: Site) {

@@ -21,6 +21,7 @@ export const declaringImage = "db:with-volume"
 export interface Variant {
   readonly mount?: "dropped" | "swapped"
   readonly version?: number
+  readonly overlaps?: true
   readonly lacksDb?: true
   /** Adds a service that crashes, so that the release fails. */
   readonly isBroken?: true
@@ -49,7 +50,7 @@ export class Site extends StackWorld {
     return stack
   }
 
-  #convert({ mount, version = 1, lacksDb, isBroken }: Variant): WantedStack {
+  #convert({ mount, version = 1, overlaps, lacksDb, isBroken }: Variant): WantedStack {
     const { isOfStack, volume = {}, labels = {}, shipped, isDeclared, hasPeer, ...given } = this.#setting
     const volumes = { own: given.volumes ?? [], dropped: [], swapped: given.swapped ?? ["other:/data"] }[mount ?? "own"]
     const db = {
@@ -58,7 +59,7 @@ export class Site extends StackWorld {
       healthcheck: { test: "true" },
       restart: "always",
       volumes,
-      deploy: { labels },
+      deploy: { labels: { ...labels, ...(overlaps && { "drydock.overlap": "true" }) } },
     }
     const services = {
       ...(!lacksDb && { db }),
