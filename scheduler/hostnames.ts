@@ -4,7 +4,7 @@ import { scan, type Work } from "../core/files/work.ts"
 import { containerKeysOf } from "../core/model/carried/container-keys.ts"
 import { supports } from "../core/model/features.ts"
 import { hasKeepLabel } from "../core/model/kept-volumes.ts"
-import { type MountKind, useOf } from "../core/model/mounts.ts"
+import { isDockerSocket, type MountKind, useOf } from "../core/model/mounts.ts"
 import type { Node } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
@@ -86,6 +86,6 @@ function mayKeepName(spec: TaskSpec): boolean {
   const { NetworkMode, UTSMode } = containerKeysOf(spec)
   const hasNodesName = UTSMode || NetworkMode === "host" || spec.Networks?.some(({ Target }) => Target === "host")
   // Programs that use the socket look up their own container by its host name.
-  const hasSocket = Mounts.some(({ Source = "" }) => /\/(docker|drydock)\.sock$/.test(Source))
+  const hasSocket = Mounts.some(isDockerSocket)
   return !Hostname && !hasNodesName && !hasSocket
 }

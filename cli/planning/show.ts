@@ -38,6 +38,8 @@ export function planLines(plan: Plan, verb: "would" | "will" = "would"): Readonl
   }
   for (const one of Unplaced) lines.push(`does not fit: ${taskName(one)}: ${one.Reason}`)
   lines.push(...leftBehindLines(plan), ...leftFolderLines(plan))
+  for (const { Service, From, To, Ties } of plan.MovedTies ?? [])
+    lines.push(`other host: ${Service} ${verb} use ${Ties.join(", ")} of ${To} instead of ${From}`)
   const starts = Steps.filter(({ Action }) => Action === "start").length
   lines.push(
     Steps.length === 0 && Unplaced.length === 0

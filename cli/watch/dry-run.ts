@@ -30,6 +30,9 @@ export function planLines(plan: Plan): ReadonlyArray<DryRunLine> {
     ...limited(LeftFolders, (task) => ({
       warning: `${taskName(task)} would start on ${task.Node}, and its folder ${task.Folder} stays on ${task.Nodes.join(", ")}`,
     })),
+    ...limited(plan.MovedTies ?? [], ({ Service, From, To, Ties }) => ({
+      warning: `${Service} would use ${Ties.join(", ")} of ${To} instead of ${From}`,
+    })),
     ...limited(Steps, (step) => {
       const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)
       return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  on ${step.Node}`

@@ -208,6 +208,12 @@ export const features = {
     shownBy: "nothing",
     what: "the label [`drydock.overlap`](volumes.md#update-without-an-outage)",
   },
+  "host-ties": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "keeping a single replica [on its node](projects.md#ports-and-sockets-of-one-host)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -83,6 +83,8 @@ export const usesOf = (spec: ServiceSpec): ReadonlyArray<MountUse> => mountsOf(s
 export const namedVolumesOf = (spec: ServiceSpec): ReadonlyArray<Mount> =>
   mountsOf(spec).filter(({ Type, Source }) => Type === "volume" && Source)
 
+export const isDockerSocket = ({ Source = "" }: Mount): boolean => /\/(docker|drydock)\.sock$/.test(Source)
+
 export const isClusterVolume = ({ Type }: Mount): boolean => Type === "cluster"
 
 /** Changes with what is mounted and how, but not with the target. Migrations store it. */

@@ -76,7 +76,7 @@ export function slotCondition<T extends SeenTask>(
 export const lifeOf = ({ CreatedAt, Status }: SeenTask): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
 
 /** A task that lived longer was not part of a crash loop. */
-const shortLife_ms = minutes(2)
+export const shortLife_ms = minutes(2)
 /** The same for lives of equal length. Beyond it, they are more likely a nightly restart. */
 export const regularLife_ms = minutes(15)
 /** How much the lives of a program that always crashes the same way may differ. */

@@ -13,6 +13,7 @@ import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import type { Request } from "../placement/request.ts"
+import { expectedNodes } from "../placement/returning.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
@@ -28,7 +29,7 @@ export interface Wanted {
   readonly home: string | undefined
   /** Where its other data is. It never leaves that for its group. */
   readonly data: string | undefined
-  /** Where it would go alone, for volumes that it can do without. */
+  /** Where it would go alone, for volumes that it can do without, or for its ports. */
   readonly preferred: string | undefined
 }
 
@@ -74,7 +75,10 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
 
   const preferred = preferredNodes(reader, task, new Map())[0]?.nodeId
   const data = (writesToVolume ? preferred : undefined) ?? nodeWithFolder(reader, task)
-  return { data: isLost(reader.get("nodes", data ?? "")) ? undefined : data, preferred }
+  return {
+    data: isLost(reader.get("nodes", data ?? "")) ? undefined : data,
+    preferred: preferred ?? expectedNodes(reader, task)[0],
+  }
 }
 
 /** Whether the task could run on the node, if that were ready and empty. */

@@ -16,7 +16,7 @@ import { type Pin, PinnedSlots } from "./pinned-slots.ts"
 import { Pipeline } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
-import { nodeWithData, nodeWithImage, pullerFor } from "./returning.ts"
+import { hasGivenUpOn, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
 import { RoomKeeper } from "./room-keeper.ts"
 import { SpreadRanking } from "./spreading.ts"
 import { type Group, Verdicts, Waiting } from "./waiting.ts"
@@ -60,7 +60,7 @@ export class Placer {
   #hasFreedResources = false
   /** Nodes that have not registered with this leader yet. */
   readonly #awaited = new Set<string>()
-  /** Pending tasks that may prefer a node for its volumes or their image, with the names of their own volumes. */
+  /** Pending tasks that may prefer a node for its volumes, ports or images, with the names of their own volumes. */
   readonly #returning = new Map<string, ReadonlyArray<string>>()
   /** Those of them that wait for the node with their data. They are in no group. */
   readonly #held = new Set<string>()
@@ -95,7 +95,7 @@ export class Placer {
 
   note(reader: Reader, now: Instant, change: Applied): void {
     if (change.table === "tasks") {
-      this.#noteFailure(now, change)
+      this.#noteFailure(reader, now, change)
       // A pending task may be given the home of its volumes as its node.
       if (change.before?.NodeID !== change.after?.NodeID) this.#waiting.remove(change.id)
       this.take(reader, change.id, reader.get("tasks", change.id))
@@ -138,6 +138,7 @@ export class Placer {
       task.Inherited ||
       claimsOfTask(reader, task).length > 0 ||
       pullerFor(reader, task) ||
+      staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
       this.pins.pinOf(reader, task) ||
       (request.writesToHost && nodeWithFolder(reader, task))
     )
@@ -157,7 +158,7 @@ export class Placer {
     yield* each(changedNodes, (nodeId) => this.#confirmOn(nodeId))
     // These go first, so that no other task takes the room beside their data.
     const hasNews = this.#hasFreedResources || this.#fresh.size > 0
-    if (this.#returning.size > 0) yield* this.#returnToData(reader, hasNews ? this.#returning.keys() : this.#held)
+    if (this.#returning.size > 0) yield* this.#returnToData(reader, now, hasNews ? this.#returning.keys() : this.#held)
     const fresh = this.#fresh
     const changed = this.#hasFreedResources ? this.nodes.changed : undefined
     this.#fresh = new Set()
@@ -165,14 +166,14 @@ export class Placer {
     this.#hasFreedResources = false
     if (changed) {
       for (const group of [...this.#waiting.groups()])
-        if (group.verdicts && (yield* this.#joinSharers(reader, group))) yield* this.#retry(now, group, changed)
+        if (group.verdicts && (yield* this.#joinSharers(reader, now, group))) yield* this.#retry(now, group, changed)
     }
     this.#keeper.advance(now)
     for (const group of this.#delayed) fresh.add(group)
     this.#delayed.clear()
     for (const group of constrainedFirst(fresh)) {
       if (this.#keeper.delays(group.request)) this.#delayed.add(group)
-      else if (yield* this.#joinSharers(reader, group)) yield* this.#place(now, group)
+      else if (yield* this.#joinSharers(reader, now, group)) yield* this.#place(now, group)
     }
     if (this.#waiting.isEmpty) this.nodes.changed.clear()
     return { placed: this.#placed, unplaced: this.#unplaced }
@@ -199,11 +200,12 @@ export class Placer {
   }
 
   /** Counts a task's failure against its node. Preassigned tasks do not count, because they have no other node. */
-  #noteFailure(now: Instant, { before, after }: AppliedTo<"tasks">): void {
+  #noteFailure(reader: Reader, now: Instant, { before, after }: AppliedTo<"tasks">): void {
     if (after?.NodeID === undefined || after.Slot === undefined || before?.Status.State === after.Status.State) return
     if (after.Status.State !== "failed" && after.Status.State !== "rejected") return
     const info = this.nodes.get(after.NodeID)
-    if (info) this.#failures.note(specId(after.ServiceID, after.SpecVersion), info, now, lacksUnpushableImage(after))
+    const isLasting = lacksUnpushableImage(after) || hasGivenUpOn(reader, after, after.NodeID)
+    if (info) this.#failures.note(specId(after.ServiceID, after.SpecVersion), info, now, isLasting)
   }
 
   #confirmOn(nodeId: string): void {
@@ -218,14 +220,21 @@ export class Placer {
     }
   }
 
-  *#returnToData(reader: Reader, ids: Iterable<string>): Work<void> {
+  *#returnToData(reader: Reader, now: Instant, ids: Iterable<string>): Work<void> {
     for (const id of [...ids]) {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
       const pin = this.pins.pinOf(reader, task)
       const found = pin
         ? this.#pinnedNode(reader, task, pin)
-        : (nodeWithData(reader, this.nodes, task, this.#chosen) ?? nodeWithImage(reader, this.nodes, task))
+        : (nodeWithData(reader, this.nodes, task, this.#chosen) ??
+          nodeWithTies(
+            reader,
+            this.nodes,
+            task,
+            this.#failures.avoided(specId(task.ServiceID, task.SpecVersion), now),
+          ) ??
+          nodeWithImage(reader, this.nodes, task))
 
       const wasHeld = this.#held.delete(id)
       if (found !== undefined) this.#waiting.remove(id)
@@ -254,8 +263,8 @@ export class Placer {
   }
 
   /** Tasks follow those with the same volume that this round has placed. Returns whether the group has others. */
-  *#joinSharers(reader: Reader, { request, ids }: Group): Work<boolean> {
-    if (request.hasLocalVolumes && this.#chosen.size > 0) yield* this.#returnToData(reader, ids)
+  *#joinSharers(reader: Reader, now: Instant, { request, ids }: Group): Work<boolean> {
+    if (request.hasLocalVolumes && this.#chosen.size > 0) yield* this.#returnToData(reader, now, ids)
     return ids.size > 0
   }
 

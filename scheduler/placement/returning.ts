@@ -1,8 +1,18 @@
+import { hostIpsOf } from "../../core/model/carried/container-keys.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isDockerSocket, mountsOf } from "../../core/model/mounts.ts"
+import type { Node } from "../../core/model/node.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { usesHostNetwork } from "../../core/model/together.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import { lifeOf, regularLife_ms, shortLife_ms } from "../condition/slot.ts"
 import { writesToHost } from "../data/holdings.ts"
-import { nodeWithFolder } from "../data/whereabouts.ts"
+import { hadContainer, nodeWithFolder } from "../data/whereabouts.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
 import { awaitsSurvey, preferredNodes } from "../volumes/preference.ts"
@@ -26,8 +36,8 @@ export function nodeWithData(
   const preferred = [...preferredNodes(reader, task, chosen), ...own.map((nodeId) => ({ nodeId, isShared: false }))]
   for (const { nodeId, isShared } of preferred) {
     const info = nodes.get(nodeId)
-    const node = info?.node
-    if (info === undefined || node?.Spec.Availability !== "active" || node.Status.State === "down") continue
+    if (!canReturnTo(info)) continue
+    const { node } = info
     if (isShared && hasOtherReplica(reader, info, task)) continue
     const request = nodes.requestOf(reader, task)
     if (new Pipeline(request).passes(info)) return info
@@ -37,6 +47,86 @@ export function nodeWithData(
   }
   return undefined
 }
+
+/** What the only replica of a service has on one host, where a proxy, a DNS record or its own containers expect it. */
+export function hostTiesOf(spec: ServiceSpec): ReadonlyArray<string> {
+  if (modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return []
+  const ports = (spec.EndpointSpec?.Ports ?? []).flatMap((port) => {
+    if (port.PublishMode !== "host") return []
+    const name = port.PublishedPort ? `port ${port.PublishedPort}` : `the port for ${port.TargetPort}`
+    const addresses = hostIpsOf(spec.TaskTemplate, port)
+    return addresses.length > 0 ? `${name} on ${addresses.join(" and ")}` : name
+  })
+  const sockets = mountsOf(spec).flatMap((mount) => (isDockerSocket(mount) ? `socket ${mount.Source}` : []))
+  return [...new Set([...ports, ...(usesHostNetwork(spec) ? ["the host's network"] : []), ...sockets])]
+}
+
+/** A stack's tasks are placed as in Docker's swarm. */
+export const staysOnNode = (spec: ServiceSpec | undefined): boolean =>
+  spec !== undefined && isOfProject(spec.Labels) && hostTiesOf(spec).length > 0
+
+const failedStarts_max = 3
+
+/** A health check may take minutes to give up on a start. */
+function isFailedStart(task: Task): boolean {
+  const { State, Failure, WasStopped } = task.Status
+  if (Failure?.Type === "unhealthy") return lifeOf(task) < regularLife_ms
+  return State === "rejected" || (State === "failed" && !WasStopped && lifeOf(task) < shortLife_ms)
+}
+
+/** The tasks that have been tried on a node, the latest first. None unless their service stays on its node. */
+function attemptsOf(reader: Reader, { ServiceID }: Task): ReadonlyArray<Task> {
+  if (!staysOnNode(reader.get("services", ServiceID)?.Spec) || !policyOf(reader).honoursComposeKeys) return []
+  return reader
+    .find("tasks", "service", ServiceID)
+    .filter((other) => hadContainer(other) || isFailedStart(other))
+    .toReversed()
+    .sort((a, b) => createdAt(b) - createdAt(a))
+}
+
+/** Whether the last starts of this task's version on a node have all failed, so that it should try another. */
+export function hasGivenUpOn(reader: Reader, task: Task, nodeId: string): boolean {
+  const last = attemptsOf(reader, task)
+    .filter(({ NodeID, SpecVersion }) => NodeID === nodeId && SpecVersion.Index === task.SpecVersion.Index)
+    .slice(0, failedStarts_max)
+  return last.length === failedStarts_max && last.every(isFailedStart)
+}
+
+/** Where its service has last worked, so that a rollback returns there, and then where it was last tried. */
+export function expectedNodes(reader: Reader, task: Task): ReadonlyArray<string> {
+  const attempts = attemptsOf(reader, task)
+  return [attempts.find((other) => !isFailedStart(other)), attempts.find(hadContainer)]
+    .flatMap((other) => (!other?.Moving && other?.NodeID) || [])
+    .filter((nodeId) => !hasGivenUpOn(reader, task, nodeId))
+}
+
+/** The node on which the outside expects a task, with the results of `nodeWithData`. `avoided`: those where it keeps failing. */
+export function nodeWithTies(
+  reader: Reader,
+  nodes: NodeIndex,
+  task: Task,
+  avoided: ReadonlyMap<NodeInfo, number> | undefined,
+): NodeInfo | "wait" | undefined {
+  const spec = reader.get("services", task.ServiceID)?.Spec
+  for (const nodeId of expectedNodes(reader, task)) {
+    const info = nodes.get(nodeId)
+    if (!canReturnTo(info) || avoided?.has(info)) continue
+    const there = reader
+      .find("tasks", "service", task.ServiceID)
+      .filter((other) => other.NodeID === nodeId && mayBeAlive(other))
+    // Its file asks for start-first, and no filter knows the ports that it has on the host's network.
+    if (spec && usesHostNetwork(spec) && there.some(isDesiredRunning)) continue
+
+    const request = nodes.requestOf(reader, task)
+    if (new Pipeline(request).passes(info)) return info
+    if (!nodeMatches(request.constraints, info.node)) continue
+    if (info.node.Status.State !== "ready" || there.some((other) => !isDesiredRunning(other))) return "wait"
+  }
+  return undefined
+}
+
+const canReturnTo = (info: NodeInfo | undefined): info is NodeInfo & { readonly node: Node } =>
+  info?.node?.Spec.Availability === "active" && info.node.Status.State !== "down"
 
 /** The task before this one in its slot, if its node has pulled this one's image. */
 export function pullerFor(reader: Reader, task: Task): Task | undefined {

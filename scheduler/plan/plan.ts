@@ -15,6 +15,7 @@ import { ControlPlane } from "../control-plane.ts"
 import { type DataBefore, dataBefore, leftBy } from "../data/moves.ts"
 import { namesOf } from "../data/whereabouts.ts"
 import { isRunSkipped } from "../dependencies/run-once.ts"
+import { hostTiesOf } from "../placement/returning.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { answerOrders, committedMove, type PlannedMove } from "../volumes/planned.ts"
 import { Progress } from "./progress.ts"
@@ -45,6 +46,15 @@ export interface LeftFolder extends Omit<LeftBehind, "Volume"> {
   readonly Folder: string
 }
 
+/** A single replica that would take its ports on one host, or its Docker socket, to another node. */
+export interface MovedTies {
+  readonly Service: string
+  readonly From: string
+  readonly To: string
+  /** In words, such as "port 8080 on 127.0.0.1". */
+  readonly Ties: ReadonlyArray<string>
+}
+
 export interface Plan {
   /** In their order. */
   readonly Steps: ReadonlyArray<PlanStep>
@@ -54,6 +64,8 @@ export interface Plan {
   readonly LeftBehind?: ReadonlyArray<LeftBehind>
   /** Apart from `LeftBehind`, for which a script's drain is refused. Leaders before 0.8.0 do not say. */
   readonly LeftFolders?: ReadonlyArray<LeftFolder>
+  /** Leaders before 0.9.0 do not say. */
+  readonly MovedTies?: ReadonlyArray<MovedTies>
   /** Volumes that would be copied to another node. That takes time which the plan does not count. */
   readonly Moves?: ReadonlyArray<PlannedMove>
   /** Services that the change makes or removes, or whose replicas or spec it changes. */
@@ -163,6 +175,7 @@ class Rehearsal {
       Steps: this.#steps,
       Unplaced: [...this.#unplaced(unplaced)],
       ...left,
+      ...(yield* this.#movedTies(before)),
       ...(this.#moves.length > 0 && { Moves: this.#moves }),
       Services: [...this.#changed(before)],
       ...(this.#waits.size > 0 && { Waits: [...this.#waits].map(([Service, For]) => ({ Service, For })) }),
@@ -271,6 +284,22 @@ class Rehearsal {
       }
     })
     return { ...(LeftBehind.length > 0 && { LeftBehind }), ...(LeftFolders.length > 0 && { LeftFolders }) }
+  }
+
+  *#movedTies(before: ReadonlyMap<string, Service>): Work<Pick<Plan, "MovedTies">> {
+    const nodes = { stop: new Map<string, string>(), start: new Map<string, string>() }
+    yield* scan(this.#steps, ({ Action, Service, Node }) => {
+      if (Action === "start" || !nodes.stop.has(Service)) nodes[Action].set(Service, Node)
+    })
+
+    const MovedTies: Array<MovedTies> = []
+    yield* scan(before.values(), ({ Spec }) => {
+      const [From, To] = [nodes.stop.get(Spec.Name), nodes.start.get(Spec.Name)]
+      if (From === undefined || To === undefined || From === To) return
+      const Ties = hostTiesOf(Spec)
+      if (Ties.length > 0) MovedTies.push({ Service: Spec.Name, From, To, Ties })
+    })
+    return MovedTies.length > 0 ? { MovedTies } : {}
   }
 
   *#changed(before: ReadonlyMap<string, Service>): Iterable<Plan["Services"][number]> {

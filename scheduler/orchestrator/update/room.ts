@@ -8,6 +8,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { allowsOverlap } from "../../data/sharing.ts"
 import { NodeIndex } from "../../placement/node-index.ts"
 import { Pipeline } from "../../placement/pipeline.ts"
+import { staysOnNode } from "../../placement/returning.ts"
 import { isDesiredRunning, recordSpec } from "../../tasks.ts"
 import { isUnderWay } from "./status.ts"
 
@@ -28,7 +29,9 @@ export function taskInTheWay(reader: Reader, service: Service, next: Task): Task
 
 /** Whether the task's replacement belongs on the same node, and fits there only in its place. */
 export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): boolean {
-  if (!allowsOverlap(service.Spec) || !policyOf(tx).knowsVolumes) return false
+  const { Spec } = service
+  const mustStay = allowsOverlap(Spec) || (Spec.Labels?.[mayStopFirstLabel] && staysOnNode(Spec) && !old.Moving)
+  if (!mustStay || !policyOf(tx).knowsVolumes) return false
   if (old.NodeID === undefined || !isDesiredRunning(old)) return false
   recordSpec(tx, service)
   const next = { ...old, SpecVersion: service.SpecVersion }

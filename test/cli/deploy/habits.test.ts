@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { endOf, startOf } from "../stack/project.ts"
+import { Site } from "../ties/site.ts"
 import { Checkout, sleeper } from "./project.ts"
 
 const server = { ...sleeper, restart: "always" }
@@ -320,5 +321,98 @@ describe("an app with uploads", () => {
       shop.save({ app: wrong }, { volumes })
       expect(await shop.deploys(1)).toContain(error)
     }
+  })
+})
+
+describe("a single replica", () => {
+  const port = { ports: ["127.0.0.1:8080:80"] }
+  const socket = {
+    volumes: ["/var/run/docker.sock:/var/run/docker.sock"],
+    healthcheck: { test: "true", interval: "2s" },
+  }
+  const taskOf = ({ cluster }: Checkout) => cluster.running("shop_app")[0] ?? expect.unreachable()
+  const hostOf = (shop: Checkout) => shop.cluster.hostOf(taskOf(shop)) ?? ""
+
+  function release(shop: Checkout, keys: object, V: number, others: object = {}, exitCode = 0): Promise<string> {
+    shop.save({ app: { ...server, environment: { V }, deploy: onWorker, ...keys }, ...others })
+    return shop.deploys(exitCode)
+  }
+
+  function crash(shop: Checkout, tasks = [taskOf(shop)]): void {
+    for (const task of tasks) {
+      const fault = { kind: "exit", containerId: task.Status.ContainerStatus?.ContainerID ?? "", exitCode: 1 } as const
+      shop.cluster.apply({ type: "engine", host: shop.cluster.hostOf(task) ?? "", request: { op: "fault", fault } })
+    }
+    shop.cluster.run("30s")
+  }
+
+  /** Its node is the busier one, so the scheduler alone would choose the other. */
+  async function onBusyNode(keys: object, others: object = {}) {
+    const shop = new Site()
+    await release(shop, keys, 1, others)
+    const first = hostOf(shop)
+    await runs(shop, `service create -d --name load --replicas 3 --constraint node.hostname==${first} nginx`)
+    return { shop, first }
+  }
+
+  it.each([
+    ["port 8080 on 127.0.0.1", port],
+    ["the host's network", { network_mode: "host" }],
+    ["socket /var/run/docker.sock", socket],
+  ])("with %s stays through an update, a rollback and a crash, and a drain names it", async (tie, keys) => {
+    const { shop, first } = await onBusyNode(keys)
+    await release(shop, keys, 2)
+    expect(hostOf(shop)).toBe(first)
+    await release(shop, { ...keys, command: "false" }, 3, {}, 4)
+    expect(hostOf(shop)).toBe(first)
+    crash(shop)
+    expect(hostOf(shop)).toBe(first)
+    expect(await runs(shop, `node drain --dry-run ${first}`)).toContain(`shop_app would use ${tie} of`)
+    await runs(shop, "service rm load")
+    expect(await runs(shop, `node drain ${first}`)).toContain(
+      `shop_app will use ${tie} of ${hostOf(shop)} instead of ${first}`,
+    )
+  })
+
+  it("without any of these goes to the emptier node", async () => {
+    const { shop, first } = await onBusyNode({})
+    crash(shop)
+    expect(hostOf(shop)).not.toBe(first)
+  })
+
+  it("stays when its whole group is stopped and started", async () => {
+    const { shop, first } = await onBusyNode(port, { admin: { ...server, ports: ["127.0.0.1:9090:80"] } })
+    await runs(shop, "compose stop --yes")
+    await runs(shop, "compose start")
+    expect(hostOf(shop)).toBe(first)
+    crash(shop, [taskOf(shop), ...shop.cluster.running("shop_admin")])
+    expect(hostOf(shop)).toBe(first)
+  })
+
+  it("stops first rather than leave a node that has no room for two", async () => {
+    const shop = new Checkout({ workers: 2 })
+    const memory = Number(await runs(shop, "node inspect -f {{.Description.Resources.MemoryBytes}} worker1"))
+    const keys = { ...socket, deploy: { resources: { reservations: { memory: `${memory * 0.75}` } } } }
+    await release(shop, keys, 1)
+    const first = hostOf(shop)
+    expect(await release(shop, keys, 2)).toContain("app (no room for both)")
+    expect(hostOf(shop)).toBe(first)
+  })
+
+  it("leaves after three failed starts, but not for crashes after long runs, and fails over", async () => {
+    const shop = new Checkout({ workers: 2 })
+    await release(shop, port, 1)
+    const first = hostOf(shop)
+    for (const life of ["3m", "3m", "3m", "1s", "1s"] as const) {
+      shop.cluster.run(life)
+      crash(shop)
+      expect(hostOf(shop)).toBe(first)
+    }
+    crash(shop)
+    expect(hostOf(shop)).not.toBe(first)
+
+    shop.cluster.apply({ type: "crash", host: hostOf(shop) })
+    shop.cluster.run("1m")
+    expect(hostOf(shop)).toBe(first)
   })
 })
