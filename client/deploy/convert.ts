@@ -1,16 +1,25 @@
 import * as Result from "effect/Result"
 import type { StackTarget } from "../../compose/convert/project/target.ts"
 import { convertStack, type StackSpecs } from "../../compose/convert.ts"
+import { imageOf as imageInFile } from "../../compose/engine/project.ts"
 import type { ComposeError } from "../../compose/errors.ts"
 import type { LoadedStack, ReadFile } from "../../compose/load.ts"
 import { stackOf } from "../../compose/spec/stack.ts"
+import { taggedImage } from "../../core/image-name.ts"
 import { checkLabel } from "../../core/model/check.ts"
 import type { Labels } from "../../core/model/common.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { pathKey } from "../../core/model/project-files.ts"
-import { earlyNamesLabel, rotateLogsLabel } from "../../core/model/project-labels.ts"
+import {
+  containerNameLabel,
+  earlyNamesLabel,
+  imageNameLabel,
+  rotateLogsLabel,
+} from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { adaptProject, closedNetworkLabels, impossibleKeys, type Shipments } from "./adapt.ts"
@@ -69,7 +78,7 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
       const [builder = key] = [...shipped.images].find(([, { name }]) => name === imageOf(spec)) ?? []
       const placed = onPlatform(spec, platforms?.get(key) ?? platforms?.get(builder))
       const deployed = options.present?.find((service) => service.spec.Name === spec.Name)?.spec
-      const proxied = withProxySupport(placed, key, loaded.project, deployed)
+      const proxied = withProxySupport(withImageName(placed, key, loaded, deployed), key, loaded.project, deployed)
       return withSafeUpdates(proxied, shipped.images.get(key)?.hasHealthCheck)
     }),
   )
@@ -101,9 +110,12 @@ function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, optio
   const { namespace, present = [], labels } = options
   const own = present.find((service) => service.spec.Name === spec.Name)
   const closed = closedNetworkLabels(loaded, namespace)
+  const name = loaded.project.services.get(descope(namespace, spec.Name))?.container_name
+  const wouldRerun = own && isJobMode(modeOf(spec)) && !own.spec.Labels?.[containerNameLabel]
+  const named = name && !wouldRerun ? { [containerNameLabel]: name } : {}
   const labelled = {
     ...spec,
-    Labels: { [earlyNamesLabel]: "true", [rotateLogsLabel]: "true", ...closed, ...labels, ...spec.Labels },
+    Labels: { [earlyNamesLabel]: "true", [rotateLogsLabel]: "true", ...closed, ...named, ...labels, ...spec.Labels },
   }
   const literal = withLiteralVariables(
     labelled,
@@ -111,6 +123,21 @@ function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, optio
   )
   const mounted = withHostFolders(literal, loaded, namespace, present)
   return withRestartDefault(mounted, descope(namespace, spec.Name), loaded.project, own)
+}
+
+/** A service from before this label gets it with its next image, so that an unchanged project stays unchanged. */
+function withImageName(
+  spec: ServiceSpec,
+  key: string,
+  { project }: DeployableProject,
+  deployed?: ServiceSpec,
+): ServiceSpec {
+  if (!isShipped(imageOf(spec)) || !project.services.has(key)) return spec
+  const earlier = deployed?.Labels?.[imageNameLabel]
+  // A changed label would run a job again.
+  const isKept = deployed && imageOf(deployed) === imageOf(spec) && (!earlier || isJobMode(modeOf(spec)))
+  const name = isKept ? earlier : taggedImage(imageInFile(project, key))
+  return name ? { ...spec, Labels: { ...spec.Labels, [imageNameLabel]: name } } : spec
 }
 
 export const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""
@@ -127,7 +154,7 @@ function withOwnCopies(spec: ServiceSpec, copies: ReadonlyArray<string>): Servic
   }
 }
 
-function onPlatform(spec: ServiceSpec, platform: Platform | undefined): ServiceSpec {
+export function onPlatform(spec: ServiceSpec, platform: Platform | undefined): ServiceSpec {
   const { TaskTemplate } = spec
   if (platform === undefined) return spec
   return { ...spec, TaskTemplate: { ...TaskTemplate, Placement: { ...TaskTemplate.Placement, Platforms: [platform] } } }

@@ -48,6 +48,7 @@ export async function planPaths(caller: Deployer, facts: Facts, refusals: Array<
   const known = {
     flagged,
     lastAnswers: facts.lastAnswers,
+    kept: facts.volumes.filter(({ Name }) => created.includes(Name)),
     volumes: [...volumes, ...written],
     created: [...created, ...written],
     remembered: rememberedPaths(loaded, [...deployed, ...updated]),
@@ -94,10 +95,10 @@ function checkAnswers(flagged: Answers, { binds, directory }: DeployableProject)
 }
 
 /** Whether the last release has exactly these files. */
-async function isDeployed(
+export async function isDeployed(
   caller: Deployer,
   stack: string,
-  { name, earlier }: ProjectPath,
+  { name, earlier }: Pick<ProjectPath, "name" | "earlier">,
   contents: PlannedPaths["contents"],
 ): Promise<boolean> {
   const tar = contents.get(name)?.tar

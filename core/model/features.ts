@@ -196,6 +196,42 @@ export const features = {
     shownBy: "release",
     what: "`start` and `restart` of a replica that has moved",
   },
+  namesakes: {
+    since: "0.9.0",
+    on: "the managers and the container's node",
+    shownBy: "response",
+    what: "refusing `docker run -v` on a node where the volume never was",
+  },
+  "volume-notes": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "`--path` answers that outlast `down`, and an export's warning about a host folder",
+  },
+  "run-images": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "release",
+    what: "`compose run` with `--build` or `--pull`",
+  },
+  "optional-paths": {
+    since: "0.9.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "starting a project without a missing `/etc/timezone`",
+  },
+  overlap: {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "the label [`drydock.overlap`](volumes.md#update-without-an-outage)",
+  },
+  "host-ties": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "keeping a single replica [on its node](projects.md#ports-and-sockets-of-one-host)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

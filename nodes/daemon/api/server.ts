@@ -15,7 +15,7 @@ import { infoRoutes } from "./merged/info.ts"
 import { networkRoutes } from "./merged/networks.ts"
 import { pingRoutes } from "./merged/ping.ts"
 import { versionRoutes } from "./merged/version.ts"
-import { createsContainer, prunesVolumes, refuseMovedVolumes, volumePruneRoute } from "./merged/volumes.ts"
+import { createsContainer, prunesVolumes, refuseDistantVolumes, volumePruneRoute } from "./merged/volumes.ts"
 import { AttachedClients } from "./proxy/attached-clients.ts"
 
 export interface ApiServerOptions {
@@ -72,7 +72,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
         when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
         change: startReplicas(
           { engine: address, gateway, attached, hold: attach?.hold },
-          refuseMovedVolumes(gateway, attach && withEngineNames(attach)),
+          refuseDistantVolumes(address, gateway, attach && withEngineNames(attach)),
         ),
       },
       ...(answered && { answered }),
