@@ -5,7 +5,7 @@ import { beforeEach, expect } from "vitest"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { tierOf, usesHost } from "../tiers.ts"
 import { hasRequirement } from "./requirement.ts"
-import { sqliteFolders } from "./sqlite-folders.ts"
+import { sqliteTests } from "./sqlite-tests.ts"
 
 // In a fresh clone, `npm test` starts the tests while SQLite may still be compiled. Only those that need it wait.
 
@@ -17,7 +17,7 @@ function waitForCompiler(): void {
 }
 
 const file = relative(".", expect.getState().testPath ?? "")
-const needsSqlite = sqliteFolders.some((folder) => file.startsWith(folder))
+const needsSqlite = sqliteTests.some((path) => file.startsWith(path))
 // A child process cannot be made to wait at the moment when it loads SQLite.
 const mayStartProcesses = usesHost(file) || tierOf(file) !== "quick"
 if (needsSqlite || mayStartProcesses) waitForCompiler()
