@@ -1,6 +1,6 @@
 // What containers and backups outside the cluster's services would get in place of its data.
 
-import { answersIn } from "../../core/model/path-details.ts"
+import { answersIn, detailsLabel } from "../../core/model/path-details.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { scope, stackNameOf } from "../../core/model/stack.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
@@ -45,11 +45,13 @@ export const missedData = (
 /** What a record has to note of its services' specs, because the data outlasts them. */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {
   const volume = Origin?.Kind === "path" ? Origin.Path : ID
-  const [PathAnswer] = users.flatMap(({ service: { Spec } }) =>
-    answersIn(Spec)
-      .filter(([path]) => scope(stackNameOf(Spec) ?? "", pathKey(path)) === volume)
-      .map(([, answer]) => answer),
+  // Undefined for a service that has the path without an answer, as after a rollback.
+  const answers = users.flatMap(({ service: { Spec } }) =>
+    detailsLabel
+      .value(Spec.Labels)
+      .filter(({ Name = "" }) => scope(stackNameOf(Spec) ?? "", pathKey(Name)) === volume)
+      .map(({ Name = "" }) => new Map(answersIn(Spec)).get(Name)),
   )
   const HostFolder = anchoredFolder(users)
-  return { ...(PathAnswer && { PathAnswer }), ...(HostFolder && { HostFolder }) }
+  return { ...(answers.length > 0 && { PathAnswer: answers.find(Boolean) }), ...(HostFolder && { HostFolder }) }
 }

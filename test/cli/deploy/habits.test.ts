@@ -71,6 +71,20 @@ describe("after down", () => {
     expect(shop.shell("app", "cat /data/row")).toBe("precious")
   })
 
+  it("a deploy does not ship ignored files by an answer that was rolled back", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("site/.gitignore", "token")
+    for (const file of ["site/page", "site/token"]) shop.write(file, "local")
+    shop.track("site")
+    await withRow(shop, { volumes: ["./site:/data"] })
+    await shop.deploys(0, "--path", "./site=all")
+    await runs(shop, "stack rollback shop")
+    expect(shop.shell("app", "ls /data")).toBe("page\nrow")
+    await runs(shop, "compose down --yes")
+    await shop.deploys()
+    expect(shop.shell("app", "ls /data")).toBe("page\nrow")
+  })
+
   it("a deploy finds a seeded file again", async () => {
     const shop = new Checkout({ workers: 0 })
     shop.write("row", "local")
