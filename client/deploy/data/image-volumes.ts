@@ -9,6 +9,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { coveredData, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { CliError, interrupted } from "../../errors.ts"
@@ -46,9 +47,13 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   const onNodes = await findOnNodes(caller, present.map(imageOf), nodes)
   const next = new Map<string, ReadonlyArray<string> | undefined>()
   for (const spec of wanted) {
-    const [same] = keepsTag(spec) ? earlier(spec).map((old) => onNodes.get(imageOf(old))?.Volumes) : []
-    const isKnown = same !== undefined && held.has(spec.Name)
-    next.set(spec.Name, isKnown ? same : ((await volumesOfImage(caller, built, spec)) ?? same))
+    const [last] = earlier(spec).map((old) => onNodes.get(imageOf(old))?.Volumes)
+    const isKnown = last !== undefined && keepsTag(spec) && held.has(spec.Name)
+    // Each release of an application would leave an image on a manager that never runs it.
+    const keepsMounts = !mayDrop(spec) && !earlier(spec).some((old) => mayCoverData(old, spec, false, facts))
+    const skipsPull = last?.length === 0 && keepsMounts && !isShipped(imageOf(spec)) && !mayRunOnManager(built, spec)
+    // An image that only workers can pull probably has the volumes of the last one.
+    next.set(spec.Name, isKnown || skipsPull ? last : ((await volumesOfImage(caller, built, spec)) ?? last))
   }
   const declares = {
     before: (spec: ServiceSpec, target: string) => mayInclude(onNodes.get(imageOf(spec))?.Volumes, target),
@@ -70,13 +75,18 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   return empty
 }
 
+const mayRunOnManager = ({ nodes }: BuiltDeployment, { TaskTemplate }: ServiceSpec): boolean =>
+  nodes
+    .filter(({ Spec }) => Spec.Role === "manager" && Spec.Availability === "active")
+    .some((node) => nodeMatches(constraintsOf(TaskTemplate), node))
+
 const isAnonymous = ({ volumes }: BuiltDeployment, name: string | undefined): boolean =>
   volumes.some(({ Name, Origin }) => Name === name && Origin?.Kind === "anonymous")
 
 const mayInclude = (declared: ReadonlyArray<string> | undefined, target: string): boolean =>
   declared?.some((path) => cleanPath(`/${path}`) === target) ?? true
 
-/** Undefined if the image cannot be had. Then its tasks will not start either. */
+/** Undefined if the image cannot be had. */
 async function volumesOfImage(
   caller: Deployer,
   { inspected, namespace, nodes }: BuiltDeployment,

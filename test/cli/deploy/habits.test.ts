@@ -130,6 +130,15 @@ describe("where the image declares a volume, a deploy", () => {
     expect(shop.shell("app", "ls /data")).toBe("")
   })
 
+  it("goes by the deployed image if the manager cannot pull the next one", async () => {
+    const shop = new Checkout()
+    await withRow(shop, { ...redis("/srv/data:/data"), deploy: onWorker })
+    shop.save({ app: { ...redis(), image: "redis:7", deploy: onWorker } })
+    shop.intercept = async ({ url }, send) =>
+      url.includes("/images/create") ? Response.json({ message: "no matching manifest" }, { status: 404 }) : send()
+    expect(await shop.deploys(1)).toContain("app would lose its data in /data")
+  })
+
   it("asks before a new image covers a folder within a mount", async () => {
     const shop = new Checkout({ workers: 0 })
     shop.write("Dockerfile", "FROM alpine\nVOLUME /data/cache")
@@ -147,6 +156,19 @@ describe("where the image declares a volume, a deploy", () => {
     await shop.deploys()
     expect(shop.shell("app", "cat /data/row")).toBe("precious")
   })
+})
+
+it.each([
+  ["does not pull an app that only workers run", "nginx", "nginx:1.27", onWorker, false],
+  ["pulls an app that it may run", "nginx", "nginx:1.27", {}, true],
+  ["pulls the successor of an image with a volume", "redis:alpine", "redis:7", onWorker, true],
+])("to look for new volumes, a manager %s", async (_, image, next, deploy, pulls) => {
+  const shop = new Checkout()
+  const app = { ...server, image, volumes: ["data:/data"], deploy }
+  await withRow(shop, app)
+  shop.save({ app: { ...app, image: next } }, { volumes })
+  await shop.deploys(0, "--dry-run")
+  await runs(shop, `image inspect ${next}`, pulls ? 0 : 1)
 })
 
 describe("when the checkout is ahead of the cluster", () => {
