@@ -1,7 +1,8 @@
 import { planDeploy } from "../../client/deploy/deploy.ts"
 import { CliError } from "../../client/errors.ts"
 import { linesOf } from "../../client/output.ts"
-import { changesStack } from "../../nodes/protocol/release.ts"
+import { containerNameLabel } from "../../core/model/project-labels.ts"
+import { changesStack, type ShownStep } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
 import { logicalDirectory } from "../compose/command.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
@@ -21,7 +22,14 @@ export async function diffProject(
   const options = { buildOn: flags["build-on"], noBuild: flags["no-build"], prune: flags.prune, timeout_ms: 0 }
   const { built, release } = await planDeploy(cli, project, { ...options, ...listener })
 
-  if (!release.Steps.some(changesStack)) return output.out(`stack ${built.namespace}: no changes\n`)
+  if (!release.Steps.some(isDifference)) return output.out(`stack ${built.namespace}: no changes\n`)
   output.out(linesOf(projectPlanLines(built, release, { isComplete: false, isFolded: false })))
   throw new CliError("")
+}
+
+/** A service from before 0.9.0 lacks the label of its `container_name`, although its file has not changed. */
+function isDifference(step: ShownStep): boolean {
+  const [first, ...others] = step.Changes ?? []
+  const addsName = first?.path === `Labels.${containerNameLabel}` && first.before === undefined
+  return changesStack(step) && (!addsName || others.length > 0)
 }

@@ -264,6 +264,28 @@ it("exec and logs take the names that compose would give, after their own", asyn
   expect(await runs(shop, "exec store env")).toContain("WHO=itself")
 })
 
+it("a project from before the label of its container names shows no difference, and gets it without a restart", async () => {
+  const shop = new Checkout({ workers: 0 })
+  const script = { image: "alpine", command: "true" }
+  const depends_on = { migrate: { condition: "service_completed_successfully" } }
+  shop.save({
+    app: { ...server, container_name: "store", depends_on },
+    migrate: { ...script, container_name: "schema" },
+    setup: { ...script, container_name: "once" },
+  })
+  await shop.deploys()
+  for (const key of ["migrate", "app", "setup"])
+    await runs(shop, `service update -d --label-rm drydock.container-name shop_${key}`)
+  shop.cluster.run("1m")
+  const starts = () => ["app", "migrate", "setup"].map((key) => shop.started(key).map(startOf))
+  const before = starts()
+
+  await runs(shop, "stack diff shop")
+  await shop.deploys()
+  expect(starts()).toEqual(before)
+  await runs(shop, "exec store true")
+})
+
 describe("an app with uploads", () => {
   const labels = { "drydock.overlap": "true" }
   const app = (V: number, deploy: object = { labels }, more: object = {}) => ({
