@@ -23,6 +23,7 @@ import { lookUpBriefly } from "../release/images.ts"
 import { stackFilter } from "../release/namespace.ts"
 import { volumesIfKnown } from "../volumes.ts"
 import { withProjectPaths } from "./absolute-paths.ts"
+import { kindOf } from "./checkout.ts"
 import { imageOf, onPlatform } from "./convert.ts"
 import type { Deployer } from "./events.ts"
 import { BuildFailure } from "./images/build.ts"
@@ -101,8 +102,9 @@ async function editedData(
       const { Name, Labels, Data } = stored.Spec
       const declared = [...project[`${kind}s`].values()].find(({ name }) => name === (Labels?.[versionOfLabel] ?? Name))
       const file = ids.includes(stored.ID) && declared?.file
-      // Whoever operates a project need not have its secrets.
-      const content = file && Result.getOrUndefined(Result.try(() => readFileSync(file).toString("base64")))
+      // Whoever operates a project need not have its secrets, and a pipe may never end.
+      if (!file || kindOf(file) !== "file") continue
+      const content = Result.getOrUndefined(Result.try(() => readFileSync(file).toString("base64")))
       if (!content) continue
       const isSame = kind === "config" ? Data === content : await hasData(caller, stored, content)
       if (!isSame) edited.push(pathName(directory, file))

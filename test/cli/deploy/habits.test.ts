@@ -1,6 +1,7 @@
 // What the manuals of projects tell their users to do after the first day.
 
-import { describe, expect, it } from "vitest"
+import { execFileSync, spawn } from "node:child_process"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { endOf, startOf } from "../stack/project.ts"
 import { Site } from "../ties/site.ts"
 import { Checkout, sleeper } from "./project.ts"
@@ -192,6 +193,18 @@ describe("when the checkout is ahead of the cluster", () => {
       expect(await runs(shop, `compose ${line}`)).not.toContain("Warning")
     await shop.deploys(0, "app")
     expect(await runs(shop, "compose run app cat /conf/access")).toBe("new")
+  })
+
+  it("restart does not read a secret from a pipe", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.write("token", "old")
+    shop.save({ app: { ...server, secrets: ["token"] } }, { secrets: { token: { file: "token" } } })
+    await shop.deploys()
+    execFileSync("sh", ["-c", "rm token && mkfifo token"], { cwd: shop.folder })
+    // Without a writer, a read would hang instead of failing this test.
+    const writer = spawn("sh", ["-c", "echo new >token"], { cwd: shop.folder })
+    onTestFinished(() => void writer.kill())
+    expect(await runs(shop, "compose restart")).not.toContain("Warning")
   })
 
   it("run --build has the new image, the deployed variables and the data, and prints only the command's output", async () => {
