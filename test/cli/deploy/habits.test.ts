@@ -335,6 +335,20 @@ describe("an app with uploads", () => {
     },
   )
 
+  it("gives the old container its grace period, also in a rollback, and stops first once the label is gone", async () => {
+    const shop = new Checkout()
+    const more = { stop_signal: "SIGTERM", stop_grace_period: "18s" }
+    await withRow(shop, app(1, { labels }, more))
+    await update(shop, app(2, { labels }, more), true)
+    await runs(shop, "stack rollback shop")
+    shop.cluster.run("20s")
+    const [first, second, third] = shop.started("app")
+    // The health check takes 10 s, and sleep ignores the signal.
+    expect(endOf(first) - startOf(second)).toBeGreaterThanOrEqual(28_000)
+    expect(endOf(second) - startOf(third)).toBeGreaterThanOrEqual(28_000)
+    await update(shop, app(3, {}, more), false)
+  })
+
   it("keeps its container through a release that fails", async () => {
     const shop = new Checkout()
     await withRow(shop, app(1))
