@@ -4,7 +4,7 @@ import { divide, filesOf, gateList, listTestFiles, quickList, tierOf, times } fr
 
 // In recorded CPU seconds. README.md says what they come to on the clock.
 const quickBudget_s = 90
-const gateBudget_s = 900
+const gateBudget_s = 800
 
 const files = listTestFiles()
 const tiers = [...new Set(files.map((path) => tierOf(path)))]
