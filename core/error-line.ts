@@ -20,8 +20,9 @@ const exception = /\w(?:Error|Exception)(?::| \[|$)/
 /** What the system has refused, or what is damaged. Other errors follow from these. */
 const rootCause =
   /\bE(?:ACCES|ADDRINUSE|CONN[A-Z]+|MFILE|NOENT|NOSPC|NOTFOUND|PERM|ROFS|TIMEDOUT)\b|(?:[Pp]ermission denied|not permitted|[Cc]onnection refused|already in use|[Nn]o such (?:file|host)|[Nn]o space|[Rr]ead-only file|out of memory|[Tt]oo many|corrupt)/
+/** Not as the name of a counter that is zero. */
 const cause =
-  /\b(?:unknown|unrecogni[sz]ed|invalid|illegal|unexpected|unsupported|incompatible|undefined|missing|required|denied|refused|expired|timed out|not (?:found|set|defined|exist|allowed|supported)|must|cannot|can't|could not|couldn't|unable to|failed to(?! (?:boot|start)\W*$))\b/i
+  /\b(?:unknown|unrecogni[sz]ed|invalid|illegal|unexpected|unsupported|incompatible|undefined|missing|required|denied|refused|expired|timed out|not (?:found|set|defined|exist|allowed|supported)|must|cannot|can't|could not|couldn't|unable to|failed to(?! (?:boot|start)\W*$))\b(?![:=] ?0(?!\.?\w))/i
 
 /** A program says that it ends, or where the reason is. */
 const farewell =
@@ -65,6 +66,9 @@ export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined
   if (reason === undefined) return withNeighbours(statements, errors.at(-1) ?? last)
   return reason.hasTrace ? reason : (errors.find(({ text }) => rootCause.test(text)) ?? reason)
 }
+
+/** The last line that is no part of a stack trace. */
+export const lastStatementOf = (lines: ReadonlyArray<string>): ErrorLine | undefined => statementsOf(lines).at(-1)
 
 const lastOf = (lines: ReadonlyArray<string>): ErrorLine | undefined =>
   lines.length === 0 ? undefined : { text: lines.at(-1) ?? "", at: lines.length - 1, isMarked: false }

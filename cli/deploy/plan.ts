@@ -4,13 +4,15 @@ import { isDeepStrictEqual } from "node:util"
 import { whyStopFirst } from "../../client/deploy/defaults.ts"
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { scaledServices } from "../../client/deploy/replicas.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
 import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import { overlapLabel } from "../../core/model/volume-labels.ts"
-import type { Deployed } from "../../nodes/protocol/release.ts"
+import { isRunnableCheck } from "../../nodes/manager/stacks/check-runs.ts"
+import { changesStack, type Deployed } from "../../nodes/protocol/release.ts"
 import { needsOneWriter } from "../../scheduler/data/holdings.ts"
 import { allowsOverlap, renewedPaths } from "../../scheduler/data/sharing.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
@@ -25,17 +27,19 @@ interface PlanStyle {
   readonly isComplete: boolean
   /** Shortens long lists and repeated lines. */
   readonly isFolded: boolean
+  readonly skipsChecks?: boolean
 }
 
 export function projectPlanLines(
   built: BuiltDeployment,
   plan: Deployed,
-  { isComplete, isFolded }: PlanStyle,
+  { isComplete, isFolded, skipsChecks = false }: PlanStyle,
 ): ReadonlyArray<string> {
   const { namespace, nodes, specs } = built
   const notes = [
     ...replicaRows(built, plan, isComplete),
     ...updateRows(built, plan),
+    ...checkRows(built, plan, skipsChecks),
     ...adviceRows(built, plan, isComplete),
     ...groupRows(namespace, plan, isComplete),
     ...rollbackRows(specs, plan, nodes, isComplete),
@@ -49,6 +53,31 @@ export function projectPlanLines(
   return isDeepStrictEqual(folded, whole)
     ? whole
     : [...folded, "  Long lists are shortened. --no-trunc prints them whole"]
+}
+
+/** Deployed checks judge the release too, also if the command or the file does not name them. */
+function checkRows(
+  { namespace, deployed, specs }: BuiltDeployment,
+  { Steps }: Deployed,
+  areSkipped: boolean,
+): ReadonlyArray<Row> {
+  const after = new Map([...deployed, ...specs.services].map((spec) => [spec.Name, spec]))
+  for (const { Kind, Action, Name } of Steps) if (Kind === "service" && Action === "remove") after.delete(Name)
+  const checks = Steps.some(changesStack) ? [...after.values()].filter(isCheck) : []
+  const keysOf = (some: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> =>
+    some.map(({ Name }) => descope(namespace, Name))
+  if (areSkipped) return rowFor("checks", keysOf(checks), "skipped, so this release is unchecked")
+
+  const on = checks.filter(isRunnableCheck)
+  const off = checks.filter((check) => !on.includes(check))
+  return [
+    ...rowFor("checks", keysOf(on), "must pass after the other services have converged"),
+    ...rowFor(
+      "warning",
+      keysOf(off),
+      `stopped or scaled to 0, so this release is ${on.length > 0 ? "only partly checked" : "unchecked"}`,
+    ),
+  ]
 }
 
 /** A group is named when it is new or grows. A split is named for as long as a command can end it. */

@@ -82,7 +82,13 @@ export class DeployPrinter {
 
       case "planned":
         return output.out(
-          linesOf(projectPlanLines(event.built, event.plan, { isComplete: dryRun, isFolded: !noTrunc })),
+          linesOf(
+            projectPlanLines(event.built, event.plan, {
+              isComplete: dryRun,
+              isFolded: !noTrunc,
+              skipsChecks: event.skipsChecks,
+            }),
+          ),
         )
       case "steps":
         return showSteps(output, event.steps)

@@ -3,7 +3,7 @@ import type { Engine } from "../../client/engine-client.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { quoteLog, readQuotes } from "../../client/problems/last-lines.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
-import { describeLastLine, type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
+import { type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
 
 /** A manager's explanation, with the errors from the logs that it refers to. */
 export async function askWhy(engine: Engine, name: string): Promise<Why> {
@@ -16,8 +16,8 @@ export async function askWhy(engine: Engine, name: string): Promise<Why> {
     if (Problem !== undefined) return quotedLines(quoted?.find(({ ID }) => ID === Problem) ?? {})
     // A service's summary names the same crash as its problem, unless the manager is too old to know problems.
     if (CrashedTask === undefined || (Problems && State)) return []
-    const line = (await quoteLog(engine, CrashedTask))?.Line
-    return line ? [describeLastLine(line)] : []
+    const quote = await quoteLog(engine, CrashedTask)
+    return quote?.Line ? quotedLines({ ...quote, LastLine: quote.Line }) : []
   }
   const withLines = async (statement: WhyStatement): Promise<ReadonlyArray<WhyStatement>> => [
     statement,

@@ -50,7 +50,9 @@ export function clusterHealth(
   if (failures.length + changes.length === 0) {
     // A daemon that was shut down leaves its containers running, so its node does not count as down yet.
     const failure = problems.find(({ Level }) => Level === "failure")
-    return failure ? { level: "bad", text: shownLine(failure.Cause) } : { level: "good", text: claimOf(services) }
+    if (failure) return { level: "bad", text: shownLine(failure.Cause) }
+    const unsteady = problems.find(({ Kind }) => Kind === "check")
+    return unsteady ? { level: "warn", text: shownLine(unsteady.Cause) } : { level: "good", text: claimOf(services) }
   }
   // A task that waits for its predecessor to free a port counts as degraded, but nothing has failed.
   const isFailing = problems.some(({ Level }) => Level === "failure")

@@ -1,4 +1,4 @@
-import { evidenceOf, type Problem } from "../../nodes/protocol/problem.ts"
+import { evidenceOf, type Problem, quotedLines } from "../../nodes/protocol/problem.ts"
 import { withShortImages } from "../format/short-images.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { listRow, titleStyle, windowStart } from "./table.ts"
@@ -9,13 +9,16 @@ import { printable } from "./width.ts"
 interface Form {
   readonly cause: number
   readonly evidence: number
+  /** How many quotes from logs are shown. */
+  readonly quotes: number
   readonly advice: number
   readonly hasCommand: boolean
 }
 
-const oneLine: Form = { cause: 1, evidence: 0, advice: 0, hasCommand: false }
-const brief: Form = { cause: 2, evidence: 1, advice: 1, hasCommand: true }
-const full: Form = { cause: 3, evidence: 2, advice: 3, hasCommand: true }
+const oneLine: Form = { cause: 1, evidence: 0, quotes: 0, advice: 0, hasCommand: false }
+const brief: Form = { cause: 2, evidence: 1, quotes: 1, advice: 1, hasCommand: true }
+const quoting: Form = { ...brief, quotes: 5 }
+const full: Form = { cause: 3, evidence: 2, quotes: 5, advice: 3, hasCommand: true }
 
 /** More than any screen shows in full. */
 const measured_max = 30
@@ -38,12 +41,13 @@ function linesOf(problem: Problem, form: Form, width: number, glyphs: Glyphs): P
 
   const level = levelOf(problem)
   const label = (text: string): Line => [span(`  ${text}`, { fg: "faint" })]
+  const evidence = evidenceOf(problem).slice(0, Math.min(form.quotes, Math.max(1, quotedLines(problem).length)))
   const command = form.hasCommand ? problem.Repair?.Command : undefined
   return [
     ...part([span(`${glyphs.health[level]} `, { fg: level })], withShortImages(problem.Cause), form.cause, {
       fg: level,
     }),
-    ...part(label(""), evidenceOf(problem)[0], form.evidence, {}),
+    ...evidence.flatMap((text) => part(label(""), text, form.evidence, {})),
     ...part(label("fix: "), problem.Advice, form.advice, {}),
     ...part(label("run: "), command, Number.POSITIVE_INFINITY, { fg: "title", bold: true }),
   ]
@@ -78,7 +82,7 @@ export function problemsList(
 
   let spare = height - rows.length
   const inOrder = rows.toSorted((a, b) => Number(b.problem === focused) - Number(a.problem === focused))
-  for (const form of [brief, full]) {
+  for (const form of [brief, quoting, full]) {
     for (const row of inOrder) {
       const lines = linesOf(row.problem, form, width, glyphs)
       if (lines.length - row.lines.length > spare) break

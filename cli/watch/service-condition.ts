@@ -82,6 +82,7 @@ function progressOf(service: Service, condition: ServiceCondition<Task>): string
 function describeCheck(service: Service, condition: ServiceCondition<Task>): string {
   const check = checkStateOf(service, condition)
   if (check.state === "not run") return check.gap ? `check is inconclusive: ${check.gap}` : `check ${notRunMessage}`
+  if (check.state === "passed" && check.rate) return "check often fails"
   if (check.state === "passed") return service.JobStatus ? "check has passed" : "check passes"
   return check.state === "pending" ? "check has no result" : "check fails"
 }

@@ -123,7 +123,7 @@ async function finishDryRun(
   const planned = await Deadline.within(caller, timeout_ms, async (deadline) => {
     const plan = await submitStack(deadline, specs, { ...submission, preview: "effects" })
     checkPlan(caller, plan)
-    caller.emit({ type: "planned", built, plan })
+    caller.emit({ type: "planned", built, plan, skipsChecks: submission.skipChecks === true })
     caller.emit({ type: "data-waits", waits: await findDataWaits(caller, built, plan, true) })
     caller.emit({ type: "dry-run-ended", plan })
     return plan
@@ -149,7 +149,7 @@ async function commitProject(
       const plan = await preview(previewFor(built.specs))
       // The answer to the commit has the same warnings.
       if (plan.Refusals.length > 0) checkPlan(caller, plan)
-      caller.emit({ type: "planned", built, plan })
+      caller.emit({ type: "planned", built, plan, skipsChecks: submission.skipChecks === true })
     },
   })
   caller.emit({ type: "committed", stack: built.namespace, release })

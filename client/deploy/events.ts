@@ -33,7 +33,12 @@ export type DeployEvent =
   /** A volume whose data was lost has got a new seed. `report`: lines that say where it is. */
   | { readonly type: "seeded"; readonly volume: string; readonly report: string }
   /** No service has changed yet. */
-  | { readonly type: "planned"; readonly built: BuiltDeployment; readonly plan: Deployed }
+  | {
+      readonly type: "planned"
+      readonly built: BuiltDeployment
+      readonly plan: Deployed
+      readonly skipsChecks: boolean
+    }
   /** Only of a release that is too large for one request. */
   | { readonly type: "steps"; readonly steps: ReadonlyArray<ShownStep> }
   | { readonly type: "committed"; readonly stack: string; readonly release: Deployed }

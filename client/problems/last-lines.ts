@@ -1,4 +1,5 @@
-import { logLinesRead_max, logsWantedBy, type Quote, quoteOf, quotesFor } from "../../nodes/diagnosis/log-lines.ts"
+import { logsWantedBy, quotesFor } from "../../nodes/diagnosis/evidence.ts"
+import { logLinesRead_max, type Quote, quoteOf } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem, Quotes } from "../../nodes/protocol/problem.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"

@@ -1,10 +1,10 @@
 import { shownLine, shownText } from "../../core/shown-text.ts"
 import { sentence, type Why } from "../../nodes/protocol/history.ts"
-import { type Problem, remediesOf } from "../../nodes/protocol/problem.ts"
+import { detailsOf, type Problem, quotedLines, remediesOf } from "../../nodes/protocol/problem.ts"
 import { blamedTask } from "../../scheduler/condition/condition.ts"
 import * as api from "../api/index.ts"
 import { ifAnswered } from "../errors.ts"
-import { quoteLog } from "../problems/last-lines.ts"
+import { quoteLog, readQuotes } from "../problems/last-lines.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 import type { Followed } from "./follow.ts"
 
@@ -33,6 +33,15 @@ export async function explain(caller: ReleaseCaller, followed: Followed): Promis
   for (const problem of [first, ...others.filter(({ Kind }) => Kind !== "release")])
     text += `${shownLine(problem.Cause)}\n${await bodyOf(caller, problem)}`
   return text
+}
+
+/** The jobs that may be why a rollback has not repaired its stack. */
+export async function explainSkippedJobs(caller: ReleaseCaller, stack: string): Promise<string> {
+  const problems = (await ifAnswered(api.explainState(caller.engine, stack)))?.Problems ?? []
+  return problems
+    .filter(({ SkippedJob }) => SkippedJob !== undefined)
+    .map((problem) => `${shownLine(problem.Cause)}\n${indented(detailsOf(problem))}`)
+    .join("")
 }
 
 /** For Docker's swarm, and for managers before 0.7.0. */
@@ -68,8 +77,14 @@ function slowTask(why: Why | undefined): string | undefined {
 
 const indented = (lines: ReadonlyArray<string>): string => lines.map((line) => `  ${shownLine(line)}\n`).join("")
 
-const bodyOf = async (caller: ReleaseCaller, problem: Problem): Promise<string> =>
-  indented(problem.Evidence) + (await logOf(caller, problem.CrashedTask)) + indented(remediesOf(problem))
+async function bodyOf(caller: ReleaseCaller, problem: Problem): Promise<string> {
+  const news = problem.Witnesses ? quotedLines(await readQuotes(caller.engine, problem)) : []
+  return (
+    indented([...news, ...problem.Evidence]) +
+    (await logOf(caller, problem.CrashedTask)) +
+    indented(remediesOf(problem))
+  )
+}
 
 async function logOf(caller: ReleaseCaller, taskId: string | undefined): Promise<string> {
   if (taskId === undefined) return ""

@@ -1,5 +1,5 @@
 import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
-import { gapInReason } from "../../core/model/check.ts"
+import { gapInReason, notRunMessage } from "../../core/model/check.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -66,7 +66,7 @@ async function conclude(
   release: ShownRelease | undefined,
 ): Promise<Verdict> {
   const { caller } = deadline
-  const { explain } = await import("./failure.ts")
+  const { explain, explainSkippedJobs } = await import("./failure.ts")
   const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !isOptionalJob(specs, name))
   let verdict = worst(counted.map((service) => service.verdict))
   const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
@@ -76,7 +76,8 @@ async function conclude(
   const isBlamed = ({ name }: Followed): boolean =>
     release?.Outcome?.Failures?.some(({ Name }) => Name === name) ?? false
   for (const service of isUndone ? unwell.filter(isBlamed) : unwell) {
-    const hasTasks = service.verdict !== "superseded" && service.verdict !== "unknown"
+    const hasTasks =
+      service.verdict !== "superseded" && service.verdict !== "unknown" && !isUnstartedCheck(service, release)
     const brief = linesOf([[service.name, service.verdict, ...(service.reason ? [service.reason] : [])].join(": ")])
     const report = (hasTasks && (await ifAnswered(explain(caller, service)))) || brief
     onEvent?.({ type: "service-failed", name: service.name, verdict: service.verdict, report })
@@ -88,6 +89,7 @@ async function conclude(
     const undone = await watchUndo(deadline, stack, release.Number, onEvent)
     caller.err(linesOf([`Release ${release.Number} has failed, and ${undone.ending}`]))
     verdict = undone.verdict
+    if (verdict === "failed" || verdict === "timed out") caller.err(await explainSkippedJobs(caller, stack))
   } else if (release?.Restores && failsOnlyChecks(release.Outcome?.Failures)) caller.err(linesOf([notTheCause]))
 
   for (const { name, isCheck, reason } of followed) {
@@ -97,8 +99,18 @@ async function conclude(
 
   const { showSimulationNotes } = await import("./simulation-notes.ts")
   if (verdict === "converged" || verdict === "timed out") await ifAnswered(showSimulationNotes(caller, stack))
-  onEvent?.({ type: "verdict", verdict, converged: followed.length - unwell.length, services: followed.length })
+  // A check that has not run has neither converged nor failed.
+  const services = followed.filter(
+    (service) => unwell.includes(service) || !service.isCheck || service.reason !== notRunMessage,
+  ).length
+  onEvent?.({ type: "verdict", verdict, converged: services - unwell.length, services })
   return verdict
+}
+
+/** Its tasks and their logs are those of an earlier release. */
+function isUnstartedCheck({ isCheck, verdict, condition }: Followed, release: ShownRelease | undefined): boolean {
+  if (!isCheck || verdict === "failed" || release === undefined) return false
+  return (condition?.slots ?? []).every(({ task }) => Date.parse(task.CreatedAt) < Date.parse(release.At))
 }
 
 /** Warns of the stack's services that run on another node than their data. */

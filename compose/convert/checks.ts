@@ -9,11 +9,11 @@ import {
   checkLabel,
   checkTimeoutLabel,
   dependsOnCheckError,
-  parseCheckTimeout,
 } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { RestartPolicy } from "../../core/model/task-spec.ts"
+import { labelValueError } from "../../core/model/user-labels.ts"
 import type { ServiceConfig } from "../config.ts"
 import { type ConvertContext, descope, refuse } from "./context.ts"
 import { jobMode } from "./project/dependencies.ts"
@@ -58,15 +58,11 @@ function refuseMistakes(context: ConvertContext, spec: ServiceSpec, checks: Read
   const key = descope(context.namespace, spec.Name)
   const refuseAt = (path: ReadonlyArray<string>, message: string): undefined =>
     refuse(context, ["services", key, ...path], `service ${key}: ${message}`)
-  const { [checkLabel]: value = "false", [checkTimeoutLabel]: timeout } = spec.Labels ?? {}
 
-  if (value !== "true" && value !== "false")
-    refuseAt(["deploy", "labels"], `label ${checkLabel} must be "true" or "false", not ${JSON.stringify(value)}`)
-  if (timeout !== undefined && parseCheckTimeout(timeout) === undefined)
-    refuseAt(
-      ["deploy", "labels"],
-      `label ${checkTimeoutLabel} must be a duration such as 15m, not ${JSON.stringify(timeout)}`,
-    )
+  for (const [label, value] of Object.entries(spec.Labels ?? {})) {
+    const error = label === checkLabel || label === checkTimeoutLabel ? labelValueError(label, value) : undefined
+    if (error !== undefined) refuseAt(["deploy", "labels"], error)
+  }
   if (asksForCheck(spec.TaskTemplate.ContainerSpec?.Labels) && !asksForCheck(spec.Labels))
     refuseAt(["labels"], `label ${checkLabel} belongs in deploy.labels`)
   if (checks.includes(spec.Name) && isWatching(spec) && isJobMode(modeOf(spec)))

@@ -31,8 +31,28 @@ export interface CheckResult {
   readonly Reason?: string
   /** The last lines of the run that made it fail, without secrets. */
   readonly Output?: ReadonlyArray<string>
+  /** When its last good run ended, by the clock of its node. Only while it fails. */
+  readonly PassedAt?: string
   /** What a simulated engine lacks to run it. Such a check does not fail. */
   readonly Gap?: string
+}
+
+/** How often a watching check has failed lately, although it counts as passing. */
+export interface FailureRate {
+  readonly Failed: number
+  readonly Runs: number
+  /** That of the last failed run. */
+  readonly Reason: string
+  /** The end of the last good run before the failures began. */
+  readonly Since: string
+}
+
+/** A node reports it when a check begins or ceases to fail often, and when the rate has changed much. */
+export interface CheckTrend {
+  /** Counts the task's reports from 1. */
+  readonly Number: number
+  /** Absent once the check is steady again. */
+  readonly Rate?: FailureRate
 }
 
 export const checkLines_max = 5

@@ -88,6 +88,8 @@ export interface Trial {
   readonly Unproven: ReadonlyArray<string>
   /** Others that were not well when it began. */
   readonly Ignored?: ReadonlyArray<string>
+  /** Unchanged ones that already lacked their node, and on which no changed one depends. A check's wait for them is limited. */
+  readonly Stranded?: ReadonlyArray<string>
   /** Those that are no jobs, but have finished before. Until the deadline, it is not enough that they run. */
   readonly OneShots?: ReadonlyArray<string>
   /** In steady time. A service that is degraded by then has failed. */

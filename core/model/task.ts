@@ -1,4 +1,4 @@
-import type { CheckResult } from "./check.ts"
+import type { CheckResult, CheckTrend } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
 import type { Cause, Incident } from "./history.ts"
@@ -37,6 +37,7 @@ export interface TaskStatus {
   readonly Volumes?: ReadonlyArray<TaskVolume>
   /** Of a watching check, once it has a result. Its task is "running" whatever that is. */
   readonly Check?: CheckResult
+  readonly CheckTrend?: CheckTrend
   /** Its container was stopped through its engine, as by `docker stop` (not shown by the Engine API). */
   readonly WasStopped?: true
   /** Whether its container runs again after the task has ended. `Number` orders the reports (not shown by the Engine API). */

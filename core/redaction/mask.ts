@@ -1,4 +1,4 @@
-import { isSecretName } from "../secret-name.ts"
+import { isHiddenName } from "../secret-name.ts"
 import { credentialsInLog } from "./credentials.ts"
 
 /** A part of a text. `end` is the first index after it. */
@@ -23,5 +23,5 @@ const setting = /(?<![\w.-])([\w.-]{1,100})=([^\s"'\\,&]+)/g
 /** Hides what a text itself shows to be secret: credentials in URLs, and values as in `--password=value`. */
 export const maskSecrets = (text: string): string =>
   masked(text, credentialsInLog(text)).replace(setting, (whole, name: string) =>
-    isSecretName(name) ? `${name}=***` : whole,
+    isHiddenName(name) ? `${name}=***` : whole,
   )

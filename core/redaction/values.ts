@@ -1,5 +1,5 @@
 // Which parts of a secret or a variable are to be hidden.
-import { isSecretName } from "../secret-name.ts"
+import { isHiddenName } from "../secret-name.ts"
 import { credentialsInSetting } from "./credentials.ts"
 import { connectionSettings, fieldsOf, jsonSettings, lineSettings, type Setting } from "./settings.ts"
 
@@ -31,7 +31,7 @@ export const valuesOfSetting = (setting: Setting): Iterable<string> =>
   valuesIn(setting.value, secrecyOf(setting, "ordinary"), depth_max)
 
 function secrecyOf({ name }: Setting, outer: Secrecy): Secrecy {
-  if (isSecretName(name)) return "secret"
+  if (isHiddenName(name)) return "secret"
   return outer === "ordinary" ? "ordinary" : "partOfSecret"
 }
 
@@ -62,7 +62,7 @@ function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator
     // On a line of its own, `database=value` may be the database's password.
     const isConnectionString = isAddressName.test(setting.name) && /[\s;,]\w[\w ]{0,30}=/.test(setting.value)
     // `token-service:5432` is an address, but in a secret, `password:48213` is not.
-    const isAddress = hostAndPort.test(line) && (secrecy === "ordinary" || !isSecretName(setting.name))
+    const isAddress = hostAndPort.test(line) && (secrecy === "ordinary" || !isHiddenName(setting.name))
     if (!isConnectionString && !isAddress) yield* valuesIn(setting.value, secrecyOf(setting, secrecy), depth - 1)
   }
 

@@ -378,6 +378,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   #answered(asked: Asked, event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): void {
     const { controller, op } = asked
     if (controller === undefined) {
+      if (op === "health") this.#tasks.trends.answered(this.#now, event)
       if (op !== "list") return
       if (event.type === "done" && event.reply.op === "list") {
         this.#tasks.listed(event.reply.containers)

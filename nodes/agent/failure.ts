@@ -1,6 +1,8 @@
+import { escapeSequence } from "../../core/escape-sequence.ts"
 import { hooksOf } from "../../core/model/carried/hooks.ts"
 import { detail_max, type Incident } from "../../core/model/history.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
+import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"
 import { valuesOfSecret, valuesOfSetting } from "../../core/redaction/values.ts"
 import { shortened } from "../../core/shown-text.ts"
@@ -21,9 +23,12 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
   return line === "" ? { Type: type } : { Type: type, Detail: shortened(line, detail_max) }
 }
 
-/** A program's output without the task's secrets, and without what the text itself shows to be secret. */
+/**
+ * A program's output without the task's secrets, and without what the text itself shows to be secret. Escape sequences
+ * go after the secrets, because a broken one can take a secret's first letter.
+ */
 export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
-  maskSecrets(redactorOf(assignment).redact(text))
+  maskSecrets(redactorOf(assignment).redact(text).replace(new RegExp(escapeSequence, "g"), ""))
 
 /** Hides the task's own secrets, and not what merely looks like one. */
 export const redactorOf = (assignment: Secrets | undefined): Redactor => new Redactor(secretsOf(assignment))
@@ -56,7 +61,9 @@ function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer>
   const processes = [assignment?.spec.ContainerSpec, ...PreStart, ...PostStart, ...PreStop]
   for (const variable of processes.flatMap((process) => process?.Env ?? [])) {
     const [name = ""] = variable.split("=", 1)
-    yield* valuesOfSetting({ name, value: variable.slice(name.length + 1) })
+    const value = variable.slice(name.length + 1)
+    yield* valuesOfSetting({ name, value })
+    yield* randomPartsOf(value)
   }
 
   yield* driverSecretsOf(assignment)

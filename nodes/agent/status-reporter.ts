@@ -104,7 +104,7 @@ export class StatusReporter {
     for (const [taskId, status] of this.#news) {
       if (reports.length === limits.statusesPerBatch || room <= 0) break
       for (const text of [status.Err, status.Message, status.Failure?.Detail, status.Gap]) room -= text?.length ?? 0
-      if (status.Check) room -= JSON.stringify(status.Check).length
+      if (status.Check) room -= JSON.stringify([status.Check, status.CheckTrend]).length
       if (status.Volumes) room -= JSON.stringify(status.Volumes).length
       reports.push({ taskId, status })
     }

@@ -1,4 +1,4 @@
-import { type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { factsIn } from "../../core/model/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
@@ -6,6 +6,7 @@ import { stateRank } from "../../core/model/task-state.ts"
 import { TimerQueue } from "../../core/timer-queue.ts"
 import type { ContainerSummary, EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import type { Assignment, AssignmentMessage } from "../protocol/dispatcher.ts"
+import { CheckTrends } from "./check-trends.ts"
 import { FoundContainers } from "./container.ts"
 import { DrainRequests } from "./drain-requests.ts"
 import type { AgentOutput } from "./io.ts"
@@ -36,6 +37,10 @@ export class Tasks {
       controller?.prefetched(answer)
       if (controller) this.#note(controller)
     },
+  })
+  readonly trends = new CheckTrends({
+    command: (command) => this.#options.command(command, undefined),
+    changed: (controller) => this.#noteAgain(controller),
   })
   readonly #options: TasksOptions
   readonly #controllerOptions: ControllerOptions
@@ -75,10 +80,11 @@ export class Tasks {
   }
 
   nextWake(): Instant | undefined {
-    return this.#timers.next()
+    return earliest(this.#timers.next(), this.trends.nextWake())
   }
 
   wake(): void {
+    this.trends.wake(this.#now)
     for (let due = this.#timers.take(this.#now); due !== undefined; due = this.#timers.take(this.#now)) {
       this.#drive(due.item)
     }
@@ -125,11 +131,7 @@ export class Tasks {
     this.#hasHeardLeader = true
 
     // A leader that was restored from a backup may have an earlier result. Any other ignores the repetition.
-    for (const controller of this.controllers.values()) {
-      if (controller.status.Check === undefined) continue
-      this.#noted.delete(controller.taskId)
-      this.#note(controller)
-    }
+    for (const controller of this.controllers.values()) if (controller.status.Check) this.#noteAgain(controller)
   }
 
   /** The node leaves its swarm, which is also the first step of undoing a recovery. */
@@ -208,6 +210,7 @@ export class Tasks {
     if (this.#isShuttingDown && stateRank(controller.status.State) < stateRank("running")) return
     const command = controller.next(this.#now)
     this.#note(controller)
+    this.trends.note(this.#now, controller)
     this.drains.note(this.#now, controller.taskId, controller.isDraining)
     for (const id of controller.containerIds) this.#byContainer.set(id, controller)
     if (command !== undefined) this.#options.command(command, controller)
@@ -229,9 +232,15 @@ export class Tasks {
     this.#noted.set(taskId, status)
     // Controllers know only monotonic time.
     const offset = this.#options.wallOffset()
-    const reported = offset === 0 ? status : { ...status, Timestamp: toRfc3339(this.#now + offset) }
+    const whole = this.trends.statusOf(controller)
+    const reported = offset === 0 ? whole : { ...whole, Timestamp: toRfc3339(this.#now + offset) }
     this.#options.reports.put(taskId, reported, controller.task?.ServiceID)
     this.#options.output({ type: "task", taskId, status: reported })
+  }
+
+  #noteAgain(controller: TaskController): void {
+    this.#noted.delete(controller.taskId)
+    this.#note(controller)
   }
 
   #forget({ taskId }: TaskController): void {

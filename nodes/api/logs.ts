@@ -3,7 +3,7 @@ import * as Stream from "effect/Stream"
 import { atLeast } from "../../core/api-version.ts"
 import { apiError } from "../../core/errors.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { logLinesRead_max, quoteOf, textOf } from "../diagnosis/log-lines.ts"
+import { quoteEntries, tailFor } from "../diagnosis/evidence.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { Gateway } from "./backend.ts"
@@ -41,10 +41,16 @@ const lastLines = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   if (secrets === undefined)
     return yield* Effect.fail(apiError(404, `task ${taskId} or the value of one of its secrets is not known`))
 
-  const since = Date.parse(call.query("since") ?? "")
-  const options = { follow: false, stdout: true, stderr: true, tail: logLinesRead_max, ...(since > 0 && { since }) }
+  const since = Date.parse(call.query("since") ?? "") || undefined
+  const options = { follow: false, stdout: true, stderr: true, tail: tailFor(since) }
   const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
-  return json(quoteOf(textOf(parts.flatMap(({ entries }) => entries)), secrets))
+  return json(
+    quoteEntries(
+      parts.flatMap(({ entries }) => entries),
+      secrets,
+      since,
+    ),
+  )
 })
 
 const logs = Effect.fnUntraced(function* (gateway: Gateway, call: Call, selector: LogSelector, spec: TaskSpec) {

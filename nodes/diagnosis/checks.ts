@@ -1,5 +1,5 @@
 import type { Work } from "../../core/files/work.ts"
-import { type CheckResult, checkKindOf } from "../../core/model/check.ts"
+import { type CheckResult, checkKindOf, type FailureRate } from "../../core/model/check.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -11,7 +11,7 @@ import { releasesOf } from "../manager/stacks/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { describeEnd, incidentOf } from "./task-end.ts"
-import { witnessesOf } from "./witnesses.ts"
+import { lastPassOf, witnessesOf } from "./witnesses.ts"
 
 /** The user's checks that fail. They show that something is wrong, but not what, so they come with no command. */
 export function* checkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
@@ -24,6 +24,7 @@ export function* checkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>
 
     const check = checkStateOf(service, yield* conditionIn(reader, service, now))
     if (check.state === "failing") problems.push(failingCheck(facts, service, check.task, check.result))
+    if (check.state === "passed" && check.rate) problems.push(unsteadyCheck(facts, service, check.rate))
     // A watching check that crashes is a failing service like any other.
     if (check.state === "failed" && kind === "script" && check.task)
       problems.push(failedScript(facts, service, check.task))
@@ -43,8 +44,18 @@ function failingCheck(
     ...about("check", ofService(service)),
     Cause: `the check ${service.Spec.Name} fails${Reason ? `: ${Reason}` : ""}`,
     Evidence: [...output, `it runs on ${hostOf(facts.reader, task.NodeID)}`],
-    Witnesses: witnessesOf(facts.reader, service, task),
+    Witnesses: witnessesOf(facts.reader, service, lastPassOf(service, task)),
     Advice: adviceFor(facts, service),
+  }
+}
+
+function unsteadyCheck(facts: ClusterFacts, service: Service, { Failed, Runs, Reason, Since }: FailureRate): Problem {
+  return {
+    ...about("check", ofService(service), "unsteady"),
+    Level: "warning",
+    Cause: `the check ${service.Spec.Name} often fails (${Failed} of ${Runs} runs): ${Reason}`,
+    Witnesses: witnessesOf(facts.reader, service, Since),
+    Advice: "look for a single broken replica, or for a service that is overloaded",
   }
 }
 

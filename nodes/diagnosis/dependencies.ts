@@ -3,6 +3,7 @@ import { dependenciesOf, describeHold } from "../../core/model/carried/dependenc
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { withAllDependencies } from "../../scheduler/dependencies/needed.ts"
 import { serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, ofService } from "./facts.ts"
@@ -53,9 +54,4 @@ function afterItsDependency(reader: Reader, problem: Problem, causes: ReadonlyMa
 }
 
 /** How many others a service needs, also indirectly. It has more of them than each that it depends on. */
-export function depthOf(reader: Reader, service: string): number {
-  const names = new Set([service])
-  for (const name of names)
-    for (const { Service } of dependenciesOf(serviceNamed(reader, name)?.Spec ?? {})) names.add(Service)
-  return names.size - 1
-}
+export const depthOf = (reader: Reader, service: string): number => withAllDependencies(reader, [service]).size - 1

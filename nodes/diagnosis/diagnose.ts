@@ -13,6 +13,7 @@ import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
 import { examineService, revivedContainers } from "./services.ts"
+import { skippedJobProblems } from "./skipped-jobs.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
@@ -41,6 +42,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const problems = [
     ...(managers ? [managers] : []),
     ...ofObjects,
+    ...(yield* skippedJobProblems(facts, ofObjects)),
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
     ...revived,

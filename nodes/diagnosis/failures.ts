@@ -1,4 +1,5 @@
 import type { Work } from "../../core/files/work.ts"
+import { checkKindOf } from "../../core/model/check.ts"
 import type { Incident } from "../../core/model/history.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -51,6 +52,11 @@ export function* failingService(
     Evidence: [...(state === "given up" ? ["its restart policy allows no further attempt"] : []), ...end.Evidence],
   }
 
+  if (checkKindOf(service.Spec) === "watching" && task?.Status.State === "complete" && isOwnFailure(incident)) {
+    const Advice =
+      "a check with a healthcheck has to keep running. If this one is a script, remove its healthcheck, or set healthcheck.disable: true"
+    return [{ ...problem, Advice }]
+  }
   if (state === "given up" && mayStartAgain(facts, service, incident)) {
     const advice = "start it again. With restart_policy.condition: any and no max_attempts, that is automatic"
     return [{ ...problem, ...repairedBy(advice, { Type: "restart-service", Service: service.Spec.Name }) }]

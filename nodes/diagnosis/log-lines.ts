@@ -1,13 +1,10 @@
-import { errorLineOf } from "../../core/error-line.ts"
-import { escapeSequence } from "../../core/escape-sequence.ts"
+import { errorLineOf, lastStatementOf } from "../../core/error-line.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { maskSecrets } from "../../core/redaction/mask.ts"
 import { secretLength_min } from "../../core/redaction/values.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { failureWithDetail, redactorOf, type Secrets } from "../agent/failure.ts"
+import { failureWithDetail, type Secrets, withoutSecrets } from "../agent/failure.ts"
 import type { SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
-import type { Problem, Quotes, Witness } from "../protocol/problem.ts"
 
 /** Lines that are read from the end of a log. Most of them may be a stack trace. */
 export const logLinesRead_max = 200
@@ -61,9 +58,11 @@ function endOf(log: string): string {
   return lines.length > logLength_max ? lines.slice(lines.indexOf("\n", lines.length - logLength_max) + 1) : lines
 }
 
-/** Escape sequences go after the secrets, because a broken one can take a secret's first letter. */
-const cleaned = (log: string, secrets: Secrets): string =>
-  maskSecrets(redactorOf(secrets).redact(endOf(log)).replace(new RegExp(escapeSequence, "g"), ""))
+/** The lines at the end of a log that are not empty, without secrets. */
+export const quotableLines = (log: string, secrets: Secrets): ReadonlyArray<string> =>
+  withShortTraces(withoutSecrets(endOf(log), secrets))
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== "")
 
 /** What is quoted of a task's log, without passwords and secrets. */
 export interface Quote {
@@ -73,12 +72,15 @@ export interface Quote {
   readonly Line?: string
   /** The program has marked that line as an error. */
   readonly IsError?: true
+  /** The last line, if that is another one. */
+  readonly FinalLine?: string
+  /** Only for a log since some time: no line from before is like `Line`. */
+  readonly IsNew?: true
 }
 
-export function quoteOf(log: string, secrets: Secrets): Quote {
-  const lines = withShortTraces(cleaned(log, secrets))
-    .split(/\r?\n/)
-    .filter((line) => line.trim() !== "")
+export const quoteOf = (log: string, secrets: Secrets): Quote => quoteOfLines(quotableLines(log, secrets), secrets)
+
+export function quoteOfLines(lines: ReadonlyArray<string>, secrets: Secrets): Quote {
   const error = errorLineOf(lines)
   if (error === undefined) return { Lines: [] }
 
@@ -86,22 +88,12 @@ export function quoteOf(log: string, secrets: Secrets): Quote {
   const Lines = isAbove ? [lines[error.at] ?? "", "...", ...lines.slice(2 - lines_max)] : lines.slice(-lines_max)
   // A line of JSON has been decoded, which may have brought a secret to light.
   const Line = failureWithDetail("exit", error.text, secrets).Detail
-  return { Lines, ...(Line !== undefined && { Line }), ...(error.isMarked && { IsError: true }) }
-}
-
-/** A task's log from some time on, or all of it. */
-export type WantedLog = Pick<Witness, "Task"> & Partial<Witness>
-
-export const logsWantedBy = ({ CrashedTask, Witnesses = [] }: Problem): ReadonlyArray<WantedLog> =>
-  CrashedTask === undefined ? Witnesses : [{ Task: CrashedTask }]
-
-/** `quotes`: one for each of `logsWantedBy`, if it could be read. */
-export function quotesFor({ CrashedTask, Witnesses = [] }: Problem, quotes: ReadonlyArray<Quote | undefined>): Quotes {
-  const LastLine = quotes[0]?.Line
-  if (CrashedTask !== undefined) return LastLine === undefined ? {} : { LastLine }
-
-  const LoggedErrors = Witnesses.flatMap(({ Service }, at) =>
-    quotes[at]?.IsError ? `${Service} logs: ${quotes[at].Line}` : [],
-  )
-  return LoggedErrors.length === 0 ? {} : { LoggedErrors }
+  const last = lastStatementOf(lines)?.text ?? ""
+  const FinalLine = error.text.includes(last) ? undefined : failureWithDetail("exit", last, secrets).Detail
+  return {
+    Lines,
+    ...(Line !== undefined && { Line }),
+    ...(error.isMarked && { IsError: true }),
+    ...(FinalLine && { FinalLine }),
+  }
 }

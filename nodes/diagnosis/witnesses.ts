@@ -10,26 +10,35 @@ import { depthOf } from "./dependencies.ts"
 import { secretsOfTask } from "./log-lines.ts"
 
 /** Logs that a client reads for one check. */
-const witnesses_max = 10
+const witnesses_max = 40
 
-/** A check's output says that requests fail, and other services may log why. One task speaks for each service. */
-export function witnessesOf(reader: Reader, { Spec }: Service, check: Task): ReadonlyArray<Witness> {
+/** When a failing check last passed. It is an estimate if its node is older, or its engine no longer had that run. */
+export function lastPassOf({ Spec }: Service, { Status, UpdatedAt }: Task): string {
+  if (Status.Check?.PassedAt) return Status.Check.PassedAt
+
   // A check counts as failing only after so many runs. The defaults are Docker's.
   const { Interval = 0, Timeout = 0, Retries } = Spec.TaskTemplate.ContainerSpec?.Healthcheck ?? {}
   const run_ms = (nanosToMillis(Interval) || seconds(30)) + (nanosToMillis(Timeout) || seconds(30))
-  const Since = toRfc3339(fromRfc3339(check.UpdatedAt) - (Retries || 3) * run_ms)
+  return toRfc3339(fromRfc3339(UpdatedAt) - (Retries || 3) * run_ms)
+}
 
+/** A check's output says that requests fail, and any replica of the stack's other services may log why. */
+export function witnessesOf(reader: Reader, { Spec }: Service, Since: string): ReadonlyArray<Witness> {
   const runs = (task: Task): boolean => task.Status.State === "running" && isDesiredRunning(task)
-  return reader
+  const replicas = reader
     .find("services", "stack", stackNameOf(Spec) ?? "")
     .filter((service) => !isCheck(service.Spec))
-    .map(({ ID, Spec: { Name } }) => ({
-      Name,
-      depth: depthOf(reader, Name),
-      task: reader.find("tasks", "service", ID).find(runs),
-    }))
-    .sort((a, b) => a.depth - b.depth)
-    .flatMap(({ Name, task }) => (task ? { Service: Name, Task: task.ID, Since } : []))
+    .flatMap(({ ID, Spec: { Name } }) => {
+      const depth = depthOf(reader, Name)
+      const tasks = reader.find("tasks", "service", ID).filter(runs).slice(0, witnesses_max)
+      return tasks.map((task, turn) => ({ turn, depth, witness: { Service: Name, Task: task.ID, Since } }))
+    })
+
+  // The services take turns, so that a large one does not crowd out the others.
+  return replicas
+    .sort((a, b) => a.turn - b.turn || a.depth - b.depth)
     .slice(0, witnesses_max)
+    .sort((a, b) => a.depth - b.depth)
+    .map(({ witness }) => witness)
     .filter(({ Task }) => secretsOfTask(reader, Task) !== undefined)
 }

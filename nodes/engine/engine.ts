@@ -163,13 +163,31 @@ export type EngineReply =
   | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
   /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
-  | { readonly op: "health"; readonly failedCheck: string; readonly exitCode?: number; readonly gap?: string }
+  | {
+      readonly op: "health"
+      readonly failedCheck: string
+      readonly exitCode?: number
+      readonly gap?: string
+      /** The last five, the oldest first. */
+      readonly runs?: ReadonlyArray<HealthRun>
+    }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** `isCut`: the log goes on, and another command has to read the rest. */
   | { readonly op: "logs"; readonly isCut?: true }
   | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }
+
+/** One run of a container's health check. */
+export interface HealthRun {
+  readonly endedAt: Instant
+  readonly hasPassed: boolean
+}
+
+export const healthRunOf = ({ End, ExitCode }: { readonly End: string; readonly ExitCode: number }): HealthRun => ({
+  endedAt: Date.parse(End),
+  hasPassed: ExitCode === 0,
+})
 
 export type EngineEvent =
   | { readonly type: "done"; readonly command: number; readonly reply: EngineReply }

@@ -33,9 +33,13 @@ export interface Problem {
   readonly CrashedTask?: string
   /** The line of that log that says why it has ended, without passwords. Managers keep no logs, so a client adds it. */
   readonly LastLine?: string
+  /** The line with which that log ends, if it is another one. */
+  readonly FinalLine?: string
+  /** The name of a job that a rollback has skipped, and whose output may be the cause. */
+  readonly SkippedJob?: string
   /** Running tasks whose logs may say why a check fails. Those that the others depend on come first. */
   readonly Witnesses?: ReadonlyArray<Witness>
-  /** The last error of each of those that has logged one, as a sentence. A client adds them too. */
+  /** What is new in those logs, as one sentence for each service. A client adds them too. */
   readonly LoggedErrors?: ReadonlyArray<string>
   /** The published TCP port that a simulation cannot open on the user's machine. */
   readonly ClosedPort?: number
@@ -48,7 +52,7 @@ export interface Problem {
 export interface Witness {
   readonly Service: string
   readonly Task: string
-  /** Earlier lines of its log do not count. In RFC 3339. */
+  /** When the check last passed. Earlier lines only show what is usual. In RFC 3339. */
   readonly Since: string
 }
 
@@ -80,10 +84,13 @@ export type RepairAction =
 export const describeLastLine = (line: string): string => `in its log: ${line}`
 
 /** What a client has read from logs. */
-export type Quotes = Pick<Problem, "LastLine" | "LoggedErrors">
+export type Quotes = Pick<Problem, "LastLine" | "FinalLine" | "LoggedErrors">
 
-export const quotedLines = ({ LastLine, LoggedErrors = [] }: Quotes): ReadonlyArray<string> =>
-  LastLine === undefined ? LoggedErrors : [describeLastLine(LastLine), ...LoggedErrors]
+export const quotedLines = ({ LastLine, FinalLine, LoggedErrors = [] }: Quotes): ReadonlyArray<string> => [
+  ...(LastLine === undefined ? [] : [describeLastLine(LastLine)]),
+  ...(FinalLine === undefined ? [] : [`its last line: ${FinalLine}`]),
+  ...LoggedErrors,
+]
 
 export const evidenceOf = (problem: Problem): ReadonlyArray<string> => [...quotedLines(problem), ...problem.Evidence]
 

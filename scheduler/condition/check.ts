@@ -1,10 +1,12 @@
-import { type CheckResult, checkKindOf, notRunMessage } from "../../core/model/check.ts"
+import { type CheckResult, checkKindOf, type FailureRate, notRunMessage } from "../../core/model/check.ts"
 import { blamedTask, type SeenService, type ServiceCondition } from "./condition.ts"
 import type { SeenTask } from "./slot.ts"
 
 /** What a check says of its stack. */
 export type CheckState<Task> =
-  | { readonly state: "pending" | "passed" }
+  | { readonly state: "pending" }
+  /** `rate`: a watching check often fails, but not often enough in a row. That decides nothing. */
+  | { readonly state: "passed"; readonly rate?: FailureRate }
   /** `gap`: what a simulated engine lacks to run it. Without one, it was skipped. */
   | { readonly state: "not run"; readonly gap: string | undefined }
   /** A watching check, which goes on. */
@@ -42,7 +44,10 @@ function stateOfWatching<Task extends SeenTask>(condition: ServiceCondition<Task
 
   const gap = slots.map(({ task: { Status } }) => Status.Check?.Gap ?? Status.Gap).find((text) => text !== undefined)
   if (gap !== undefined) return { state: "not run", gap }
-  if (desired > 0 && running.filter(({ Status }) => Status.Check).length >= desired) return { state: "passed" }
+  if (desired > 0 && running.filter(({ Status }) => Status.Check).length >= desired) {
+    const [rate] = running.flatMap(({ Status }) => Status.CheckTrend?.Rate ?? [])
+    return { state: "passed", ...(rate && { rate }) }
+  }
 
   const crashing = slots.find((slot) => slot.state === "failing" && slot.failures.length >= crashes_max)
   if (crashing || state === "down" || state === "completed")

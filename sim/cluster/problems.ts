@@ -3,17 +3,9 @@ import { fromRfc3339 } from "../../core/instant.ts"
 import { listReader } from "../../core/store/list-reader.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
+import { logsWantedBy, quoteEntries, quotesFor, tailFor, type WantedLog } from "../../nodes/diagnosis/evidence.ts"
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"
-import {
-  logLinesRead_max,
-  logsWantedBy,
-  type Quote,
-  quoteOf,
-  quotesFor,
-  secretsOfTask,
-  textOf,
-  type WantedLog,
-} from "../../nodes/diagnosis/log-lines.ts"
+import { type Quote, secretsOfTask } from "../../nodes/diagnosis/log-lines.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
 import { cutFromLeader } from "./convergence/hosts.ts"
 import type { Host } from "./host.ts"
@@ -48,9 +40,9 @@ export function problemsOf(world: World, reader: Reader = listReader({})): Reado
     if (task === undefined || secrets === undefined) return undefined
 
     const container = task.Status.ContainerStatus?.ContainerID ?? ""
-    const entries = world.host(task.NodeID ?? "")?.engine.logs(container, { tail: logLinesRead_max }) ?? []
-    const since = Since === undefined ? 0 : fromRfc3339(Since)
-    return quoteOf(textOf(entries.filter(({ at }) => at >= since)), secrets)
+    const since = Since === undefined ? undefined : fromRfc3339(Since)
+    const entries = world.host(task.NodeID ?? "")?.engine.logs(container, { tail: tailFor(since) }) ?? []
+    return quoteEntries(entries, secrets, since)
   }
   return complete(diagnose(factsOf(world, reader))).map((problem) => ({
     ...problem,

@@ -1,5 +1,6 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
+import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -118,7 +119,8 @@ function describeCreated(spec: ServiceSpec | undefined, isFolded: boolean): stri
     isFolded && names.length > repeats_max ? [`${names.length} ${kind}s`] : names.map((name) => `${kind} ${name}`)
   return [
     shownImage(Image),
-    ...(isJobMode(mode) ? ["a job"] : []),
+    ...(isCheck(spec) ? ["a check"] : []),
+    ...(isJobMode(mode) && !isCheck(spec) ? ["a job"] : []),
     ...(mode.startsWith("global") ? ["on every node"] : []),
     ...(mode === "replicated" && replicasOf(spec) !== 1 ? [`${replicasOf(spec)} replicas`] : []),
     ...named(

@@ -9,6 +9,7 @@ import {
   type EngineEvent,
   type EngineReply,
   fenceNetwork,
+  healthRunOf,
 } from "../engine.ts"
 import { mountsError } from "../mounts-error.ts"
 import { type ApiSockets, hasDeadSocket, withApiSocket, writeSocketLink } from "./api-socket.ts"
@@ -175,7 +176,13 @@ export class Commands {
       case "health":
         return Effect.map(this.#inspect(command.containerId), ({ State }) => {
           const failed = State.Health?.Log?.findLast(({ ExitCode }) => ExitCode !== 0)
-          answer({ op: "health", failedCheck: failed?.Output ?? "", ...(failed && { exitCode: failed.ExitCode }) })
+          const runs = (State.Health?.Log ?? []).map(healthRunOf)
+          answer({
+            op: "health",
+            runs,
+            failedCheck: failed?.Output ?? "",
+            ...(failed && { exitCode: failed.ExitCode }),
+          })
         })
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)

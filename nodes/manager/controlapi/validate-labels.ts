@@ -4,7 +4,7 @@ import { containerKeysOf, containerLabel, isAddressOf } from "../../../core/mode
 import { dependenciesOf, dependsOnLabel, isRunOnce, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
-import { rollbackLabelError } from "../../../core/model/rollback-label.ts"
+import { rollbackLabelError } from "../../../core/model/label-errors.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"

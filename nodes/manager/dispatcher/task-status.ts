@@ -34,6 +34,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
-  if (after.Check || before.Check) return (after.Check?.Number ?? 0) > (before.Check?.Number ?? 0)
+  const results = (after.Check?.Number ?? 0) - (before.Check?.Number ?? 0)
+  if (results !== 0) return results > 0
+  if (after.Check) return (after.CheckTrend?.Number ?? 0) > (before.CheckTrend?.Number ?? 0)
   return !isTerminal(after.State) && fromRfc3339(after.Timestamp) > fromRfc3339(before.Timestamp)
 }

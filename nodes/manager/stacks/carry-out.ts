@@ -15,6 +15,7 @@ import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
 import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
+import { completedScripts, skipScripts } from "./rollback-scripts.ts"
 import { copiesOfRollback, settleJobs } from "./settle-jobs.ts"
 import { refusalOf, type Step, servicesWith } from "./steps.ts"
 import { type ReleaseContext, takeStep } from "./take-step.ts"
@@ -105,6 +106,8 @@ export function* takeSteps(
 ): Work<Remarks> {
   const { tx, stack, by } = context
   const left = specsOf(tx, stack)
+  const skipsRuns = request.op === "stack.rollback" && !request.rerunJobs
+  const completed = skipsRuns ? yield* completedScripts(tx, stack) : new Set<string>()
   const Warnings: Array<string> = []
   const isChange = steps.some(changesStack)
   const serviceOf = ({ Kind, Name }: Step): Service | undefined =>
@@ -138,6 +141,7 @@ export function* takeSteps(
     if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)
   }
 
-  if (request.op === "stack.rollback" && !request.rerunJobs) Warnings.push(...(yield* settleJobs(context, steps, left)))
+  if (skipsRuns)
+    Warnings.push(...(yield* settleJobs(context, steps, left)), ...skipScripts(context, steps, left, completed))
   return { Warnings, Refusals: [] }
 }

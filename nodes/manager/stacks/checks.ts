@@ -1,7 +1,7 @@
 /*
  * Judges the checks of a release. It only reads: check-runs.ts does what follows.
  *
- * - A check starts when the release's other services have converged, and no service is missing for want of a node.
+ * - The rules for when a check starts are above `Examiner.examine`.
  * - Only a run that began then counts.
  * - A run that goes badly while a node fails or is drained counts for nothing, and is repeated.
  * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have been heard from since.
@@ -10,10 +10,9 @@
 import type { Work } from "../../../core/files/work.ts"
 import { formatDuration } from "../../../core/go/duration.ts"
 import type { Instant } from "../../../core/instant.ts"
-import { checkTimeoutOf, isCheck, notRunMessage } from "../../../core/model/check.ts"
+import { checkTimeoutOf, notRunMessage } from "../../../core/model/check.ts"
 import type { Cause } from "../../../core/model/history.ts"
-import { isStopped } from "../../../core/model/lifecycle.ts"
-import type { Service } from "../../../core/model/service.ts"
+import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { CheckRun, ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -23,12 +22,13 @@ import { endOf } from "../../../scheduler/causes.ts"
 import { type CheckState, checkStateOf } from "../../../scheduler/condition/check.ts"
 import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn, isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { isDesiredRunning, isOwnFailure } from "../../../scheduler/tasks.ts"
+import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
+import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
 import { describeIncident } from "../history/words.ts"
 import { type CheckStep, isRunnableCheck } from "./check-runs.ts"
-import { lacksNode } from "./lost-nodes.ts"
+import { lacksNode, missingServices } from "./lost-nodes.ts"
 import { trialOf } from "./records.ts"
 
 /** Whether a node has sent a heartbeat after a time of the leader's monotonic clock. */
@@ -44,6 +44,13 @@ export type CheckFinding =
       /** When time alone may change that. */
       readonly until?: Instant | undefined
     }
+
+/** How the services of a release are that are no checks. */
+export interface OtherServices {
+  readonly failures: ReadonlyArray<ServiceFailure>
+  /** The checks have to wait for one of them. */
+  readonly isAwaited: boolean
+}
 
 /** Heartbeats write nothing, so the leader has to look. */
 const heartbeatPoll_ms = 500
@@ -69,12 +76,12 @@ export class CheckExaminer {
     return copy
   }
 
-  /** `haveConverged`: the release waits for no other service. `now`: by the leader's monotonic clock. */
+  /** `now`: by the leader's monotonic clock. */
   *examine(
     tx: Transaction,
     record: ReleaseRecord,
     run: CheckRun,
-    haveConverged: boolean,
+    others: OtherServices,
     now: Instant,
   ): Work<CheckFinding> {
     const { Name, StartedAt } = run
@@ -83,9 +90,7 @@ export class CheckExaminer {
       return { type: "failed", failure: { Name, Verdict: "superseded", Reason: "the check was removed or stopped" } }
     if (StartedAt === undefined) {
       this.#failedAt.delete(Name)
-      if (!haveConverged) return waiting("waiting for the other services")
-      const missing = yield* missingService(tx, record.Stack)
-      return missing ? waiting(`waiting for ${missing} to run again`) : waiting("the check starts", "start")
+      return others.isAwaited ? waiting("waiting for the other services") : yield* startOrWait(tx, record, check, now)
     }
 
     const condition = yield* conditionIn(tx, check, tx.wallTime)
@@ -99,7 +104,11 @@ export class CheckExaminer {
       return waiting("a node has failed or was drained, so the check starts again", "postpone")
     if (reason === undefined) {
       this.#failedAt.delete(Name)
-      return progressOf(tx, record, run, condition, now)
+      const awaited = withAllDependencies(tx, check.Hold?.For.map(({ Service }) => Service) ?? [])
+      const failed = others.failures.find((failure) => awaited.has(failure.Name))
+      return failed
+        ? behindFailure(tx, check, failed.Name, StartedAt, now)
+        : progressOf(tx, record, run, condition, now)
     }
 
     const failedAt = this.#failedAt.get(Name) ?? now
@@ -131,7 +140,7 @@ function failureOf(
   const failure = describeFailure(tx, checkStateOf(check, condition))
   if (failure !== undefined) return failure
   if (Deadline !== undefined) {
-    const limit = formatDuration(BigInt(Math.round(checkTimeoutOf(check.Spec) * 1e6)))
+    const limit = describeTimeout(check.Spec)
     return tx.steadyTime >= Deadline ? `the check has not passed within ${limit}` : undefined
   }
 
@@ -160,21 +169,35 @@ function progressOf(
   }
 }
 
-/** A service that is on its way back. One that is broken by itself may never return, and is for the check to judge. */
-function* missingService(tx: Transaction, stack: string): Work<string | undefined> {
-  for (const service of tx.find("services", "stack", stack)) {
-    if (service.JobStatus || isCheck(service.Spec) || isStopped(service.Spec)) continue
-    const condition = yield* conditionIn(tx, service, tx.wallTime)
-    if (condition.running + condition.completed > 0 || condition.desired === 0) continue
+/** Starts a check whose turn has come, unless it has to wait for a missing service. */
+function* startOrWait(tx: Transaction, record: ReleaseRecord, { Spec }: Service, now: Instant): Work<CheckFinding> {
+  const missing = yield* missingServices(tx, record.Stack)
+  const { Stranded = [] } = trialOf(record)
+  const needed = withAllDependencies(tx, [Spec.Name])
+  const awaited = missing.find(({ name, isStranded }) => !isStranded || !Stranded.includes(name) || needed.has(name))
+  if (awaited) return waiting(`waiting for ${awaited.name} to run again`)
 
-    const isReturning = condition.slots.some(
-      ({ state, task, next }) =>
-        state === "starting" || next?.WaitsFor === "volume" || (state === "failing" && !isOwnFailure(task)),
-    )
-    if ((isReturning && !service.Hold) || lacksNode(tx, service, condition)) return service.Spec.Name
-  }
-  return undefined
+  const left_ms = createdAt(record) + checkTimeoutOf(Spec) - tx.steadyTime
+  if (missing[0] === undefined || left_ms <= 0) return waiting("the check starts", "start")
+  const Reason = `waiting for ${missing[0].name} to run again, for at most ${describeTimeout(Spec)}`
+  return { type: "undecided", Reason, until: now + left_ms }
 }
+
+/** Its `depends_on` may never be met, and the release must not get away with that. */
+function behindFailure(
+  tx: Transaction,
+  { Spec }: Service,
+  failed: string,
+  startedAt: number,
+  now: Instant,
+): CheckFinding {
+  const Reason = `the check cannot start: it depends on ${failed}, which has failed`
+  const left_ms = startedAt + checkTimeoutOf(Spec) - tx.steadyTime
+  if (left_ms > 0) return { type: "undecided", Reason, until: now + left_ms }
+  return { type: "failed", failure: { Name: Spec.Name, Verdict: "failed", Reason, IsCheck: true } }
+}
+
+const describeTimeout = (spec: ServiceSpec): string => formatDuration(BigInt(Math.round(checkTimeoutOf(spec) * 1e6)))
 
 /** The causes that the program or its spec are to blame for. All others come from a node or an operator. */
 const ownCauses: ReadonlyArray<string> = ["exit", "error", "out-of-memory", "unhealthy", "pull-failed"]

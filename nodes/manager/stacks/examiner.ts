@@ -11,12 +11,13 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
+import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import type { ReleaseWait, ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
 import type { CheckStep } from "./check-runs.ts"
-import { CheckExaminer, verdictOnCheck } from "./checks.ts"
+import { CheckExaminer, type OtherServices, verdictOnCheck } from "./checks.ts"
 import { Judge, type Look, type Outcome, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
@@ -38,6 +39,11 @@ export interface Findings {
   /** By the name of the check. */
   readonly checkSteps: ReadonlyMap<string, CheckStep>
 }
+
+export const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "superseded"
+
+export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
+  failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
 
 interface Seen {
   /** The release's. */
@@ -95,7 +101,19 @@ export class Examiner {
     return [...(yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms))), ...ofChecks]
   }
 
-  /** `now`: by any monotonic clock. */
+  /**
+   * A check starts when the other services have their verdicts, good or bad, and none is missing for want of a node.
+   *
+   * - It is skipped only if it could change nothing: the release is undone anyway, or it has failed and this check has
+   *   no power to undo it.
+   * - It does not wait for a job that the release did not start, or for a service that is held behind a failed one.
+   * - For an unchanged service that lacked its node before the release, it waits as long as its own timeout. Then it
+   *   runs and counts. It keeps waiting if it or a changed service depends on that one, directly or not.
+   * - A manual change runs no check. It is not good if a watching check passed before it and has failed since: see
+   *   manual-changes.ts.
+   *
+   * `now`: by any monotonic clock.
+   */
   *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
     const services = yield* this.#examineServices(tx, record, now)
     const failures = [...services.failures]
@@ -103,10 +121,12 @@ export class Examiner {
     const checkSteps = new Map<string, CheckStep>()
     let { until } = services
 
-    for (const run of trialOf(record).Checks ?? []) {
-      // After a failure it will not get its turn, and the release must not wait for it.
-      if (run.StartedAt === undefined && services.failures.length > 0) continue
-      const finding = yield* this.#checks.examine(tx, record, run, services.undecided.length === 0, now)
+    const { Checks = [], UndoFor = [] } = trialOf(record)
+    const isOpen = record.Release.Outcome?.State === "deploying" && !mustBeUndone(record, services)
+    for (const run of Checks) {
+      const mayDecide = services.failures.length === 0 || (isOpen && UndoFor.includes(run.Name))
+      if (run.StartedAt === undefined && !mayDecide) continue
+      const finding = yield* this.#checks.examine(tx, record, run, services, now)
       if (finding.type === "failed") failures.push(finding.failure)
       if (finding.type !== "undecided") continue
 
@@ -117,8 +137,12 @@ export class Examiner {
     return { failures, undecided, until, checkSteps }
   }
 
-  *#examineServices(tx: Transaction, record: ReleaseRecord, now: Instant): Work<Omit<Findings, "checkSteps">> {
-    const { Unproven, Ignored = [], OneShots = [], Deadline, FailsFast } = trialOf(record)
+  *#examineServices(
+    tx: Transaction,
+    record: ReleaseRecord,
+    now: Instant,
+  ): Work<Omit<Findings, "checkSteps"> & OtherServices> {
+    const { Unproven, Ignored = [], Stranded = [], OneShots = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
     const look = lookAt(tx, now, this.#slack_ms)
     const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
@@ -149,6 +173,10 @@ export class Examiner {
     // Those that wait for such a service are paused first, but it is the cause.
     const isAboutToFail = relevant.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down")
 
+    // The checks have a time limit of their own for stranded services, and for those that may crash for want of them.
+    const unawaited = new Set(Stranded)
+    const isLossOld = stranded.every(({ spec }) => Stranded.includes(spec.Name))
+
     let until = deadline !== undefined && deadline > now ? deadline : undefined
     for (const entry of relevant) {
       const { spec, service, judge } = entry
@@ -161,6 +189,7 @@ export class Examiner {
       until = earliest(until, judge.nextChange(service, look))
       // Its time begins anew when the node is back.
       if (isExcused) this.#judges.delete(service.ID)
+      if ((isExcused && isLossOld) || isEarlierRun(record, service)) unawaited.add(Name)
 
       if (outcome === undefined) {
         const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
@@ -174,7 +203,9 @@ export class Examiner {
       } else if (outcome.verdict !== "failed" || !isOptionalJob(record.Services, Name))
         failures.push({ Name, Verdict: outcome.verdict, Reason: outcome.reason ?? outcome.verdict })
     }
-    return { failures, undecided, until }
+
+    const isAwaited = undecided.some(({ Name }) => !unawaited.has(Name) && !isHeldBehind(tx, Name, failures))
+    return { failures, undecided, until, isAwaited }
   }
 
   *#see(tx: Transaction, service: Service, look: Look, failsFast = false): Work<Pick<Seen, "judge" | "outcome">> {
@@ -206,6 +237,22 @@ function* presentTasks(tx: Transaction, service: Service): Work<ReadonlyArray<Ta
     if (isCurrentTask(tx, service, task)) tasks.push(task)
   }
   return tasks
+}
+
+/** Whether it is a job or a script that was already at work when the release came. */
+function isEarlierRun(record: ReleaseRecord, { Spec: { Name }, JobStatus }: Service): boolean {
+  if (JobStatus) return Date.parse(JobStatus.LastExecution ?? "") < Date.parse(record.CreatedAt)
+  const { Created, Updated } = record.Release
+  return (trialOf(record).OneShots ?? []).includes(Name) && ![...Created, ...Updated].includes(Name)
+}
+
+function isHeldBehind(tx: Transaction, name: string, failures: ReadonlyArray<ServiceFailure>): boolean {
+  const waits = tx.find("services", "name", name)[0]?.Hold?.For ?? []
+  const awaited = withAllDependencies(
+    tx,
+    waits.map(({ Service }) => Service),
+  )
+  return failures.some((failure) => isBroken(failure) && awaited.has(failure.Name))
 }
 
 const waitsForMigration = ({ Hold }: Service): boolean =>

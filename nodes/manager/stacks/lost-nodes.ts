@@ -1,9 +1,17 @@
+import type { Work } from "../../../core/files/work.ts"
+import { isCheck } from "../../../core/model/check.ts"
+import { isStopped } from "../../../core/model/lifecycle.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
 import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import { isOwnFailure } from "../../../scheduler/tasks.ts"
+import { isBeingCopied } from "../../../scheduler/volumes/binding.ts"
 
 /** Whether a service waits for a node that is down. Other services may crash for want of it, and no release is to blame. */
 export function lacksNode(reader: Reader, { Spec }: Service, condition: ServiceCondition<Task> | undefined): boolean {
@@ -18,4 +26,48 @@ export function lacksNode(reader: Reader, { Spec }: Service, condition: ServiceC
     MemoryBytes <= (node.Description.Resources.MemoryBytes ?? 0) &&
     NanoCPUs <= (node.Description.Resources.NanoCPUs ?? 0)
   return [...reader.all("nodes")].some((node) => node.Status.State !== "ready" && wouldFit(node))
+}
+
+interface MissingService {
+  readonly name: string
+  /** It waits for a node that is down or drained. Otherwise it is only starting or moving. */
+  readonly isStranded: boolean
+}
+
+/** The services without a task that should come back. One that is broken by itself may never return, and is not among them. */
+export function* missingServices(tx: Transaction, stack: string): Work<ReadonlyArray<MissingService>> {
+  const missing: Array<MissingService> = []
+  for (const service of tx.find("services", "stack", stack)) {
+    if (service.JobStatus || isCheck(service.Spec) || isStopped(service.Spec)) continue
+    const condition = yield* conditionIn(tx, service, tx.wallTime)
+    if (condition.running + condition.completed > 0 || condition.desired === 0) continue
+
+    const slots = service.Hold ? [] : condition.slots
+    const isStranded =
+      lacksNode(tx, service, condition) ||
+      slots.some(({ next }) => next?.WaitsFor === "volume" && !isBeingCopied(tx, next))
+    const isReturning = slots.some(
+      ({ state, task, next }) =>
+        state === "starting" || next?.WaitsFor === "volume" || (state === "failing" && !isOwnFailure(task)),
+    )
+    if (isStranded || isReturning) missing.push({ name: service.Spec.Name, isStranded })
+  }
+  return missing
+}
+
+/** For `Trial.Stranded`. `unproven` also has what the unfinished releases before this one have changed. */
+export function* strandedServices(
+  tx: Transaction,
+  stack: string,
+  changed: ReadonlyArray<string>,
+  unproven: ReadonlyArray<string>,
+): Work<ReadonlyArray<string>> {
+  const stranded = (yield* missingServices(tx, stack))
+    .filter(({ name, isStranded }) => isStranded && !changed.includes(name))
+    .map(({ name }) => name)
+  const needed = withAllDependencies(
+    tx,
+    unproven.filter((name) => !stranded.includes(name)),
+  )
+  return stranded.filter((name) => !needed.has(name))
 }

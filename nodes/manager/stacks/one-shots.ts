@@ -14,7 +14,7 @@ import { releasesOf } from "./records.ts"
 /** What runs for longer counts as a server, unless the release has a timeout of its own. */
 export const oneShot_ms_max = minutes(10)
 
-export function mayBeOneShot({ Spec, JobStatus }: Service): boolean {
+export function mayBeOneShot({ Spec, JobStatus }: Pick<Service, "Spec" | "JobStatus">): boolean {
   const { Condition = "any" } = Spec.TaskTemplate.RestartPolicy ?? {}
   return Condition !== "any" && !JobStatus && !Spec.EndpointSpec?.Ports?.length
 }

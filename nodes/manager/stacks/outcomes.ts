@@ -3,7 +3,6 @@
 import type { Work } from "../../../core/files/work.ts"
 import { minutes } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
 import { hasWorked, isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -12,23 +11,10 @@ import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import type { ReleaseOptions } from "../../protocol/release.ts"
-import { Examiner, type Findings } from "./examiner.ts"
-import {
-  differingServices,
-  haveSameTasks,
-  outcomeWith,
-  recordRelease,
-  releasesOf,
-  setOutcome,
-  specsOf,
-  trialOf,
-  unscaled,
-} from "./records.ts"
-
-const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "superseded"
-
-export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
-  failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
+import { checksOf } from "./check-runs.ts"
+import { Examiner, type Findings, isBroken, mustBeUndone, type Undecided } from "./examiner.ts"
+import { strandedServices } from "./lost-nodes.ts"
+import { outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 
 /** Stores what follows from the findings for a release that has not been seen working. */
 export function advance(tx: Transaction, record: ReleaseRecord, { failures, undecided }: Findings): ReleaseRecord {
@@ -44,9 +30,10 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   // The services behind a rollback's job go on if it fails, so the rollback is not over yet.
   if (undecided.length > 0 && broken.length > 0 && broken.every(({ Name }) => isRunByRollback(tx, Name))) return record
 
-  // One that waits for a broken service will never get its turn.
+  // One that waits for a broken service will never get its turn. A check does, or fails.
   const mayStillFail = undecided.filter(({ Name }) => UndoFor.includes(Name))
-  const isHeld = ({ Name }: { readonly Name: string }): boolean => Boolean(tx.find("services", "name", Name)[0]?.Hold)
+  const isHeld = ({ Name, Kind }: Undecided): boolean =>
+    Kind !== "check" && Boolean(tx.find("services", "name", Name)[0]?.Hold)
   if (broken.length > 0 && mayStillFail.every(isHeld)) return setOutcome(tx, record, outcomeWith("failed", broken))
   if (undecided.length === 0 && Outcome) return setOutcome(tx, record, outcomeWith("superseded", failures))
 
@@ -118,7 +105,8 @@ export function* nextTrial(tx: Transaction, stack: string, changed: ReadonlyArra
     if (unproven.has(Name)) Unproven.push(Name)
     else if (outlooks[(yield* conditionIn(tx, service, tx.wallTime)).state] !== "well") Ignored.push(Name)
   }
-  return { Unproven, ...(Ignored.length > 0 && { Ignored }) }
+  const Stranded = checksOf(tx, stack).length > 0 ? yield* strandedServices(tx, stack, changed, Unproven) : []
+  return { Unproven, ...(Ignored.length > 0 && { Ignored }), ...(Stranded.length > 0 && { Stranded }) }
 }
 
 /** A deploy that changes nothing gives a failed release another try. */
@@ -131,49 +119,4 @@ export function reopenLastRelease(tx: Transaction, stack: string, options: Relea
   const Checks = trial.Checks?.map(({ Name }) => ({ Name }))
   const Trial = { ...trial, ...(Checks && { Checks }), ...limitsOf(tx, options), UndoFor: guardedServices(tx, stack) }
   setOutcome(tx, { ...record, Trial }, { State: "deploying" })
-}
-
-/**
- * Records what other clients have made of a stack, so that a rollback returns to what really ran. A service that was
- * rolled back only shows that the last release has failed.
- */
-export function* recordOutsideChanges(tx: Transaction, stack: string, next: "deploy" | "rollback"): Work<void> {
-  const recorded: ReadonlyArray<ServiceSpec> = releasesOf(tx, stack).at(-1)?.Services ?? []
-  const present = specsOf(tx, stack)
-  const rewritten = yield* differingServices(recorded.map(unscaled), present.map(unscaled))
-  // Whoever has scaled a bad release and then rolls back wants to undo that release, not the scaling.
-  const differing = next === "deploy" ? yield* differingServices(recorded, present) : rewritten
-  const isRolledBack = (name: string): boolean => tx.find("services", "name", name)[0]?.Deploy?.Action === "rollback"
-  if (recorded.length === 0 ? differing.length === 0 : differing.every(isRolledBack)) return
-
-  yield* closeLastRelease(tx, stack)
-  // What is left of a failed release may run, but it is a mix of two versions.
-  const remains = releasesOf(tx, stack)
-    .at(-1)
-    ?.Release.Outcome?.Failures?.filter(({ Name, Verdict }) => Verdict === "rolled back" && isStillRolledBack(tx, Name))
-  const crashes = uncuredCrashes(releasesOf(tx, stack).at(-1), present)
-  // A change by hand runs no checks, so it does not make up for those that the last release has not passed.
-  const last = releasesOf(tx, stack).at(-1)
-  const Checks = last && !hasWorked(last) ? last.Trial?.Checks : undefined
-  const Trial = { ...(yield* nextTrial(tx, stack, rewritten)), ...(Checks && { Checks }) }
-  const found = recordRelease(tx, stack, { Action: "found", Created: [], Updated: [], Removed: [] }, { Trial })
-  if (remains?.length) setOutcome(tx, found, outcomeWith("failed", remains))
-  else if (crashes.length > 0) setOutcome(tx, found, outcomeWith("failed", crashes))
-}
-
-/** A restart or a scaling gives a crashing service fresh tasks, which look well until their first crash. */
-function uncuredCrashes(
-  last: ReleaseRecord | undefined,
-  present: ReadonlyArray<ServiceSpec>,
-): ReadonlyArray<ServiceFailure> {
-  if (last?.Release.Outcome?.State !== "failed later") return []
-  return (last.Release.Outcome.Failures ?? []).filter(({ Name }) => {
-    const [was, is] = [last.Services, present].map((specs) => specs.find((spec) => spec.Name === Name))
-    return was && is && haveSameTasks(was, is)
-  })
-}
-
-function isStillRolledBack(tx: Transaction, name: string): boolean {
-  const action = tx.find("services", "name", name)[0]?.Deploy?.Action
-  return action === "rollback" || action === "scale"
 }

@@ -5,6 +5,8 @@ import { taggedImage } from "../../../core/image-name.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
+import { rollbackLabelError, volumeLabelError } from "../../../core/model/label-errors.ts"
+import { labelWarnings } from "../../../core/model/label-warnings.ts"
 import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -34,6 +36,8 @@ export function* planServices(
     const { Name } = asked
     const named = byName.get(Name)
     const present = named && stackNameOf(named.Spec) === wanted.Name ? named : undefined
+    const isRefused = volumeLabelError(asked, present?.Spec) ?? rollbackLabelError(asked, present?.Spec)
+    if (!isRefused) remarks.Warnings.push(...labelWarnings(asked).map((text) => `Warning: service ${Name}: ${text}`))
     const imaged = present && keepImages ? withKeptImage(asked, present.Spec, remarks) : asked
     const Spec = present ? withForcedUpdates(imaged, present.Spec) : asked
     const resolved = serviceWithIds(Spec, wanted.Name, ids)

@@ -4,7 +4,7 @@
 
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
-import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
+import { type RollbackChoice, rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {
   hasSameSources,
@@ -13,6 +13,7 @@ import {
   outputsOf,
   writtenBy,
 } from "../../../scheduler/data/job-outputs.ts"
+import { mayBeOneShot } from "./one-shots.ts"
 
 export interface JobFacts {
   /** The cluster's services once the release is committed. */
@@ -29,11 +30,18 @@ export interface RollbackFacts extends JobFacts {
 
 export type JobRun = "skipped" | "runs by its label" | "runs for its output"
 
+/** The release being left comes first, so that a label that was added since protects the data. */
+export const choiceFor = (restored: ServiceSpec, left: ReadonlyArray<ServiceSpec>): RollbackChoice | undefined =>
+  rollbackChoiceOf(left.find(({ Name }) => Name === restored.Name)) ?? rollbackChoiceOf(restored)
+
+/** The label of such a service is meant for these jobs, which inherit it. */
+export const hasInitJobs = (spec: ServiceSpec): boolean =>
+  dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`))
+
 /** Decides for a job that a rollback changes. `job` is its restored spec. */
 export function runInRollback(job: ServiceSpec, { services, isWritten, left, released }: RollbackFacts): JobRun {
   const present = left.find(({ Name }) => Name === job.Name)
-  // The release being left comes first, so that a label that was added since protects the data.
-  const choice = rollbackChoiceOf(present) ?? rollbackChoiceOf(job)
+  const choice = choiceFor(job, left)
   if (choice !== undefined) return choice === "rerun" ? "runs by its label" : "skipped"
 
   const outputs = outputsOf(job, services, isWritten)
@@ -66,9 +74,11 @@ export function describeRun(name: string, run: JobRun): string {
 export function forecastFor(spec: ServiceSpec, { services, isWritten }: JobFacts): string | undefined {
   const choice = rollbackChoiceOf(spec)
   if (!isJobMode(modeOf(spec))) {
-    // These jobs inherit the label.
-    const hasInitJobs = dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`))
-    if (choice === undefined || hasInitJobs) return undefined
+    if (choice === undefined || hasInitJobs(spec)) return undefined
+    if (mayBeOneShot({ Spec: spec }))
+      return choice === "skip"
+        ? `once this script has completed, a rollback does not run it again (${rollbackLabel}: skip)`
+        : undefined
     return `${rollbackLabel} has no effect, because this is not a job. To make it one, set deploy.mode to replicated-job`
   }
   if (choice === "rerun") return `a rollback that changes this job runs it again (${rollbackLabel}: rerun)`

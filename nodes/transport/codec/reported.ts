@@ -1,7 +1,7 @@
 import * as Schema from "effect/Schema"
 import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
-import { type CheckResult, checkLines_max } from "../../../core/model/check.ts"
+import { type CheckResult, type CheckTrend, checkLines_max } from "../../../core/model/check.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
 import { detail_max, failureTypes } from "../../../core/model/history.ts"
 import { places_max, type TaskVolume, taskVolumes_max, volumeText_max } from "../../../core/model/kept-volumes.ts"
@@ -116,7 +116,13 @@ const ReportedCheck = Schema.Struct({
   Reason: Schema.optionalKey(Text(detail_max)),
   Output: Schema.optionalKey(list(Text(detail_max), checkLines_max)),
   Gap: Schema.optionalKey(Text(detail_max)),
+  PassedAt: Schema.optionalKey(Time),
 }) satisfies Shape<CheckResult>
+
+const ReportedTrend = Schema.Struct({
+  Number: Count,
+  Rate: Schema.optionalKey(Schema.Struct({ Failed: Count, Runs: Count, Reason: Text(detail_max), Since: Time })),
+}) satisfies Shape<CheckTrend>
 
 export const ReportedStatus = Schema.Struct({
   Timestamp: Time,
@@ -135,6 +141,7 @@ export const ReportedStatus = Schema.Struct({
   Gap: Schema.optionalKey(Text(detail_max)),
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),
   Check: Schema.optionalKey(ReportedCheck),
+  CheckTrend: Schema.optionalKey(ReportedTrend),
   WasStopped: Schema.optionalKey(Schema.Literal(true)),
   Revived: Schema.optionalKey(Schema.Struct({ Number: Count, IsRunning: Schema.Boolean })),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),

@@ -109,7 +109,8 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   // The managers know that this watching check fails, or cannot be run.
   if (task.Status.Check?.IsFailing || task.Status.Check?.Gap) return undefined
   if (container.State.Health === "unhealthy" || host.node?.agent?.isUnhealthy(task.ID)) return "is unhealthy"
-  return lastFailedCheck(host, task)
+  // One that often fails is only a warning.
+  return task.Status.CheckTrend?.Rate ? undefined : lastFailedCheck(host, task)
 }
 
 /** Whether it is the running container of a task that should not run. */

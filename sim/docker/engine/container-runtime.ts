@@ -1,7 +1,7 @@
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { withFields } from "../../../core/with-fields.ts"
-import type { EngineReply, Health } from "../../../nodes/engine/engine.ts"
+import { type EngineReply, type Health, healthRunOf } from "../../../nodes/engine/engine.ts"
 import type { Console } from "../kernel/console.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import { signalNumber, signals } from "../kernel/signals.ts"
@@ -282,6 +282,7 @@ export class ContainerRuntime {
       (last?.ExitCode ? gapOfAnswers(this.#options.sandbox?.(container), Date.parse(last.Start)) : undefined)
     return {
       op: "health",
+      runs: log.map(healthRunOf),
       failedCheck: failed?.Output ?? "",
       ...(failed && { exitCode: failed.ExitCode }),
       ...(gap && { gap }),

@@ -20,16 +20,21 @@ async function opened(): Promise<CheckedShop> {
   return shop
 }
 
-it("a failing check quotes the errors that other services log meanwhile, those of their dependencies first", async () => {
+it("a failing check quotes what other services log meanwhile, errors and dependencies first", async () => {
   const shop = await opened()
   shop.shell("api", "echo Error: refused $TOKEN >/next")
   shop.shell("db", "echo FATAL: too many clients >/next")
-  shop.shell("quiet", "echo this cannot hurt >/next")
+  shop.shell("quiet", "echo entering maintenance mode >/next")
   shop.shell("web", "mv /w/cart /w/lost")
   shop.cluster.run("10s")
 
-  const expected = ["shop_db logs: FATAL: too many clients", "shop_api logs: Error: refused ***"]
+  const expected = [
+    "shop_db logs: FATAL: too many clients",
+    "shop_api logs: Error: refused ***",
+    "shop_quiet logs: entering maintenance mode",
+  ]
   expect((await shop.does("why shop")).match(/shop_\w+ logs: .*/g)).toEqual(expected)
+  expect((await shop.does("watch --once")).match(/shop_\w+ logs: .*\S/g)).toEqual(expected)
   expect(problemsIn(shop)).toMatchObject([{ Kind: "check", LoggedErrors: expected }])
 })
 
@@ -38,4 +43,34 @@ it("a service that was scaled to 0 comes before the check that fails without it"
   await shop.does("service scale --detach shop_web=0")
   shop.cluster.run("30s")
   expect(problemsIn(shop)).toMatchObject([{ Cause: "shop_web is down: it is scaled to 0" }, { Kind: "check" }])
+})
+
+it("any replica is quoted, and an error from just before the last pass is not", async () => {
+  const shop = await opened()
+  await shop.does("service scale shop_api=3")
+  shop.shell("db", "echo ERROR: duplicate key >/next")
+  shop.cluster.run("6s")
+  shop.shell("web", "mv /w/cart /w/lost")
+  shop.cluster.exec(shop.cluster.running("shop_api")[2] ?? expect.unreachable(), "echo pool is empty >/next")
+  shop.cluster.run("10s")
+  expect(problemsIn(shop)).toMatchObject([{ LoggedErrors: ["shop_api logs: pool is empty"] }])
+})
+
+it("a check that fails every second run is a warning with its rate, which costs no further writes", async () => {
+  const shop = new CheckedShop({ managers: 1, workers: 0 })
+  const test = "[ -e /bad ] || exit 0; rm /odd 2>/dev/null && exit 0; touch /odd; echo no cart; exit 1"
+  await shop.push({ web: web(1), check: watching({}, test) })
+  shop.shell("check", "touch /bad")
+  shop.cluster.run("1m")
+  expect(shop.healthLine()).toMatch(/^the check shop_check often fails \(\d of \d+ runs\): no cart$/)
+  expect(problemsIn(shop)).toMatchObject([{ Kind: "check", Level: "warning" }])
+
+  const index = shop.cluster.world.bestStore()?.index
+  shop.cluster.run("3m")
+  expect(shop.cluster.world.bestStore()?.index).toBe(index)
+  shop.cluster.converge()
+
+  shop.shell("check", "rm /bad")
+  shop.cluster.run("1m")
+  expect(shop.healthLine()).toBe("healthy")
 })

@@ -2,7 +2,7 @@
 
 import fc from "fast-check"
 import { expect } from "vitest"
-import { kinds, servicesOf, type Version, VersionedShop } from "./versions.ts"
+import { bystander, kinds, servicesOf, type Version, VersionedShop } from "./versions.ts"
 
 const disturbances = ["nothing", "leader hands over", "leader crashes", "scale", "change db by hand"] as const
 
@@ -30,6 +30,7 @@ const deploys = fc.record({
   do: fc.constant("deploy"),
   kind: fc.constantFrom("good", ...kinds),
   faulty: fc.constantFrom("web", "worker"),
+  harmsBystander: fc.boolean(),
   isLenient: fc.boolean(),
   migration_s: fc.constantFrom(0, 20),
   failure_action: fc.constantFrom("rollback", "rollback", "rollback", "pause"),
@@ -48,6 +49,10 @@ const timeout = ["--timeout", "90s"]
 /** Enough for the timeout and a rollback, or for three late crashes. */
 const settle_s = 170
 
+/** The crash of an unchanged service alone undoes nothing, so it is drawn only beside a fault that does. */
+const hasTwoFaults = ({ harmsBystander, kind, failure_action }: Deploy): boolean =>
+  harmsBystander && failure_action === "rollback" && kind !== "good" && kind !== "late-crashing"
+
 class Killed extends Error {}
 
 export class Model {
@@ -61,6 +66,7 @@ export class Model {
   #last: Deploy | undefined
   /** That of all versions. */
   #check: NonNullable<Version["check"]> = "none"
+  #unchanged: object = {}
   #isSettled = false
   #seconds = 0
   readonly #agenda: Array<{ readonly at: number; readonly act: () => void }> = []
@@ -74,7 +80,9 @@ export class Model {
     // Only a check can find such a fault.
     const needsCheck = steps.some((step) => step.do === "deploy" && step.kind === "failing check")
     this.#check = check === "none" && needsCheck ? "script" : check
-    await this.#shop.push(1, { isLenient, check: this.#check })
+    if (steps.some((step) => step.do === "deploy" && hasTwoFaults(step))) this.#unchanged = { bystander }
+    this.#shop.save({ ...servicesOf(1, { isLenient, check: this.#check }), ...this.#unchanged })
+    await this.#shop.deploys(0)
     this.#shop.cluster.act({ do: "transfer" })
     this.#pass(2)
 
@@ -94,7 +102,10 @@ export class Model {
     this.#deployed.set(version, step)
     this.#last = step
     this.#isSettled = false
-    shop.save(servicesOf(version, { ...step, check: this.#check }))
+    shop.save({
+      ...servicesOf(version, { ...step, harmsBystander: hasTwoFaults(step), check: this.#check }),
+      ...this.#unchanged,
+    })
     if (step.client === "detaches") return void (await shop.deploys(0, "--detach", ...timeout))
     if (step.client === "is killed") return this.#deployAndDie()
 

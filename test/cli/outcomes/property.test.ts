@@ -18,3 +18,9 @@ it.for(seeds)("releases end whole, on a version that has worked, and cut off no 
     includeErrorInReport: true,
   })
 })
+
+it.for(["script", "watching"] as const)("a release with two faults does not escape its check (%s)", async (check) => {
+  const faults = { kind: "failing check", harmsBystander: true, faulty: "web", failure_action: "rollback" } as const
+  const calm = { isLenient: true, migration_s: 0, meanwhile: "nothing", after_s: 1, settles: true } as const
+  await new Model(1).check([{ do: "deploy", client: "waits", ...faults, ...calm }], true, check)
+})

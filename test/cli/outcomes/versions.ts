@@ -9,6 +9,8 @@ export interface Version {
   readonly faulty?: "web" | "worker"
   /** Its migration accepts a newer schema. Otherwise it refuses one, as Alembic does. */
   readonly isLenient?: boolean
+  /** A second fault: while this version of web runs, a service that no release changes crashes. */
+  readonly harmsBystander?: boolean
   readonly migration_s?: number
   readonly failure_action?: "rollback" | "pause"
   readonly check?: "none" | "script" | "watching"
@@ -19,7 +21,15 @@ const lives_s: Readonly<Record<string, number>> = { crashing: 1, "late-crashing"
 
 export function servicesOf(
   V: number,
-  { kind = "good", faulty = "web", migration_s = 0, failure_action, isLenient, check = "none" }: Version = {},
+  {
+    kind = "good",
+    faulty = "web",
+    migration_s = 0,
+    failure_action,
+    isLenient,
+    harmsBystander,
+    check = "none",
+  }: Version = {},
 ) {
   const app = (name: string, start: string) => ({
     ...base,
@@ -50,11 +60,19 @@ export function servicesOf(
     db: { ...data, command: "sleep 99999" },
     migrate: { ...data, command: ["sh", "-c", migration.join("\n")] },
     web: {
-      ...app("web", `echo ${V} >/tmp/${page}; httpd -h /tmp`),
+      ...app("web", `echo ${V} >/tmp/${page}; ${harmsBystander ? "touch /tmp/poison; " : ""}httpd -h /tmp`),
       depends_on: { migrate: { condition: "service_completed_successfully" } },
     },
     worker: app("worker", "true"),
   }
+}
+
+/** Crashes while web has the second fault. */
+export const bystander = {
+  ...base,
+  restart: "always",
+  command: ["sh", "-c", "until wget -T 1 -qO- web/poison 2>/dev/null; do sleep 2; done; exit 1"],
+  deploy: onWorker,
 }
 
 /** A shop whose containers and answers show which version runs. */

@@ -382,7 +382,11 @@ export function engineContract(name: string, options: ContractOptions): void {
       await engine.ask({ op: "start", containerId })
       expect(await engine.event(containerId)).toMatchObject({ health: "unhealthy" })
       expect(await engine.ask({ op: "health", containerId })).toMatchObject({
-        reply: { failedCheck: "no page\n", exitCode: 1 },
+        reply: {
+          failedCheck: "no page\n",
+          exitCode: 1,
+          runs: expect.arrayContaining([{ endedAt: expect.toSatisfy(Number.isFinite), hasPassed: false }]),
+        },
       })
       expect(await engine.ask({ op: "stop", containerId, grace_ms: 0 })).toMatchObject({
         reply: { failedCheck: "no page\n" },

@@ -147,11 +147,14 @@ describe("a release of one service, with an unchanged script", () => {
       (world) => world.deploy(next).after(10).scriptsExit(1).request({ op: "stack.rollback", name: "shop" }).after(600),
     ],
     [
-      "while another service waits for its node",
+      "while a service that it depends on waits for its node",
       "deploying",
       (world) => {
         world.down("node2")
-        world.scriptsExit(1).deploy(next).after(3_600)
+        world
+          .scriptsExit(1)
+          .deploy({ web: { ...web(2), depends_on: ["db"] }, db })
+          .after(3_600)
       },
     ],
     [
@@ -214,6 +217,70 @@ describe("a release of one service, with an unchanged watching check", () => {
       },
     ],
   ])("%s, is: %s", expectOutcomesWith(watching()))
+})
+
+describe("a failing check", () => {
+  const needing = (service: string) => ({ depends_on: [service] })
+  const isUndone = (world: CheckedWorld): boolean => world.releases.some(({ Release }) => Release.Undoes)
+
+  it.each<readonly [string, boolean, object, object]>([
+    ["nothing depends on it", true, {}, {}],
+    ["the check depends on it through another", false, needing("api"), {}],
+    ["a changed service depends on it through another", false, {}, needing("api")],
+  ])("gives up on a service that had lost its node before, if %s: %s", (_, expected, ofCheck, ofWeb) => {
+    const others = { db, api: { ...web(1), ...needing("db") }, check: script(ofCheck) }
+    const world = new CheckedWorld().deploy({ ...others, web: { ...web(1), ...ofWeb } }).after(60)
+    world.down("node2")
+    world
+      .after(30)
+      .scriptsExit(1)
+      .deploy({ ...others, web: { ...web(2), ...ofWeb } })
+    expect(world.after(200).outcomes).toBe("deploying")
+    world.changeLeader()
+    expect(isUndone(world.after(160))).toBe(expected)
+  })
+
+  it("keeps waiting for a node that is lost during the release", () => {
+    const world = opened(script()).scriptsExit(1).deploy(next).after(1)
+    world.down("node2")
+    expect(world.after(3_600).outcomes).toBe("deploying")
+  })
+
+  it.each([
+    ["unchanged", script()],
+    ["changed", script({ command: "new" })],
+    ["waiting for that service", script({ depends_on: { db: { condition: "service_healthy" } } })],
+  ])("undoes a release that also crashes an unchanged service, if it is %s", (_, check) => {
+    const world = opened(script())
+      .scriptsExit(1)
+      .deploy({ ...next, db, check })
+      .after(1)
+    world.behaviours.set("db:1", { exit: { after: 100, code: 1 } })
+    expect(isUndone(world.exit("db").untilUndone())).toBe(true)
+  })
+
+  it("waits for a long job only in the release that has started it", () => {
+    const job = { image: "report:1", deploy: { mode: "replicated-job" } }
+    const world = opened(script()).scriptsExit(1)
+    world.behaviours.set("report:1", {})
+    expect(world.deploy({ job }).after(60).outcomes).toBe("deploying")
+    expect(world.deploy(next).after(60).releases[2]?.Release.Outcome?.Failures).toMatchObject([{ IsCheck: true }])
+  })
+})
+
+describe("a manual change, with a watching check", () => {
+  const change = (world: CheckedWorld, replicas = 2) => world.after(5).setReplicas("web", replicas).after(20)
+  it.each<readonly [string, string, Story]>([
+    ["that passes", "good", change],
+    ["that has failed since", "failed", (world) => change(world).reports("failing")],
+    ["that a second change has not repaired", "failed", (world) => change(change(world).reports("failing"), 3)],
+    ["that failed before it", "good", (world) => change(world.reports("failing"))],
+    ["that passes again", "good", (world) => change(world).reports("failing").reports("passing")],
+  ])("%s, is: %s", (_, expected, story) => {
+    const world = opened(watching())
+    story(world)
+    expect(world.deploy(next).outcomes).toBe(`${expected}, deploying`)
+  })
 })
 
 describe("a script", () => {

@@ -1,0 +1,66 @@
+// A script is a service that finishes, but is no job. Any change starts it again, unless a rollback finds the label "skip".
+
+import type { Work } from "../../../core/files/work.ts"
+import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { skippedMessage } from "../../../scheduler/dependencies/run-once.ts"
+import { mayGetTask } from "../../../scheduler/orchestrator/nodes.ts"
+import { mayBeAlive, newTask, type SlotOrNode, stopTask } from "../../../scheduler/tasks.ts"
+import { mayBeOneShot } from "./one-shots.ts"
+import { releasesOf } from "./records.ts"
+import { choiceFor, describeRun, hasInitJobs } from "./rollback-jobs.ts"
+import { type Step, servicesWith } from "./steps.ts"
+import type { ReleaseContext } from "./take-step.ts"
+
+/** The names of the scripts that have completed, in the last release or the one before. Call it before the steps. */
+export function* completedScripts(tx: Transaction, stack: string): Work<ReadonlySet<string>> {
+  const names = new Set(releasesOf(tx, stack).at(-1)?.Trial?.OneShots)
+  for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot))
+    if ((yield* conditionIn(tx, service, tx.wallTime)).state === "completed") names.add(service.Spec.Name)
+  return names
+}
+
+/** Skips those of the `completed` scripts that ask for it, and says so. `left`: the stack's specs before the steps. */
+export function skipScripts(
+  context: ReleaseContext,
+  steps: ReadonlyArray<Step>,
+  left: ReadonlyArray<ServiceSpec>,
+  completed: ReadonlySet<string>,
+): ReadonlyArray<string> {
+  const { tx } = context
+  const scripts = servicesWith(steps, "create", "update", "replace")
+    .filter((name) => completed.has(name))
+    .flatMap((name) => tx.find("services", "name", name))
+    .filter((script) => mayBeOneShot(script) && !hasInitJobs(script.Spec) && choiceFor(script.Spec, left) === "skip")
+    // One that is at work is stopped by the update, so what it has written is incomplete.
+    .filter(({ ID }) => !tx.find("tasks", "service", ID).some(mayBeAlive))
+
+  for (const script of scripts) fillSlots(context, script)
+  return scripts.map(({ Spec }) => describeRun(Spec.Name, "skipped"))
+}
+
+/** A slot whose last task has the present spec and is complete gets no other. */
+function fillSlots(context: ReleaseContext, script: Service): void {
+  const { tx } = context
+  const { ID, Spec, SpecVersion, Deploy } = script
+  for (const task of tx.find("tasks", "service", ID)) stopTask(tx, task.ID, "shutdown", Deploy?.Revision)
+
+  const places: ReadonlyArray<SlotOrNode> =
+    modeOf(Spec) === "global"
+      ? [...tx.all("nodes")].filter((node) => mayGetTask(script, node)).map((node) => ({ NodeID: node.ID }))
+      : slotNumbersOf(tx, script).map((Slot) => ({ Slot }))
+  for (const place of places) {
+    const task = newTask(context, script, place, Deploy?.Revision, "shutdown")
+    tx.update("tasks", { ...task, SpecVersion, Status: { ...task.Status, State: "complete", Message: skippedMessage } })
+  }
+}
+
+/** Those in use, and as many more as its replicas need. */
+function slotNumbersOf(tx: Transaction, { ID, Spec }: Service): ReadonlyArray<number> {
+  const kept = tx.find("tasks", "service", ID).filter(({ DesiredState }) => DesiredState !== "remove")
+  const slots = new Set(kept.flatMap(({ Slot }) => Slot ?? []))
+  for (let slot = 1; slots.size < replicasOf(Spec); slot++) slots.add(slot)
+  return [...slots]
+}

@@ -1,0 +1,39 @@
+import { expect, it } from "vitest"
+import { CheckedShop, script, watching, web } from "./checked-shop.ts"
+
+const open = () => new CheckedShop({ managers: 1, workers: 0 })
+
+it("every deploy warns once of a mistyped label, also a quiet one that changes nothing", async () => {
+  const shop = open()
+  const services = { web: web(1, false, { labels: { "drydock.checks": "true" } }) }
+  for (const flags of [[], ["-q"], ["--dry-run"]])
+    expect((await shop.push(services, 0, ...flags)).match(/did you mean drydock.check\?/g)).toHaveLength(1)
+})
+
+it("the plan names a release's checks, and says if there is none left", async () => {
+  const shop = open()
+  const version = (V: number) => ({ web: web(V), check: watching() })
+  expect(await shop.push(version(1))).toContain("a check")
+  expect(await shop.push(version(2), 0, "web")).toContain("check: must pass")
+  expect(await shop.push(version(3), 0, "--skip-checks")).toContain("skipped, so this release is unchecked")
+  await shop.does("service scale --detach shop_check=0")
+  const text = await shop.push(version(4))
+  expect(text).toContain("scaled to 0, so this release is unchecked")
+  expect(text).toContain("1 of 1 services converged")
+})
+
+it("a check that still waits at the timeout does not quote its earlier run", async () => {
+  const shop = open()
+  const check = script({ command: "echo the earlier run" })
+  await shop.push({ web: web(1), check })
+  shop.save({ web: web(2, false, { update_config: { monitor: "5m" } }), check })
+  const { text } = await shop.run("deploy", "--timeout", "20s")
+  expect(text).toContain("shop_check: timed out")
+  expect(text).not.toContain("the earlier run")
+})
+
+it("a script that has inherited a healthcheck is told to remove it", async () => {
+  expect(await open().push({ web: web(1), check: watching({ command: "true" }) }, 2)).toContain(
+    "remove its healthcheck",
+  )
+})
