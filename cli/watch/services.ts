@@ -3,6 +3,7 @@ import { naturalCompare } from "../../core/go/natural-order.ts"
 import { checkKindOf } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
+import { isSpared } from "../../core/model/health.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { specId } from "../../core/model/task.ts"
@@ -139,9 +140,10 @@ function healthOf(service: Service, { running, slots }: ServiceCondition<Task>):
   }
 
   const starting = slots.filter(({ state, next }) => state !== "lost" && next?.Status.State === "starting").length
-  const unhealthy = slots.filter(({ state, task }) => state === "failing" && wasUnhealthy(task)).length
+  const spared = slots.filter(({ state, task }) => state === "running" && isSpared(task)).length
+  const unhealthy = spared + slots.filter(({ state, task }) => state === "failing" && wasUnhealthy(task)).length
   const isChecked = hasHealthCheck(service) || unhealthy > 0
-  return isChecked ? { healthy: running, starting, unhealthy } : undefined
+  return isChecked ? { healthy: running - spared, starting, unhealthy } : undefined
 }
 
 /** Docker's swarm says so only in its error. */

@@ -232,6 +232,12 @@ export const features = {
     shownBy: "nothing",
     what: "keeping a single replica [on its node](projects.md#ports-and-sockets-of-one-host)",
   },
+  "health-checks": {
+    since: "0.9.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "[health checks that start early, and wait for a restore](projects.md#health-checks)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -1,6 +1,7 @@
 import type { CheckResult } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
+import type { Sparing } from "./health.ts"
 import type { Cause, Incident } from "./history.ts"
 import type { TaskVolume } from "./kept-volumes.ts"
 import type { NetworkAttachment } from "./network.ts"
@@ -41,6 +42,10 @@ export interface TaskStatus {
   readonly WasStopped?: true
   /** Whether its container runs again after the task has ended. `Number` orders the reports (not shown by the Engine API). */
   readonly Revived?: { readonly Number: number; readonly IsRunning: boolean }
+  /** Of a project's replica with data, once it has been unhealthy during a user's command. */
+  readonly Spared?: Sparing
+  /** Such a replica has ended before its health check had passed (not shown by the Engine API). */
+  readonly NeverHealthy?: true
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }
@@ -80,6 +85,10 @@ export interface Task extends Meta {
   }
   /** Counts how often its project's files have got other times (not shown by the Engine API). */
   readonly Retimed?: number
+  /** How many of its predecessors in a row were `NeverHealthy` (not shown by the Engine API). */
+  readonly FailedStarts?: number
+  /** Its node must not spare it, because its version is being judged (not shown by the Engine API). */
+  readonly IsOnTrial?: true
   /** The anonymous volumes of a predecessor that a recovery has stopped (not shown by the Engine API). */
   readonly Inherited?: { readonly NodeID: string; readonly Volumes: ReadonlyArray<TaskVolume> }
   /** Its node makes these copies before it starts the container (not shown by the Engine API). */

@@ -59,6 +59,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
     name,
     ...(kept && { kept }),
     ...(rotatesLog && { rotatesLog }),
+    ...(assignment.hasWorked && { checksEarly: { doublings: task.FailedStarts ?? 0 } }),
     spec: { ...assignment.spec, ContainerSpec: containerSpec, ...(LogDriver && { LogDriver }) },
     labels: {
       ...containerSpec.Labels,

@@ -40,6 +40,7 @@ import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
+import { isReplicaWithData, Reprieve } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData, unfencedPredecessors } from "./succession.ts"
 import { TaskImages } from "./task-images.ts"
@@ -89,6 +90,8 @@ export class TaskController implements LocalTask {
   #retimed: string | undefined
   /** The health of a watching check when its output was last read. */
   #readHealth: Container["health"]
+  readonly #reprieve: Reprieve
+  #isUnhealthy = false
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
 
@@ -96,6 +99,7 @@ export class TaskController implements LocalTask {
     this.taskId = taskId
     this.#options = options
     this.#progress = new TaskProgress(taskId, status)
+    this.#reprieve = new Reprieve(this.#progress)
     this.#container = found
   }
 
@@ -236,7 +240,8 @@ export class TaskController implements LocalTask {
   nextWake(): Instant | undefined {
     if (this.#busy !== undefined) return undefined
     if (this.#hooks?.isIdle === false) return this.#hooks.nextWake()
-    return this.#retryAt ?? (this.#container?.state === "running" ? this.#stopDelay.end : undefined)
+    if (this.#container?.state !== "running") return this.#retryAt
+    return this.#retryAt ?? this.#stopDelay.end ?? this.#reprieve.nextLook
   }
 
   assign(assignment: Assignment): void {
@@ -305,6 +310,9 @@ export class TaskController implements LocalTask {
         this.#readHealth = this.#container?.health
         this.#progress.showCheck(checkResultOf(this.#container?.health === "unhealthy", reply, this.#assignment))
         break
+      case "activity":
+        if (this.#failsHealthCheck && !this.#reprieve.extend(now, reply)) this.#giveUpOnHealth()
+        break
       case "list":
         this.#nameTaken = false
         this.#adopt(reply.containers, now)
@@ -345,6 +353,7 @@ export class TaskController implements LocalTask {
       case "fence":
       case "remove":
       case "health":
+      case "activity":
       case "list":
         if (gone) this.#container = undefined
         else this.#retryAt = now + this.#options.timing.engineRetry
@@ -384,6 +393,10 @@ export class TaskController implements LocalTask {
 
   /** Once that is true the task will be stopped, even if a later health check passes. A watching check never is. */
   get isUnhealthy(): boolean {
+    return this.#isUnhealthy
+  }
+
+  get #failsHealthCheck(): boolean {
     return this.#container?.health === "unhealthy" && this.#checkKind !== "watching"
   }
 
@@ -394,8 +407,35 @@ export class TaskController implements LocalTask {
   health({ containerId, health }: Extract<EngineEvent, { type: "health" }>): void {
     if (containerId !== this.#container?.id) return
     // An unhealthy container is being stopped, so later results are ignored.
-    if (!this.isUnhealthy) this.#setContainer({ health })
-    if (this.isUnhealthy) this.#progress.failure ??= { Type: "unhealthy" }
+    if (this.isUnhealthy) return
+    this.#setContainer({ health })
+    this.#judgeHealth()
+  }
+
+  #judgeHealth(): void {
+    if (!this.#failsHealthCheck) {
+      this.#reprieve.end()
+      return
+    }
+    // The engine could not tell a hook from a user's command.
+    const mayBeSpared = this.#hasData && !this.#assignment?.task.IsOnTrial && this.#hooks?.isIdle !== false
+    if (!mayBeSpared) this.#giveUpOnHealth()
+  }
+
+  #giveUpOnHealth(): void {
+    this.#isUnhealthy = true
+    this.#progress.failure ??= { Type: "unhealthy" }
+  }
+
+  /** Stops a container that fails its health check, unless the rules in reprieve.ts spare it. */
+  #stopUnlessSpared(now: Instant, containerId: string): EngineCommand | undefined {
+    this.#judgeHealth()
+    if (this.isUnhealthy) return this.#stop(now)
+    return now < (this.#reprieve.nextLook ?? now) ? undefined : { op: "activity", containerId }
+  }
+
+  get #hasData(): boolean {
+    return this.#assignment !== undefined && isReplicaWithData(this.#assignment, this.#mounts)
   }
 
   #cleanUp(now: Instant): EngineCommand | undefined {
@@ -490,7 +530,7 @@ export class TaskController implements LocalTask {
     if (container === undefined && this.#filesError !== undefined)
       return this.#fail(now, `starting container failed: ${this.#filesError}`)
     if (container?.state !== "running") return this.#ended(now)
-    if (this.isUnhealthy) return this.#stop(now)
+    if (this.#failsHealthCheck) return this.#stopUnlessSpared(now, container.id)
     const hook = this.#hooks?.afterStart(container.id)
     if (hook !== undefined) return hook
     if (this.#hooks?.startFailure) return this.#fail(now, this.#hooks.startFailure)
@@ -538,7 +578,7 @@ export class TaskController implements LocalTask {
 
   #watch(now: Instant): EngineCommand | undefined {
     if (this.#container?.state !== "running") return this.#ended(now)
-    if (this.isUnhealthy) return this.#stop(now)
+    if (this.#failsHealthCheck) return this.#stopUnlessSpared(now, this.#container.id)
     const { id, health = "starting" } = this.#container
     if (this.#checkKind === "watching" && health !== "starting" && health !== this.#readHealth)
       return { op: "health", containerId: id }
@@ -556,6 +596,8 @@ export class TaskController implements LocalTask {
   #ended(now: Instant): undefined {
     const container = this.#container
     if (container === undefined) return this.#fail(now, `No such container: ${this.#name}`)
+    const hasNotPassed = container.health === "starting" || container.health === "unhealthy"
+    this.#progress.wasNeverHealthy = this.status.State === "starting" && hasNotPassed && this.#hasData
     // A script that a simulated engine could not run has not failed.
     const isUnjudged = this.#checkKind === "script" && this.#progress.gap !== undefined
     if ((container.exitCode === 0 || isUnjudged) && container.state === "exited") {
@@ -579,7 +621,7 @@ export class TaskController implements LocalTask {
     } else if (State === "starting" && state === "created" && this.#hooks?.steps.isEmpty === false) {
       this.#progress.failure = { Type: "node-restarted" }
       this.#fail(now, "the daemon was restarted during pre_start")
-    } else if (state === "running" && this.isUnhealthy) this.#progress.failure = { Type: "unhealthy" }
+    } else if (state === "running") this.#judgeHealth()
   }
 
   #stop(now: Instant): EngineCommand | undefined {

@@ -25,6 +25,7 @@ export class TaskProgress {
   failure: Incident | undefined
   gap: string | undefined
   wasStopped = false
+  wasNeverHealthy = false
 
   constructor(taskId: string, status: TaskStatus) {
     this.#taskId = taskId
@@ -45,6 +46,7 @@ export class TaskProgress {
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
     if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
     if (this.wasStopped && isTerminal(state)) this.#status = { ...this.#status, WasStopped: true }
+    if (this.wasNeverHealthy && isTerminal(state)) this.#status = { ...this.#status, NeverHealthy: true }
     if (error !== undefined) this.#status = { ...this.#status, Err: error }
   }
 
@@ -63,6 +65,12 @@ export class TaskProgress {
     const { Revived = { Number: 0, IsRunning: false } } = this.#status
     if (Revived.IsRunning !== IsRunning)
       this.#status = { ...this.#status, Revived: { Number: Revived.Number + 1, IsRunning } }
+  }
+
+  showSparing(Since: string | undefined): void {
+    const { Spared } = this.#status
+    if (Spared?.Since !== Since)
+      this.#status = { ...this.#status, Spared: { Number: (Spared?.Number ?? 0) + 1, ...(Since && { Since }) } }
   }
 
   showPrefetch(Prefetched: NonNullable<TaskStatus["Prefetched"]>): void {

@@ -12,7 +12,7 @@ import { nodeProblems } from "./nodes.ts"
 import { isOutage } from "./outages.ts"
 import { releaseProblems } from "./releases.ts"
 import { Room } from "./room.ts"
-import { examineService, revivedContainers } from "./services.ts"
+import { examineService, revivedContainers, sparedReplicas } from "./services.ts"
 import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
@@ -22,10 +22,10 @@ import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)
   const findings: Array<Finding> = [...dataOnLostNodes(facts)]
-  const revived: Array<Problem> = []
+  const ofContainers: Array<Problem> = []
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
-    revived.push(...(yield* revivedContainers(facts, service)))
+    ofContainers.push(...(yield* revivedContainers(facts, service)), ...(yield* sparedReplicas(facts, service)))
     yield
   }
 
@@ -43,7 +43,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...ofObjects,
     ...(yield* releaseProblems(facts, ofObjects)),
     ...(yield* splitGroups(facts)),
-    ...revived,
+    ...ofContainers,
     ...closedPortProblems(facts),
     ...assertionProblems(facts),
   ].sort(worstFirst(facts))

@@ -2,6 +2,7 @@ import { counted } from "../../core/counted.ts"
 import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, minutes } from "../../core/instant.ts"
 import { checkKindOf } from "../../core/model/check.ts"
+import { isSpared } from "../../core/model/health.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -11,6 +12,7 @@ import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { containerName } from "../agent/container-request.ts"
+import { taskName } from "../manager/history/why-task.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
 import { failingService } from "./failures.ts"
@@ -65,6 +67,25 @@ export function* revivedContainers(facts: ClusterFacts, service: Service): Work<
         "it was started again, as by 'docker restart'. It does not count as a replica, and no deploy updates it",
       ],
       Advice: `run 'docker stop ${name}' on ${host}. To restart a service, use 'drydock service update --force'`,
+    })
+  })
+  return problems
+}
+
+/** Unhealthy replicas that their nodes do not stop. */
+export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<ReadonlyArray<Problem>> {
+  const problems: Array<Problem> = []
+  yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
+    const { ID, NodeID = "" } = task
+    if (!isSpared(task) || !isDesiredRunning(task) || task.IsOnTrial || isLost(facts, NodeID)) return
+    problems.push({
+      ...about("task", ofService(service), `spared ${ID}`),
+      Level: "warning",
+      Nodes: [NodeID],
+      Cause: `${taskName(facts.reader, task)} is unhealthy and gets no requests`,
+      Evidence: ["it was not stopped, because a command of 'exec' was running in it"],
+      Advice:
+        "let the command finish. Then, or after an hour, its health check has its retries again. A deploy or a drain does not wait",
     })
   })
   return problems

@@ -39,6 +39,8 @@ export type EngineCommand =
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
   /** Reads what a container's health check has printed. */
   | { readonly op: "health"; readonly containerId: string }
+  /** Asks whether a user's `exec` runs a command in an unhealthy container. An idle shell does not count. */
+  | { readonly op: "activity"; readonly containerId: string }
   /** Runs a command in a running container. It is done when that has exited. */
   | { readonly op: "hook"; readonly containerId: string; readonly hook: Hook }
   /**
@@ -83,6 +85,8 @@ export interface ContainerRequest {
   readonly kept?: KeptVolumes
   /** Its log is rotated, unless the engine has its own setting. */
   readonly rotatesLog?: true
+  /** Its health check, which may be the image's, gets the settings of `earlyChecks`. */
+  readonly checksEarly?: { readonly doublings: number }
 }
 
 export interface KeptVolumes {
@@ -164,6 +168,8 @@ export type EngineReply =
   | { readonly op: "remove" }
   /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
   | { readonly op: "health"; readonly failedCheck: string; readonly exitCode?: number; readonly gap?: string }
+  /** `failures`: of its health check, in a row. `retries`: how many make it unhealthy. */
+  | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   /** `isCut`: the log goes on, and another command has to read the rest. */

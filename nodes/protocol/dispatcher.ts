@@ -207,6 +207,8 @@ export interface Assignment {
   readonly serviceLabels?: Labels
   /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
   readonly rotatesLog?: true
+  /** It is a project's replica in a version that has worked. This matters only until its container is created. */
+  readonly hasWorked?: true
   /** Those published in host mode, on the node's own address. */
   readonly ports?: ReadonlyArray<PortConfig>
   readonly secrets?: ReadonlyArray<SecretFile>

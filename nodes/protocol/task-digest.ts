@@ -13,7 +13,8 @@ export const isEndedByAgent = (state: TaskState): boolean => endedByAgent.has(st
 export const assignedRevision = (task: Task): string =>
   `${task.DesiredState} ${task.SpecVersion.Index}` +
   (task.Prefetch ? ` ${task.Prefetch.Revision}` : "") +
-  (task.Retimed ? ` t${task.Retimed}` : "")
+  (task.Retimed ? ` t${task.Retimed}` : "") +
+  (task.IsOnTrial ? " trial" : "")
 
 /**
  * A digest of a node's tasks, in any order. If the node's equals the leader's, they need not be sent in a new session.

@@ -64,9 +64,13 @@ export const writtenFolders = (spec: TaskSpec | undefined): ReadonlyArray<string
 export const writesToHost = (spec: TaskSpec | undefined): boolean =>
   usesIn(spec).some((use) => use.isWritable && storeOf(use) === "folder")
 
+const isWrittenData = (use: MountUse): boolean => use.isWritable && !use.isDisposable && storeOf(use) !== undefined
+
+/** For a container's mounts, which include the volumes of its image. */
+export const mountsData = (mounts: ReadonlyArray<Mount>): boolean => mounts.some((mount) => isWrittenData(useOf(mount)))
+
 /** As far as the spec shows it. The volumes of its image are known only from its tasks. */
-export const writesData = (spec: ServiceSpec): boolean =>
-  usesOf(spec).some((use) => use.isWritable && !use.isDisposable && storeOf(use) !== undefined)
+export const writesData = (spec: ServiceSpec): boolean => usesOf(spec).some(isWrittenData)
 
 /** Whether a newer image might meet data. Even a socket counts. `hasStarted`: one of its tasks has had a container. */
 export function mayHaveData(

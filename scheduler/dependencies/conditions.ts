@@ -1,6 +1,7 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { type Dependency, dependenciesOf, otherServices, type Wait } from "../../core/model/carried/dependencies.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isSpared } from "../../core/model/health.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
@@ -117,7 +118,7 @@ function meets(task: Task, condition: Dependency["Condition"]): boolean {
     case "service_completed_successfully":
       return State === "complete"
     case "service_healthy":
-      return isHealthy || (State === "complete" && task.JobIteration !== undefined)
+      return (isHealthy && !isSpared(task)) || (State === "complete" && task.JobIteration !== undefined)
     case "service_started":
       // As in docker compose, it does not matter whether the container has exited since.
       if (State === "starting") return isDesiredRunning(task) && (ContainerStatus?.PID ?? 0) > 0

@@ -108,7 +108,9 @@ export class RestartSupervisor implements ControlLoop {
   #restart(turn: CycleInput, service: Service, old: Task, node: Node | undefined, cause: Cause): void {
     const fresh = newTask(turn, service, slotOrNodeOf(old), cause, "ready", restartVersion(turn.tx, service, old))
     const Inherited = inheritanceOf(turn.tx, service, old)
-    const replacement = Inherited ? turn.tx.update("tasks", { ...fresh, Inherited }) : fresh
+    const isRetry = old.Status.NeverHealthy && old.SpecVersion.Index === fresh.SpecVersion.Index
+    const legacy = { ...(Inherited && { Inherited }), ...(isRetry && { FailedStarts: (old.FailedStarts ?? 0) + 1 }) }
+    const replacement = Inherited || isRetry ? turn.tx.update("tasks", { ...fresh, ...legacy }) : fresh
     const drained = node?.Spec.Availability === "drain"
     const delay = drained ? 0 : restartDelayOf(specOf(turn.tx, old))
     this.#starts.add(turn.tx, turn.now, replacement, delay)

@@ -9,6 +9,7 @@ import type { ContainerSummary, Service, Task } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { humanDuration } from "../../../core/go/units.ts"
 import { checkKindOfTask } from "../../../core/model/check.ts"
+import { isSpared } from "../../../core/model/health.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
@@ -96,6 +97,7 @@ function stateOf(
     const health = Status.Check?.IsFailing ? "unhealthy" : "healthy"
     return { State: "running", Status: `Up ${age} (${Status.Check ? health : "health: starting"})` }
   }
+  if (isSpared({ Status })) return { State: "running", Status: `Up ${age} (unhealthy)` }
   if (Status.State === "running") return { State: "running", Status: `Up ${age}${hasCheck ? " (healthy)" : ""}` }
   if (Status.State === "starting") return { State: "running", Status: `Up ${age} (health: starting)` }
   if (isTerminal(Status.State))

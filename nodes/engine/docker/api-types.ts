@@ -1,6 +1,6 @@
 /** The parts of the Engine API's objects that are read here. */
 
-import type { Mount } from "../../../core/model/container-spec.ts"
+import type { Healthcheck, Mount } from "../../../core/model/container-spec.ts"
 
 /** GET /containers/ID/json */
 export interface ContainerInspect {
@@ -30,7 +30,9 @@ export interface ContainerInspect {
     readonly Labels: Readonly<Record<string, string>>
     readonly Tty: boolean
     readonly Hostname?: string
+    readonly Healthcheck?: Healthcheck
   }
+  readonly ExecIDs?: ReadonlyArray<string> | null
   readonly HostConfig: {
     readonly NetworkMode?: string
     readonly Mounts?: ReadonlyArray<Mount> | null

@@ -17,6 +17,7 @@ import type { ContainerObservation, ContainerTracker } from "./container-tracker
 import { type Attachment, createBody } from "./create-body.ts"
 import { EngineError } from "./error.ts"
 import { missingSource, type TaskFiles } from "./files.ts"
+import { readActivity, withEarlyChecks } from "./health.ts"
 import { runHook } from "./hook.ts"
 import { LogReaders } from "./log-readers.ts"
 import { LogRotation } from "./log-rotation.ts"
@@ -142,8 +143,11 @@ export class Commands {
         return Effect.map(this.#projectFiles.unpack(command.taskId, command.files), () => answer({ op: "unpack" }))
       case "create":
         return Effect.map(
-          Effect.flatMap(this.#rotation.apply(command.container), (container) =>
-            this.#projectFiles.with(container, (request) => this.#createWithPresentPaths(request)),
+          this.#rotation.apply(command.container).pipe(
+            Effect.flatMap((container) => withEarlyChecks(this.#options.docker, container)),
+            Effect.flatMap((container) =>
+              this.#projectFiles.with(container, (request) => this.#createWithPresentPaths(request)),
+            ),
           ),
           (created) => {
             this.#options.tracker.created(created.containerId)
@@ -177,6 +181,8 @@ export class Commands {
           const failed = State.Health?.Log?.findLast(({ ExitCode }) => ExitCode !== 0)
           answer({ op: "health", failedCheck: failed?.Output ?? "", ...(failed && { exitCode: failed.ExitCode }) })
         })
+      case "activity":
+        return Effect.map(readActivity(this.#options.docker, command.containerId), answer)
       case "hook":
         return Effect.map(runHook(this.#options.docker, command.containerId, command.hook), answer)
       case "list":

@@ -36,7 +36,19 @@ function renderSpec({ Runtime: _, ...spec }: TaskSpec): TaskSpec {
 }
 
 function renderStatus(status: TaskStatus): TaskStatus {
-  const { ContainerStatus, PortStatus, Err, Failure, Gap, Prefetched, Volumes, WasStopped, Revived, ...rest } = status
+  const {
+    ContainerStatus,
+    PortStatus,
+    Err,
+    Failure,
+    Gap,
+    Prefetched,
+    Volumes,
+    WasStopped,
+    Revived,
+    NeverHealthy,
+    ...rest
+  } = status
   return {
     ...rest,
     ...(Err && { Err }),

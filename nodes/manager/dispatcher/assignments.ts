@@ -1,6 +1,8 @@
+import { isCheck } from "../../../core/model/check.ts"
 import { withNewestLogin } from "../../../core/model/logins.ts"
 import type { Network } from "../../../core/model/network.ts"
-import { rotateLogsLabel } from "../../../core/model/project-labels.ts"
+import { isOfProject, rotateLogsLabel } from "../../../core/model/project-labels.ts"
+import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
@@ -9,6 +11,7 @@ import { withInherited } from "../../../scheduler/volumes/inherited.ts"
 import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
 import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
+import { hasVersionWorked } from "../stacks/task-versions.ts"
 
 /** A task with everything that its node needs to run it. Undefined for a task that is not assigned. */
 export function assignmentOf(store: Reader, task: Task): Assignment | undefined {
@@ -50,6 +53,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     serviceName: record.ServiceName,
     ...(record.ServiceLabels && { serviceLabels: record.ServiceLabels }),
     ...(service?.Spec.Labels?.[rotateLogsLabel] === "true" && { rotatesLog: true }),
+    ...(service && isNewReplica(service, task) && hasVersionWorked(store, service, task) && { hasWorked: true }),
     ...(ports.length === 0 ? {} : { ports }),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(configs.length === 0 ? {} : { configs }),
@@ -71,6 +75,9 @@ export function isRelevantChange(before: Task | undefined, after: Task): boolean
   if (before === undefined || !isAssigned(before)) return true
   return !isEndedByAgent(before.Status.State) && assignedRevision(before) !== assignedRevision(after)
 }
+
+const isNewReplica = ({ Spec, JobStatus }: Service, { Status }: Task): boolean =>
+  isOfProject(Spec.Labels) && !JobStatus && !isCheck(Spec) && stateRank(Status.State) < stateRank("running")
 
 const isEnding = (task: Task): boolean =>
   isTerminal(task.Status.State) || stateRank(task.DesiredState) >= stateRank("shutdown")

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { complete, each, scan, type Work } from "../../../core/files/work.ts"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
+import { isSpared } from "../../../core/model/health.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
 import { networksLabel } from "../../../core/model/node.ts"
@@ -164,7 +165,8 @@ const ingressPorts = ({ Ports = [] }: Pick<Service["Endpoint"], "Ports">): Reado
       : [{ protocol: Protocol, publishedPort: PublishedPort, targetPort: TargetPort }],
   )
 
-const isServing = ({ Status, DesiredState }: Task): boolean => Status.State === "running" && DesiredState === "running"
+const isServing = (task: Task): boolean =>
+  task.Status.State === "running" && task.DesiredState === "running" && !isSpared(task)
 
 const isReachedEarly = (store: Reader, task: Task): boolean =>
   task.Status.State === "starting" &&

@@ -1,7 +1,9 @@
 import { fromRfc3339 } from "../../../core/instant.ts"
+import { isSpared } from "../../../core/model/health.ts"
 import { factsIn } from "../../../core/model/kept-volumes.ts"
-import { isReportable, isTerminal, stateRank, type TaskStatus } from "../../../core/model/task.ts"
+import { isReportable, isTerminal, stateRank, type Task, type TaskStatus } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { isOnTrial } from "../stacks/task-versions.ts"
 
 /** Writes a node's report on a task. Late and repeated reports, and those on deleted tasks or other nodes' tasks, are ignored. */
 export function applyReport(tx: Transaction, nodeId: string, taskId: string, status: TaskStatus): void {
@@ -13,15 +15,20 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   const isLater = stateRank(status.State) > stateRank(task.Status.State)
   if (Volumes && !isLater && factsIn(Volumes) > factsIn(task.Status.Volumes)) {
     const known = isProgress(task.Status, status) ? { ...status, Timestamp: task.Status.Timestamp } : task.Status
-    tx.update("tasks", { ...task, Status: { ...known, Volumes } })
+    write(tx, { ...task, Status: { ...known, Volumes } })
     return
   }
 
   if (!isProgress(task.Status, status)) return
-  // A prefetch, a check's result and a revived container do not change since when the task has its state.
-  const keepsTime = status.Prefetched || ((status.Check || status.Revived) && !isLater)
+  // A prefetch, a check's result and a revived or spared container do not change since when the task has its state.
+  const keepsTime = status.Prefetched || ((status.Check || status.Revived || status.Spared) && !isLater)
   const Status = keepsTime ? { ...status, Timestamp: task.Status.Timestamp } : status
-  tx.update("tasks", { ...task, Status })
+  write(tx, { ...task, Status })
+}
+
+function write(tx: Transaction, task: Task): void {
+  const service = isSpared(task) && tx.get("services", task.ServiceID)
+  tx.update("tasks", service && isOnTrial(tx, service, task) ? { ...task, IsOnTrial: true } : task)
 }
 
 /** Whether the second of two reports on a task replaces the first. */
@@ -34,6 +41,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
+  const sparings = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)
+  if (sparings !== 0) return sparings > 0
   if (after.Check || before.Check) return (after.Check?.Number ?? 0) > (before.Check?.Number ?? 0)
   return !isTerminal(after.State) && fromRfc3339(after.Timestamp) > fromRfc3339(before.Timestamp)
 }

@@ -1,3 +1,4 @@
+import { isSpared } from "../../../core/model/health.ts"
 import type { Cause, HistoryRecord, NodeEvent } from "../../../core/model/history.ts"
 import { stoppedReplicaAdvice } from "../../../core/model/lifecycle.ts"
 import { nodeName } from "../../../core/model/node.ts"
@@ -88,7 +89,10 @@ export function isWell(reader: Reader, task: Task): boolean {
     return spec !== undefined && hasCompleted(spec, task) && task.Status.Failure === undefined
   }
   return (
-    State === "running" && isDesiredRunning(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State === "ready"
+    State === "running" &&
+    !isSpared(task) &&
+    isDesiredRunning(task) &&
+    reader.get("nodes", task.NodeID ?? "")?.Status.State === "ready"
   )
 }
 
@@ -112,6 +116,10 @@ export function stateOf(reader: Reader, task: Task): Statement {
     const isAwaited = Message === newLeaderMessage
     const Because = isAwaited ? "the node has not connected to the new leader yet" : (Message ?? `the node is ${state}`)
     return { What: `the state of ${name}${on} is unknown`, Because, Level: "warning" }
+  }
+  if (isSpared(task)) {
+    const What = `${name} is unhealthy${on}, and was not stopped`
+    return { What, Because: "a command of 'exec' was running in it", Level: "warning" }
   }
   if (Err) return { What: `${name} is ${State}: ${Err}`, Level: "warning" }
   return { What: `${name} ${progressOf(reader, task, on)}`, Level: "info" }

@@ -136,6 +136,8 @@ export const ReportedStatus = Schema.Struct({
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),
   Check: Schema.optionalKey(ReportedCheck),
   WasStopped: Schema.optionalKey(Schema.Literal(true)),
+  Spared: Schema.optionalKey(Schema.Struct({ Number: Count, Since: Schema.optionalKey(Time) })),
+  NeverHealthy: Schema.optionalKey(Schema.Literal(true)),
   Revived: Schema.optionalKey(Schema.Struct({ Number: Count, IsRunning: Schema.Boolean })),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),
 }) satisfies Shape<TaskStatus>

@@ -71,6 +71,10 @@ export class AgentConnection {
       this.#answer(number, this.#failNext.get("fence")?.shift() ?? this.#fence(command.containerId))
       return
     }
+    if (command.op === "activity") {
+      this.#answer(number, this.#failNext.get("activity")?.shift() ?? this.#activity(command.containerId))
+      return
+    }
     if (command.op === "logs-stop" || command.op === "logs-pause") {
       if (command.op === "logs-stop") outbox.emitAll(readers.stop(command.command))
       else if (command.isPaused) outbox.emitAll(readers.cut(command.command))
@@ -206,6 +210,13 @@ export class AgentConnection {
     const isRunning = isUp(container.State)
     if (!isRunning) this.#engine.containers.set(container, { IsFenced: true })
     return { op: "fence", isRunning }
+  }
+
+  #activity(id: string): EngineReply | string {
+    const { containers, runtime, execs } = this.#engine
+    if (containers.get(id) === undefined) return `No such container: ${id}`
+    const { failures = 0, retries = 0 } = runtime.probeOf(id) ?? {}
+    return { op: "activity", runsCommand: execs.runsCommand(id), failures, retries }
   }
 
   #stopped(id: string): EngineReply | string {

@@ -272,6 +272,10 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.probe?.log ?? (container && this.#healthLogs.get(container.Request)) ?? []
   }
 
+  probeOf(id: string): HealthProbe | undefined {
+    return this.#runs.get(id)?.probe
+  }
+
   /** What the agent learns of a watching check. */
   healthOf(container: SimulatedContainer): Extract<EngineReply, { readonly op: "health" }> {
     const log = this.healthLog(container.Id)

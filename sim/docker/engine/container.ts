@@ -3,6 +3,7 @@ import { familiarName } from "../../../core/image-name.ts"
 import { type Millis, zeroTime } from "../../../core/instant.ts"
 import type { ContainerSpec, Healthcheck } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
+import { earlyChecks } from "../../../core/model/health.ts"
 import type { ContainerRequest, ContainerSummary, Health } from "../../../nodes/engine/engine.ts"
 import { signalNumber, signals } from "../kernel/signals.ts"
 import type { ImageSettings, SimulatedImage } from "./image.ts"
@@ -117,7 +118,9 @@ export function makeContainer(
   },
 ): SimulatedContainer {
   const spec = request.spec.ContainerSpec ?? {}
-  const healthcheck = healthcheckOf(spec, behaviour)
+  const check = healthcheckOf(spec, behaviour)
+  const healthcheck =
+    check && request.checksEarly ? { ...check, ...earlyChecks(check, request.checksEarly.doublings) } : check
   const signal = spec.StopSignal || (behaviour.stopSignal ?? "SIGTERM")
   return {
     Id: given.id,

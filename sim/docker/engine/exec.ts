@@ -1,6 +1,8 @@
 import { bytesOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
+import { isIdleShell, type ProcessTree } from "../../../nodes/engine/idle-shell.ts"
 import { Console } from "../kernel/console.ts"
+import type { Process } from "../kernel/process.ts"
 import { startProcess } from "./container-kernel.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { EngineRequest } from "./engine-request.ts"
@@ -31,6 +33,8 @@ export class Execs {
   readonly #outbox: Outbox
   readonly #runtime: ContainerRuntime
   readonly #execs = new Map<string, Exec>()
+  /** With the IDs of their containers. */
+  readonly #running = new Map<Process, string>()
 
   constructor(outbox: Outbox, runtime: ContainerRuntime) {
     this.#outbox = outbox
@@ -45,9 +49,16 @@ export class Execs {
     return this.#execs.get(execId)?.console
   }
 
+  /** Whether a container has one that is no idle shell. */
+  runsCommand(containerId: string): boolean {
+    return [...this.#running].some(([process, id]) => id === containerId && !isIdleShell(treeOf(process)))
+  }
+
   run(now: Instant, request: Extract<EngineRequest, { readonly op: "exec" }>): void {
     const { execId: execID, containerId, argv, tty = false, stdin = false } = request
     const runtime = this.#runtime
+    // A crash of the host ends processes without a word.
+    for (const [process, id] of this.#running) if (!runtime.has(id)) this.#running.delete(process)
     runtime.operate(now, containerId, (kernel, container) => {
       for (const action of ["exec_create", "exec_start"]) {
         this.#outbox.emitContainerMessage(now, container, `${action}: ${argv.join(" ")}`, { execID })
@@ -76,10 +87,21 @@ export class Execs {
         exec.prints.push({ stream: "stdout", data: `${data}\n` })
         runtime.tell(execID, { stream: "stdout", data: `${data}\r\n` })
         ended(/permission denied$/.test(process) ? 126 : /^Cwd/.test(process) ? 128 : 127)
-      } else process.onEnd = ended
+        return
+      }
+      this.#running.set(process, containerId)
+      process.onEnd = (exitCode) => {
+        this.#running.delete(process)
+        ended(exitCode)
+      }
     })
   }
 }
+
+const treeOf = ({ argv, children }: Process): ProcessTree => ({
+  argv,
+  children: [...children].filter(({ exitCode }) => exitCode === undefined).map(treeOf),
+})
 
 /** A command's output, as latin1, and its exit code. */
 export interface CommandOutput {

@@ -1,5 +1,6 @@
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import { type Instant, type Millis, nanosToMillis, toRfc3339 } from "../../../core/instant.ts"
+import { defaultRetries } from "../../../core/model/health.ts"
 import type { Health } from "../../../nodes/engine/engine.ts"
 import { Console } from "../kernel/console.ts"
 import type { Kernel } from "../kernel/kernel.ts"
@@ -10,7 +11,6 @@ import { startProcess } from "./container-kernel.ts"
 const defaultInterval_ms = 30_000
 const defaultStartInterval_ms = 5_000
 const defaultTimeout_ms = 30_000
-const defaultRetries = 3
 
 /** Results that are remembered, and characters of each one's output. */
 const results_max = 5
@@ -29,7 +29,7 @@ export class HealthProbe {
   readonly #interval_ms: Millis
   readonly #startInterval_ms: Millis
   readonly timeout_ms: Millis
-  readonly #retries: number
+  readonly retries: number
   readonly #startPeriod_ms: Millis
   readonly log: Array<ProbeResult> = []
   process: Process | undefined
@@ -37,7 +37,7 @@ export class HealthProbe {
   #begun: Instant | undefined
   #output = ""
   /** How many have failed one after the other. */
-  #failures = 0
+  failures = 0
 
   constructor({ Healthcheck = {}, Defect }: SimulatedContainer) {
     const { Test: [kind, ...words] = [], Interval, StartInterval, Timeout, Retries, StartPeriod } = Healthcheck
@@ -46,7 +46,7 @@ export class HealthProbe {
     this.#interval_ms = orDefault(Interval, defaultInterval_ms)
     this.#startInterval_ms = orDefault(StartInterval, defaultStartInterval_ms)
     this.timeout_ms = orDefault(Timeout, defaultTimeout_ms)
-    this.#retries = Retries || defaultRetries
+    this.retries = Retries || defaultRetries
     this.#startPeriod_ms = nanosToMillis(StartPeriod ?? 0)
   }
 
@@ -100,9 +100,9 @@ export class HealthProbe {
     this.log.push({ Start: toRfc3339(begun), End: toRfc3339(now), ExitCode: exitCode ?? -1, Output })
     if (this.log.length > results_max) this.log.shift()
     const isStarting = State.Health === "starting" && age < this.#startPeriod_ms
-    this.#failures = isHealthy || isStarting ? 0 : this.#failures + 1
+    this.failures = isHealthy || isStarting ? 0 : this.failures + 1
     if (isHealthy) return { health: "healthy" }
-    return this.#failures >= this.#retries ? { health: "unhealthy" } : {}
+    return this.failures >= this.retries ? { health: "unhealthy" } : {}
   }
 }
 

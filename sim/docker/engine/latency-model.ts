@@ -5,7 +5,10 @@ import type { ImageRequestHandler } from "./image-request-handler.ts"
 import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
 
 /** Commands that take time: all but `hook`, which takes as long as its program, `fence`, `logs-pause` and `logs-stop`. */
-export type LaterCommand = Exclude<EngineCommand, { readonly op: "logs-pause" | "logs-stop" | "hook" | "fence" }>
+export type LaterCommand = Exclude<
+  EngineCommand,
+  { readonly op: "logs-pause" | "logs-stop" | "hook" | "fence" | "activity" }
+>
 
 /** Draws the duration of each operation from the engine's latencies. A slow engine has a factor above 1. */
 export class LatencyModel {

@@ -21,6 +21,8 @@ export interface EngineUnderTest {
     entries: number,
   ): Promise<{ readonly entries: ReadonlyArray<LogEntry>; readonly late: number }>
   request(act: Act, containerId: string): Promise<void>
+  /** Starts a command with a terminal in a container, and leaves it running. */
+  exec(containerId: string, argv: ReadonlyArray<string>): Promise<void>
   /** The names of the machine's volumes. */
   volumes(): Promise<ReadonlyArray<string>>
   /** The engine's clock, milliseconds. */
@@ -117,6 +119,30 @@ export function engineContract(name: string, options: ContractOptions): void {
         "network drydock-has-replaced-this-container not found",
       )
       expect(await listed(containerId)).toMatchObject({ state: "exited", exitCode: 137 })
+    })
+
+    test("a user's command is activity, but neither a health check nor an idle shell is", async () => {
+      const Healthcheck = { Test: ["CMD-SHELL", "sleep 1d"], Interval: ms, Timeout: 500 * ms, Retries: 2 }
+      const containerId = await start(["sleep", "1d"], { Healthcheck })
+      await engine.exec(containerId, ["sh"])
+      await engine.exec(containerId, ["sh", "-c", "sh -l; true"])
+      expect(await engine.event(containerId)).toMatchObject({ health: "unhealthy" })
+      const activity = () => engine.ask({ op: "activity", containerId })
+      const failures = expect.toSatisfy((count) => count >= 2)
+      await expect
+        .poll(activity, { timeout: 60_000 })
+        .toMatchObject({ reply: { runsCommand: false, failures, retries: 2 } })
+
+      await engine.exec(containerId, ["sh", "-c", "sleep 2d; true"])
+      await expect.poll(activity, { timeout: 60_000 }).toMatchObject({ reply: { runsCommand: true } })
+    })
+
+    test("a container that is checked early does not wait for its interval, and its first failures do not count", async () => {
+      const Test = ["CMD-SHELL", "test -e /asked || { touch /asked; false; }"]
+      const Healthcheck = { Test, Interval: 86_400_000 * ms, Retries: 1 }
+      const containerId = await create({ ...request(["sleep", "9d"], { Healthcheck }), checksEarly: { doublings: 0 } })
+      await engine.ask({ op: "start", containerId })
+      expect(await engine.event(containerId)).toMatchObject({ health: "healthy" })
     })
 
     test("a container's exit is reported with its exit code", async () => {

@@ -128,6 +128,12 @@ export class Bench implements EngineUnderTest {
     }
   }
 
+  async exec(containerId: string, argv: ReadonlyArray<string>): Promise<void> {
+    const request = { op: "exec", execId: argv.join(), containerId, argv, tty: true, stdin: true } as const
+    this.input({ type: "request", request })
+    this.until(() => undefined, 100)
+  }
+
   async volumes() {
     return this.engine.volumes().map(({ Name }) => Name)
   }

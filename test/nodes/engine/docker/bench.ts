@@ -161,6 +161,10 @@ export class Bench implements EngineUnderTest {
     await this.#dockerd.docker(...words[act], containerId)
   }
 
+  async exec(containerId: string, argv: ReadonlyArray<string>): Promise<void> {
+    await this.#dockerd.docker("exec", "-dit", containerId, ...argv)
+  }
+
   async volumes() {
     return (await this.#dockerd.docker("volume", "ls", "-q")).split("\n").filter((name) => name !== "")
   }

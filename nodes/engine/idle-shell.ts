@@ -1,0 +1,15 @@
+/** A process of `docker exec`, with those that it has started. */
+export interface ProcessTree {
+  readonly argv: ReadonlyArray<string>
+  readonly children: Iterable<ProcessTree>
+}
+
+/** A login shell's name starts with a hyphen. */
+const shell = /^-?(.*\/)?(sh|ash|bash|dash|zsh|ksh|fish|t?csh)$/
+
+/** Whether it is a shell that waits for input, or only waits for one, as `su -` does. */
+export function isIdleShell({ argv: [program = "", ...args], children }: ProcessTree): boolean {
+  const started = [...children]
+  if (started.length > 0) return started.every(isIdleShell)
+  return shell.test(program) && args.every((arg) => arg.startsWith("-"))
+}
