@@ -3,6 +3,8 @@
 
 const length_min = 12
 
+const base64Length_min = 16
+
 /** From this length on, weaker signs are enough. */
 const longLength_min = 20
 
@@ -27,7 +29,7 @@ function isRandomWord(word: string): boolean {
 
 /** Its punctuation may cut it into words that are each too short. */
 const isBase64 = (text: string): boolean =>
-  text.length >= longLength_min && /[a-z][A-Z]/.test(text) && hasShortPieces(text)
+  text.length >= base64Length_min && /[a-z][A-Z]/.test(text) && hasShortPieces(text)
 
 /** The long random parts of a value, such as the key in the URL of a webhook. */
 export function* randomPartsOf(value: string): Generator<string> {

@@ -49,8 +49,17 @@ export class CheckTrends {
 
   /** The status to report. */
   statusOf({ taskId, status }: TaskController): TaskStatus {
-    const trend = status.Check && this.#watched.get(taskId)?.trend
-    return trend ? { ...status, CheckTrend: trend } : status
+    const { Check } = status
+    const watched = this.#watched.get(taskId)
+    if (Check === undefined || watched === undefined) return status
+
+    // After five retries, the engine no longer has the last pass.
+    const PassedAt = Check.IsFailing && (Check.PassedAt ?? watched.runs.passedAt)
+    return {
+      ...status,
+      ...(PassedAt && { Check: { ...Check, PassedAt } }),
+      ...(watched.trend && { CheckTrend: watched.trend }),
+    }
   }
 
   nextWake(): Instant | undefined {

@@ -29,6 +29,11 @@ export class RecentRuns {
     this.#seen = kept.map(({ endedAt }) => endedAt)
   }
 
+  get passedAt(): string | undefined {
+    const pass = this.#runs.findLast(({ hasPassed }) => hasPassed)
+    return pass && toRfc3339(pass.endedAt)
+  }
+
   get #isSteady(): boolean {
     return this.#runs.length >= steadyRuns_min && this.#runs.slice(-steadyRuns_min).every(({ hasPassed }) => hasPassed)
   }
