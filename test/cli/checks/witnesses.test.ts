@@ -1,4 +1,6 @@
 import { expect, it } from "vitest"
+import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
+import { problemsList } from "../../../cli/watch/problems.ts"
 import { problemsOf } from "../../../sim/cluster/problems.ts"
 import { CheckedShop, watching, web } from "./checked-shop.ts"
 
@@ -34,7 +36,10 @@ it("a failing check quotes what other services log meanwhile, errors and depende
     "shop_quiet logs: entering maintenance mode",
   ]
   expect((await shop.does("why shop")).match(/shop_\w+ logs: .*/g)).toEqual(expected)
-  expect((await shop.does("watch --once")).match(/shop_\w+ logs: .*\S/g)).toEqual(expected)
+  const frame = problemsList(problemsIn(shop), -1, 100, 6, asciiGlyphs).map((line) =>
+    line.map(({ text }) => text).join(""),
+  )
+  expect(frame.join("\n").match(/shop_\w+ logs: .*\S/g)).toEqual(expected)
   expect(problemsIn(shop)).toMatchObject([{ Kind: "check", LoggedErrors: expected }])
 })
 
