@@ -11,7 +11,7 @@ const allowed = [
   // The model of mounts.
   "core/model/mounts.ts",
   "core/model/project-labels.ts",
-  "core/model/volume-labels.ts",
+  "core/model/label-errors.ts",
   // Engines.
   "nodes/engine/",
   "sim/docker/",
