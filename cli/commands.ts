@@ -7,6 +7,7 @@ const service: Group = {
   anyManager: true,
   commands: {
     create: { summary: "Create a new service", load: () => import("./service/create.ts") },
+    forward: { summary: "Forward a local port to a port of a task", load: () => import("./service/forward.ts") },
     inspect: {
       summary: "Display detailed information on one or more services",
       load: () => import("./service/inspect.ts"),
@@ -29,6 +30,10 @@ const node: Group = {
   summary: "Manage nodes",
   anyManager: true,
   commands: {
+    activate: {
+      summary: "Let one or more paused or drained nodes get tasks again",
+      load: () => import("./node/update.ts").then(named("activate")),
+    },
     demote: {
       summary: "Demote one or more nodes from manager in the swarm",
       load: () => import("./node/update.ts").then(named("demote")),
@@ -42,6 +47,10 @@ const node: Group = {
       load: () => import("./node/commands.ts").then(named("inspect")),
     },
     ls: { summary: "List nodes in the swarm", aliases: ls, load: () => import("./node/ls.ts") },
+    pause: {
+      summary: "Give one or more nodes no new tasks, and keep those that run",
+      load: () => import("./node/update.ts").then(named("pause")),
+    },
     promote: {
       summary: "Promote one or more nodes to manager in the swarm",
       load: () => import("./node/update.ts").then(named("promote")),
@@ -151,6 +160,7 @@ const stack: Group = {
       summary: "List the services in the stack",
       load: () => import("./stack/listings.ts").then(named("services")),
     },
+    wait: { summary: "Wait until a stack is well, without changing it", load: () => import("./stack/wait.ts") },
   },
 }
 
@@ -306,7 +316,7 @@ export const root: Group = {
       load: () => import("./planning/explain.ts"),
     },
     why: {
-      summary: "Show why tasks were started, restarted or moved",
+      summary: "Show what is wrong, and why tasks were restarted or moved",
       anyManager: true,
       load: () => import("./history/why.ts"),
     },

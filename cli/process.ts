@@ -93,9 +93,18 @@ export const processContext: ProcessContext = {
   },
 }
 
+const pausedNotice = "waiting, because the simulation is paused: press space on its screen, or in 'drydock watch'\n"
+
 /** A command about one host uses only the first address. */
 function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err: Cli["err"]): Engine {
-  const connect = (to: string): Engine => httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls)
+  let wasPaused = false
+  const onPaused = (): void => {
+    // Some commands need no time to pass, and have ended by then.
+    if (!wasPaused) setTimeout(err, 1_000, pausedNotice).unref()
+    wasPaused = true
+  }
+  const connect = (to: string): Engine =>
+    httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls, undefined, onPaused)
   if (!anyManager) return connect(host)
   // A mistyped address must not go unnoticed until it is needed.
   for (const other of others) if (!other.startsWith("ssh://")) parseHost(other)

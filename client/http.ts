@@ -9,13 +9,14 @@ import {
   send,
   type TlsOptions,
 } from "../nodes/engine/client/client.ts"
+import { pausedHint } from "../nodes/protocol/paused.ts"
 import { isLoopback, isSocket, lazyAddress } from "./address.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { CliError, ConnectionError, ResponseError } from "./errors.ts"
 import { upCommandFor } from "./up-folder.ts"
 
 /**
- * An engine client over HTTP.
+ * An engine client over HTTP. `onPaused` is called for each request to a simulation whose clock stands.
  *
  * @example
  * const nodes = await api.listNodes(httpEngine("unix:///var/run/docker.sock", "my-tool"))
@@ -25,6 +26,7 @@ export function httpEngine(
   userAgent: string,
   tls?: TlsOptions,
   address = lazyAddress(host, tls),
+  onPaused?: () => void,
 ): Engine {
   let headers: IncomingHttpHeaders = {}
   let clockOffset_ms = 0
@@ -37,6 +39,7 @@ export function httpEngine(
       return await act(await address(request.signal), {
         ...request,
         query,
+        onHints: ({ link }) => link === pausedHint && onPaused?.(),
         headers: { "User-Agent": userAgent, ...request.headers },
       })
     } catch (error) {

@@ -8,11 +8,12 @@ import { CliError, ConnectionError } from "./errors.ts"
 import type { ExecRequest } from "./exec.ts"
 import { explainMissingRoute } from "./missing-routes.ts"
 
-/** A command, the container's own process, or its files. */
+/** A command, the container's own process, its files, or a connection to one of its ports. */
 export type TaskRequest =
   | ExecRequest
   | { readonly Attach: true; readonly Tty: boolean }
   | { readonly Archive: ArchiveStart }
+  | { readonly Forward: number }
 
 export interface TaskExecOptions {
   /** Called when the streams are connected. */
@@ -76,7 +77,8 @@ export async function runInTask(
       await caller.drained?.()
     }
     signal?.throwIfAborted()
-    throw new ConnectionError(`lost the connection to task ${taskId}: the command may still be running`)
+    const caveat = "Forward" in request ? "" : ": the command may still be running"
+    throw new ConnectionError(`lost the connection to task ${taskId}${caveat}`)
   } finally {
     stopResizing?.()
     stopInput?.()

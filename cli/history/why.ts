@@ -1,27 +1,31 @@
-import { ifAnswered, ResponseError } from "../../client/errors.ts"
+import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
-import { shownLine } from "../../core/shown-text.ts"
-import { problemLines } from "../../nodes/protocol/problem.ts"
+import { linesOf } from "../../client/output.ts"
+import { type Problem, problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { command as define, exactly } from "../command.ts"
+import { command as define } from "../command.ts"
 import { withShortImagesIf } from "../format/short-images.ts"
 import { askWhy } from "./ask-why.ts"
 import { jsonText, statementLine } from "./format.ts"
 
 export const command = define({
-  usage: "[OPTIONS] STACK|SERVICE|TASK|NODE",
-  arity: exactly(1),
+  usage: "[OPTIONS] [STACK|SERVICE|TASK|NODE]",
+  arity: { min: 0, max: 1 },
   flags: { json: bool("Print the statements as JSON") },
   examples: [
+    ["drydock why", "List the cluster's problems, and exit with 1 if there is one"],
     ["drydock why shop", "Show a stack's last release, and what is wrong with its services"],
     ["drydock why web", "Show why the tasks of a service were started, restarted or moved"],
     ["drydock why web.2", "Follow one replica through its tasks"],
     ["drydock why worker1", "Show what happened to a node and its tasks"],
   ],
-  async run(cli, { flags, args: [name = ""] }) {
+  async run(cli, { flags, args: [name] }) {
+    if (name === undefined) return listProblems(cli, flags.json)
     const why = await askWhy(cli.engine, name).catch(async (error: unknown) => {
-      if (error instanceof ResponseError && error.status >= 500) await printProblems(cli)
+      // The history needs a quorum. The status does not, and says why there is none.
+      if (error instanceof ResponseError && error.status >= 500)
+        cli.err(linesOf((await ifAnswered(fetchProblems(cli)))?.flatMap(problemLines) ?? []))
       if (error instanceof ResponseError && error.status === 404)
         error.message += await findHint(cli.engine, name, "service", "stack", "node")
       throw error
@@ -32,10 +36,15 @@ export const command = define({
   },
 })
 
-/** The history needs a quorum. The status does not, and says why there is none. */
-async function printProblems(cli: Cli): Promise<void> {
+async function listProblems(cli: Cli, asJson: boolean): Promise<void> {
+  const Problems = await fetchProblems(cli)
+  const text = linesOf(Problems.length > 0 ? Problems.flatMap(problemLines) : ["no problems found"])
+  cli.out(asJson ? jsonText({ Statements: [], Problems }) : withShortImagesIf(cli.isTerminal, text))
+  if (Problems.length > 0) throw new CliError("")
+}
+
+async function fetchProblems({ engine, host }: Cli): Promise<ReadonlyArray<Problem>> {
   const { fetchStatus } = await import("../watch/fetch.ts")
-  const { problemsIn } = await import("../../client/problems/listed.ts")
-  const status = await ifAnswered(fetchStatus(cli.engine, cli.host))
-  for (const line of status ? problemsIn(status).flatMap(problemLines) : []) cli.err(`${shownLine(line)}\n`)
+  const { readProblems } = await import("../../client/problems/read.ts")
+  return readProblems(engine, await fetchStatus(engine, host))
 }

@@ -79,6 +79,28 @@ export const update = define({
   },
 })
 
+const settingAvailability = (Availability: "pause" | "active", state: string, example: readonly [string, string]) =>
+  define({
+    usage: "NODE [NODE...]",
+    arity: atLeast(1),
+    flags: {},
+    examples: [example],
+    run: (cli, { args }) =>
+      changeNodes(
+        cli,
+        args,
+        ({ Spec }) => ({ ...Spec, Availability }),
+        (name) => `Node ${name} is ${state}.`,
+      ),
+  })
+
+export const pause = settingAvailability("pause", "paused", ["drydock node pause worker1", "Keep new tasks off a node"])
+
+export const activate = settingAvailability("active", "active", [
+  "drydock node activate worker1",
+  "End a node's maintenance. Tasks that have left it stay where they are",
+])
+
 export const promote = define({
   usage: "NODE [NODE...]",
   arity: atLeast(1),

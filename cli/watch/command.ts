@@ -4,14 +4,17 @@ import type { Millis } from "../../core/instant.ts"
 import type { TlsOptions } from "../../nodes/engine/client/client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { notMeasuredYet } from "../../nodes/protocol/usage.ts"
+import { jsonText } from "../history/format.ts"
 import { ansiLines } from "./ansi.ts"
 import type { HistorySnapshot } from "./app/history.ts"
 import { render } from "./app/render.ts"
 import { listResources } from "./app/resources.ts"
 import { opening, type State } from "./app/state.ts"
 import { isResourceView, type View } from "./app/views.ts"
+import { clusterViewOf } from "./cluster-view.ts"
 import { type Connection, connectScreen } from "./connection.ts"
 import { fetchPast } from "./fetch.ts"
+import { unicodeGlyphs } from "./glyphs.ts"
 import { page } from "./lines.ts"
 import type { WatchIo } from "./options.ts"
 import { picture } from "./picture.ts"
@@ -19,13 +22,14 @@ import { pageOptions, startScreen } from "./screen.ts"
 import { svg } from "./svg.ts"
 import { offset } from "./title.ts"
 
-/** Options of `watch`. `interval_ms` is the polling interval. SVG pictures are drawn once. */
+/** Options of `watch`. `interval_ms` is the polling interval. SVG and JSON are printed once. */
 export interface WatchArgs {
   readonly host: string
   readonly others?: ReadonlyArray<string>
   readonly tls?: TlsOptions | undefined
   readonly once: boolean
-  readonly format: "text" | "svg"
+  readonly format: "text" | "svg" | "json"
+  readonly isReadOnly?: boolean
   /** The first view of the screen or, if it is drawn once, the view to draw in place of the page. */
   readonly view: View | undefined
   readonly interval_ms: Millis
@@ -54,16 +58,17 @@ export async function run(args: WatchArgs, io: WatchIo): Promise<number> {
 }
 
 async function watchCluster(cluster: Connection, args: WatchArgs, io: WatchIo): Promise<void> {
-  if (args.once || args.format === "svg") {
+  if (args.once || args.format !== "text") {
     io.stdout.write(still(await loadPicture(cluster, args), args, io))
     return
   }
-  const hint = [`watching ${args.host}`, "? help  : command  q quit"]
+  const hint = [`watching ${args.host}${args.isReadOnly ? ", read-only" : ""}`, "? help  : command  q quit"]
   // The cluster is shown at once, settled or not.
   const showing = await startScreen(
     {
       status: () => cluster.status(),
       hint,
+      isReadOnly: args.isReadOnly === true,
       readHistory: (ask) => fetchPast(cluster.engine, ask),
       engine: { client: () => cluster.engine, remote: true },
       ...(args.view && { view: args.view }),
@@ -105,7 +110,7 @@ async function watchRecording(path: string, args: WatchArgs, io: WatchIo): Promi
   if (at_ms !== undefined && started + at_ms > end.at) {
     throw new CliError(`--at: the recording is only ${offset(end.at - started)} long`)
   }
-  if (args.once || args.format === "svg") {
+  if (args.once || args.format !== "text") {
     if (warning !== undefined) io.stderr.write(`${warning}\n`)
     const snapshot = at_ms === undefined ? end : await readHistory({ at: started + at_ms })
     io.stdout.write(still({ status: end.status, snapshot }, args, io))
@@ -144,6 +149,7 @@ function still(
 ): string {
   const options = pageOptions(io)
   const status = snapshot?.status ?? now
+  if (format === "json") return jsonText({ health: clusterViewOf(status, unicodeGlyphs).health, ...status })
   if (view) {
     const unicode = format === "svg" || options.unicode
     const replay = snapshot && { replay: { snapshot, playing: false } }

@@ -56,7 +56,7 @@ class LiveView {
     this.#options = options
     this.#io = io
     this.#depth = colourDepth(io.env, true)
-    const { engine, hint = [], view, readHistory, replay, isDemo = false } = options
+    const { engine, hint = [], view, readHistory, replay, isDemo = false, isReadOnly = false } = options
     this.#latest = first
     const client = engine && (() => engine.client(this.#latest))
     this.#performer = client && new Performer(client, (happening) => this.#dispatch(happening))
@@ -70,6 +70,7 @@ class LiveView {
       status: first,
       hint,
       isDemo,
+      isReadOnly,
       ...(view && { view }),
       ...(replay && { replay }),
     })

@@ -26,7 +26,7 @@ export interface WatchIo extends ScreenIo {
 export interface StartOptions {
   /** The cluster now. Asked anew for each redraw; a failure after the first is shown, and asked again. */
   readonly status: () => ClusterStatus | Promise<ClusterStatus>
-  /** Executes the screen's actions; without it the screen is read-only. */
+  /** Executes the screen's actions, and reads logs. A recording has none. */
   readonly engine?: {
     /** The client to use, given the latest status. */
     readonly client: (status: ClusterStatus) => Engine
@@ -34,6 +34,7 @@ export interface StartOptions {
     readonly remote: boolean
   }
   readonly view?: View
+  readonly isReadOnly?: boolean
   /** The first view guides a new user through the first experiment. */
   readonly isDemo?: boolean
   /** Shows the cluster as it was, where one can go back. */

@@ -238,6 +238,7 @@ export const features = {
     shownBy: "nothing",
     what: "[health checks that start early, and wait for a restore](projects.md#health-checks)",
   },
+  forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -7,6 +7,7 @@ import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
+import { pausedHint } from "../protocol/paused.ts"
 import { accessError } from "./access.ts"
 import { type App, makeApp } from "./app.ts"
 import { ClusterBackend, SimulationBackend } from "./backend.ts"
@@ -49,6 +50,10 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
     const { answers, now } = options
     if (now) node.on("request", (_, response) => response.setHeader("Date", new Date(now()).toUTCString()))
     if (answers) node.on("request", (request) => answers(request.url ?? "/") || request.socket.destroy())
+    node.on("request", ({ headers }, response) => {
+      const isOwnClient = headers["user-agent"]?.startsWith("Drydock-Client/")
+      if (isOwnClient && simulation?.time().Paused) response.writeEarlyHints({ link: pausedHint })
+    })
     const { hostFolders } = gateway
     const guest = (request: object) =>
       hostFolders && request instanceof IncomingMessage ? guestError(request, hostFolders) : undefined

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { type Answer, type ApiError, apiError, refuse } from "../../core/errors.ts"
 import { oneOffLabel } from "../../core/model/lifecycle.ts"
-import { type ExecFrame, encodeExecFrame } from "../protocol/exec-session.ts"
+import { type ExecFrame, encodeExecFrame, simulatedNetcat } from "../protocol/exec-session.ts"
 import type { Gateway } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { decodeWith } from "./decode.ts"
@@ -40,9 +40,10 @@ export type ArchiveStart = typeof ArchiveStart.Type
 
 const ExecStart = Schema.Struct({
   Cmd: Schema.optionalKey(Schema.Array(Schema.String)),
-  /** In place of a command: the container's own process, or its files. */
+  /** In place of a command: the container's own process, its files, or a connection to one of its TCP ports. */
   Attach: Schema.optionalKey(Schema.Boolean),
   Archive: Schema.optionalKey(ArchiveStart),
+  Forward: Schema.optionalKey(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_535 }))),
   Env: Schema.optionalKey(Schema.Array(Schema.String)),
   User: Schema.optionalKey(Schema.String),
   WorkingDir: Schema.optionalKey(Schema.String),
@@ -57,6 +58,9 @@ const ExecStart = Schema.Struct({
 
 /** What a client asks for: the fields of Docker's requests to create and to start an exec. */
 export type ExecStart = typeof ExecStart.Type
+
+export const forSimulatedEngine = (start: ExecStart): ExecStart =>
+  start.Forward ? { Cmd: [simulatedNetcat, "127.0.0.1", `${start.Forward}`], AttachStdin: true } : start
 
 const decodeStart = decodeWith(ExecStart)
 

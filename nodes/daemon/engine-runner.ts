@@ -39,6 +39,7 @@ import type { Log } from "./log.ts"
 export interface EngineRunner {
   /** Where its API is. */
   readonly address: UnixAddress
+  readonly isSimulated?: true
   /** What a simulated one has of this host's folders. */
   readonly hostFolders?: HostFolders
   /** What this node's agent asks of it; answers come through `event`. */

@@ -8,6 +8,9 @@ import { jsonOr } from "../../core/unexpected.ts"
  * finished command from a lost connection.
  */
 
+/** Every simulated container has this program. A simulated engine has no other way into a container's network. */
+export const simulatedNetcat = "/.drydock/nc"
+
 export interface TerminalSize {
   readonly rows: number
   readonly columns: number

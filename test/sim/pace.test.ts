@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { afterAll, beforeAll, expect, test, vi } from "vitest"
+import { httpEngine } from "../../client/http.ts"
 import { defaultStart } from "../../sim/cluster/world.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
@@ -37,6 +38,18 @@ test("time that was paused stands still until it is stepped", async () => {
   expect((await time({ Step: "event" })).body).toMatchObject({ Now: next })
   const status = await http(url, "GET", "/drydock/status")
   expect(status.body).toMatchObject({ now: next, simulation: { speed: 0 } })
+})
+
+test("Drydock's client, and no other, is told that time is paused", async () => {
+  const isTold = async (userAgent: string): Promise<boolean> => {
+    const onPaused = vi.fn()
+    await httpEngine(url.replace("http:", "tcp:"), userAgent, undefined, undefined, onPaused).get("/_ping")
+    return onPaused.mock.calls.length > 0
+  }
+  await time({ Paused: false })
+  expect(await isTold("Drydock-Client/1")).toBe(false)
+  await time({ Paused: true })
+  expect([await isTold("Drydock-Client/1"), await isTold("Docker-Client/1")]).toEqual([true, false])
 })
 
 test("it goes on at the speed it had, or at another", async () => {

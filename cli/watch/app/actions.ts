@@ -1,7 +1,7 @@
 import type { Task } from "../../../core/model/task.ts"
 import { hostOutagesOf } from "../../../nodes/protocol/status.ts"
 import { withoutDigest } from "../words.ts"
-import type { Availability, Change } from "./changes.ts"
+import type { Availability, Change, Role } from "./changes.ts"
 import { chosenItem, chosenProblem, pageOf, withPosition } from "./items.ts"
 import { modelOf, taskName, tasksInOrder } from "./model.ts"
 import type { Effect, Message, State } from "./state.ts"
@@ -74,6 +74,19 @@ export function repair(state: State): Transition {
 export function setAvailability(state: State, node: Named | undefined, to: Availability): Transition {
   if (node === undefined) return showMessage(state, "select a node first (view 1)")
   return propose(state, { type: "availability", id: node.id, name: node.name, to })
+}
+
+/** Without `to`, the node gets the other role. */
+export function setRole(state: State, node: Named | undefined, to?: Role): Transition {
+  if (node === undefined) return showMessage(state, "select a node first (view 1 or 2)")
+  const present = modelOf(state.status, state.unicode).nodes.get(node.id)?.Spec.Role
+  if (to !== undefined && to === present) return showMessage(state, `${node.name} is already a ${to}`)
+  return propose(state, {
+    type: "role",
+    id: node.id,
+    name: node.name,
+    to: present === "manager" ? "worker" : "manager",
+  })
 }
 
 export const noService = (state: State): Transition => showMessage(state, "select a service first (view 1 or 3)")

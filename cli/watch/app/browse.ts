@@ -7,6 +7,7 @@ import { bodyRows } from "./layout.ts"
 import { describeLines, yamlLines } from "./object-lines.ts"
 import { openLogs, openSelected, openText } from "./pages.ts"
 import { canGoBack, isRecorded, refusal } from "./past.ts"
+import { changingKeys, isLocked, readOnlyMessage } from "./read-only.ts"
 import type { State } from "./state.ts"
 import { byEvents, byLines, byTime, playAt, togglePlay, toNow } from "./time-travel.ts"
 import { keyOf, type View, views } from "./views.ts"
@@ -75,10 +76,9 @@ export function browse(state: State, key: string): Transition {
   }
 }
 
-const acting = new Set(["D", "P", "A", "S", "R", "r", "i", "U", "X", "c", "s", "x", "h"])
-
 function action(state: State, key: string): Transition {
-  const refused = acting.has(key) ? refusal(state) : undefined
+  if (isLocked(state, key)) return showMessage(state, readOnlyMessage)
+  const refused = changingKeys.has(key) ? refusal(state) : undefined
   if (refused !== undefined) return showMessage(state, refused)
   if (state.past !== undefined) return inPast(state, state.past, key)
   switch (key) {
@@ -88,6 +88,8 @@ function action(state: State, key: string): Transition {
       return act.setAvailability(state, act.selectedNode(state), "pause")
     case "A":
       return act.setAvailability(state, act.selectedNode(state), "active")
+    case "M":
+      return act.setRole(state, act.selectedNode(state))
     case "S":
       return act.askScale(state)
     case "R":

@@ -3,10 +3,12 @@ import type { DryRunLine } from "../dry-run.ts"
 import type { ResourceView } from "./views.ts"
 
 export type Availability = "active" | "pause" | "drain"
+export type Role = "manager" | "worker"
 
 /** A change of the cluster that is confirmed with its dry run. `id` and `name` are those of its object. */
 export type Change = { readonly id: string; readonly name: string } & (
   | { readonly type: "availability"; readonly to: Availability }
+  | { readonly type: "role"; readonly to: Role }
   | { readonly type: "repair"; readonly repair: Repair }
   | { readonly type: "restart" }
   | { readonly type: "image"; readonly image: string }
@@ -42,6 +44,11 @@ export function wordsFor(change: Change): { readonly question: string; readonly 
       const [verb, state] = availabilityWords[change.to]
       return { question: `${verb} ${name}?`, done: `${name} is now ${state}` }
     }
+    case "role":
+      return {
+        question: `${change.to === "manager" ? "Promote" : "Demote"} ${name}?`,
+        done: `${name} becomes a ${change.to}`,
+      }
     case "repair":
       return { question: change.repair.Command, done: `sent: ${change.repair.Command}` }
     case "restart":

@@ -6,6 +6,7 @@ import { chosenItem, chosenProblem, pageOf } from "./items.ts"
 import { logHints } from "./logs/keys.ts"
 import { completions } from "./palette.ts"
 import { canGoBack, isRecorded } from "./past.ts"
+import { isLocked } from "./read-only.ts"
 import type { Prompt, State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
@@ -31,6 +32,7 @@ function keysLine(state: State): Line {
   }
   const line = [...hint("? help"), ...hint("q quit")]
   for (const text of [...keysFor(state), "/ filter", ": command"]) {
+    if (isLocked(state, text.split(" ")[0] ?? "")) continue
     const next = hint(text)
     if (lineWidth(line) + lineWidth(next) > state.size.columns) break
     line.push(...next)
@@ -66,10 +68,10 @@ function keysFor(state: State): ReadonlyArray<string> {
       const faults =
         outage === "crashed" ? ["s start"] : ["c crash", outage === "cut off" ? "h reconnect" : "x cut off"]
       const scheduling = availability === "active" ? ["D drain", "P pause"] : ["A activate"]
-      return ["enter tasks", "w why", ...(hasFaults ? faults : []), ...scheduling, "d inspect", "X remove"]
+      return ["enter tasks", "w why", ...(hasFaults ? faults : []), ...scheduling, "d inspect", "X remove", "M role"]
     }
     case "manager":
-      if (!hasFaults) return ["enter tasks"]
+      if (!hasFaults) return ["enter tasks", "M demote"]
       return ["c crash", "s start", "x cut off", "h reconnect", ...(state.status.simulation ? ["space pause"] : [])]
     case "service":
       return [

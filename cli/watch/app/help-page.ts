@@ -22,14 +22,14 @@ const moving: Keys = [
 const looking: Keys = [
   ["w", "why: events and their causes"],
   ["d y", "inspect: as a list, as YAML"],
-  ["l L s", "logs; its stack's; a shell"],
+  ["l L", "logs; those of its stack"],
 ]
 
 const changing: Keys = [
   ["D P A", "node: drain, pause, activate"],
-  ["S R", "service: scale, restart"],
-  ["i U", "new image; roll back"],
-  ["r X", "repair a problem; remove"],
+  ["M X", "promote or demote; remove"],
+  ["S R s", "scale; restart; a shell"],
+  ["i U r", "new image; roll back; repair"],
 ]
 
 const faults: Keys = [
@@ -63,12 +63,12 @@ export function helpPage(state: State): Picture {
   const { columns } = state.size
   const left = [
     ...section("NAVIGATION", moving, 11),
-    ...(state.status.simulation ? section("SIMULATED CLUSTERS", simulating, 11) : []),
-    ...(state.status.containers ? section("NODES IN CONTAINERS", faults, 11) : []),
+    ...(state.status.simulation && !state.isReadOnly ? section("SIMULATED CLUSTERS", simulating, 11) : []),
+    ...(state.status.containers && !state.isReadOnly ? section("NODES IN CONTAINERS", faults, 11) : []),
   ]
   const right = [
     ...section("INSPECT", looking, 6),
-    ...section("CHANGE (asks first)", changing, 6),
+    ...(state.isReadOnly ? [] : section("CHANGE", changing, 6)),
     ...(canGoBack(state) ? section("HISTORY", travelling, 6) : []),
   ]
   const commands = commandsFor(state).map(({ name }) => name)

@@ -52,6 +52,8 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "drain", takes: "node", meaning: "drain a node" },
   { name: "pause", takes: "node", meaning: "pause a node" },
   { name: "activate", takes: "node", meaning: "activate a node" },
+  { name: "promote", takes: "node", meaning: "make a node a manager" },
+  { name: "demote", takes: "node", meaning: "make a node a worker" },
   { name: "scale", takes: "service and value", meaning: "scale a service" },
   { name: "restart", takes: "service", meaning: "restart a service" },
   { name: "image", takes: "service and value", meaning: "update the image of a service" },
@@ -71,9 +73,12 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "quit", takes: "none", meaning: "quit drydock" },
 ]
 
+const reading = new Set([...views, "node", "service", "why", "logs", "goto", "now", "help", "quit"])
+
 export const commandsFor = (state: State): ReadonlyArray<PaletteCommand> =>
   paletteCommands.filter(
-    ({ fault, simulated, past }) =>
+    ({ name, fault, simulated, past }) =>
+      (!state.isReadOnly || reading.has(name)) &&
       (!fault || hostOutagesOf(state.status)) &&
       (!simulated || state.status.simulation !== undefined) &&
       (!past || canGoBack(state)),

@@ -4,6 +4,7 @@ import { originOf } from "../../../client/deploy/origin.ts"
 import { prepareImage } from "../../../client/distribution.ts"
 import { at, type Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { counted } from "../../../core/counted.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
@@ -30,11 +31,12 @@ export async function prepareChange(
   if (change.type === "remove") {
     return change.kind === "nodes" ? prepareNodeRemoval(engine, change) : prepareServiceRemoval(engine, change)
   }
-  if (change.type === "availability") {
+  if (change.type === "availability" || change.type === "role") {
     const read = (from: Engine) => api.inspectNode(from, change.id)
     const node = await read(engine)
-    const body = { ...node.Spec, Availability: change.to }
-    return prepareUpdate(engine, { path: at("nodes", node.ID, "/update"), before: node, read, body, notes: [] })
+    const body = { ...node.Spec, [change.type === "role" ? "Role" : "Availability"]: change.to }
+    const notes = change.type === "role" ? await quorumAfter(engine, change) : []
+    return prepareUpdate(engine, { path: at("nodes", node.ID, "/update"), before: node, read, body, notes })
   }
 
   const read = (from: Engine) => api.inspectService(from, change.id, { query: { insertDefaults: false } })
@@ -60,6 +62,20 @@ export async function prepareChange(
   const warning = `could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
   const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [{ warning }]), ...caveat]
   return prepareUpdate(engine, { ...update, body: spec, notes })
+}
+
+async function quorumAfter(
+  engine: Engine,
+  { id, to }: Extract<Change, { type: "role" }>,
+): Promise<ReadonlyArray<DryRunLine>> {
+  const managers = (await api.listNodes(engine)).filter(({ ID, Spec }) => (ID === id ? to : Spec.Role) === "manager")
+  const up = managers.filter(({ Status, ManagerStatus }) =>
+    ManagerStatus ? ManagerStatus.Reachability === "reachable" : Status.State === "ready",
+  )
+  const spare = up.length - Math.floor(managers.length / 2) - 1
+  const size = counted(managers.length, "manager")
+  if (spare > 0) return [`With ${size}, the cluster would survive the loss of ${spare}.`]
+  return [{ warning: `with ${size} (${up.length} up), the cluster would not survive the loss of one.` }]
 }
 
 async function prepareStackRollback(engine: Engine, stack: string, to: number | undefined): Promise<PreparedChange> {

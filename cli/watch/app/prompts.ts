@@ -8,6 +8,7 @@ import { modelOf } from "./model.ts"
 import { open, openLogsOf } from "./pages.ts"
 import { commandsFor, completions, type PaletteCommand } from "./palette.ts"
 import { refusal } from "./past.ts"
+import { readOnlyMessage } from "./read-only.ts"
 import { type ChangePrompt, type Prompt, type State, top } from "./state.ts"
 import { byEvents, byTime, playAt, togglePlay, toNow, toTime } from "./time-travel.ts"
 import { views } from "./views.ts"
@@ -82,6 +83,8 @@ function run(state: State, line: string): Transition {
   const fitting = known.filter(({ name }) => name.startsWith(word))
   const command = known.find(({ name }) => name === word) ?? (fitting.length === 1 ? fitting[0] : undefined)
   if (command === undefined) {
+    if (commandsFor({ ...state, isReadOnly: false }).some(({ name }) => name === word))
+      return showMessage(state, readOnlyMessage)
     const like = fitting.length > 1 ? `: ${fitting.map(({ name }) => name).join(", ")}?` : ": press ? for the list"
     return showMessage(state, `unknown command ${word}${like}`, "bad")
   }
@@ -151,6 +154,9 @@ function onNode(state: State, command: string, takes: "node" | "machine", name: 
       return act.setAvailability(state, node, command)
     case "activate":
       return act.setAvailability(state, node, "active")
+    case "promote":
+    case "demote":
+      return act.setRole(state, node, command === "promote" ? "manager" : "worker")
     case "crash":
     case "start":
     case "cut":

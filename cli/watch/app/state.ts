@@ -127,6 +127,7 @@ export interface State {
   readonly listings: Readonly<Partial<Record<ResourceView, Listing>>>
   /** The first view has a guide for new users. */
   readonly isDemo: boolean
+  readonly isReadOnly: boolean
   readonly usesMouse: boolean
   /** Set while the past is shown: `status`, `events` and `leadership` are those of an earlier moment. */
   readonly past: Past | undefined
@@ -141,6 +142,7 @@ export interface Opening {
   readonly hint?: ReadonlyArray<string>
   readonly view?: View
   readonly isDemo?: boolean
+  readonly isReadOnly?: boolean
   /** The first moment to show of a recording; `status` is its end. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
 }
@@ -165,6 +167,7 @@ export function opening({
   hint = [],
   view = "cluster",
   isDemo = false,
+  isReadOnly = false,
   replay,
 }: Opening): State {
   const shown = replay?.snapshot.status ?? status
@@ -198,6 +201,7 @@ export function opening({
     requests: 0,
     listings: {},
     isDemo,
+    isReadOnly,
     usesMouse: true,
     rates: measured(undefined, status),
     past: replay && {

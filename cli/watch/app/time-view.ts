@@ -5,6 +5,7 @@ import type { Item } from "./items.ts"
 import { eventsView } from "./lists.ts"
 import { modelOf } from "./model.ts"
 import { canGoBack, isRecorded } from "./past.ts"
+import { isLocked } from "./read-only.ts"
 import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
@@ -36,7 +37,9 @@ export function timeView(state: State, items: ReadonlyArray<Item>, height: numbe
     [span(" SINCE    ", faint), span(clock(started)), span(`  (${elapsed(now - started)})`, faint)],
     [span(" SPEED    ", faint), ...speedLine(state)],
     [span(" SEED     ", faint), span(printable(seed, state.unicode))],
-    [span(" space pause   . step one event   , step 100 ms   + - faster, slower", faint)],
+    isLocked(state, "space")
+      ? blank
+      : [span(" space pause   . step one event   , step 100 ms   + - faster, slower", faint)],
     ...timeline(state),
     blank,
   ]

@@ -37,6 +37,8 @@ export class LiveStatus {
   readonly #node: () => SwarmNode | undefined
   #events: Array<StatusEvent> = []
   #index = 0
+  /** Of the last election among the events. */
+  #term = 0
   /** Between nodes' IDs. */
   readonly #said = new Said()
   /** Until when messages are noted. Undefined while nobody asks for them. */
@@ -66,12 +68,14 @@ export class LiveStatus {
     }
     const store = this.#node()?.manager?.store
     const host = (id: string) => store?.get("nodes", id)?.Description.Hostname || id
-    if (output.type === "role" && output.role === "leader") {
-      this.#add([electionEvent(at, this.#name, output.term)])
-    }
+    if (output.type === "role" && output.role === "leader") this.#addElection(at, this.#name, output.term)
     // A manager that starts anew applies entries again that it has told of already.
     if (output.type !== "applied" || output.index <= this.#index || !store) return
     this.#index = output.index
+    // A follower learns of an election from the record that its winner writes.
+    for (const { table, after } of output.changes)
+      if (table === "history" && after?.Event.Kind === "election")
+        this.#addElection(Date.parse(after.CreatedAt), host(after.Event.NodeID), after.Event.Term)
     const names = { node: host, service: (id: string) => store.get("services", id)?.Spec.Name ?? id }
     this.#add(eventsOf(writtenAt(output.changes) ?? at, output.index, output.changes, names))
   }
@@ -115,6 +119,11 @@ export class LiveStatus {
 
   get #nodeId(): string {
     return this.#node()?.identity?.nodeId ?? ""
+  }
+
+  #addElection(at: Instant, name: string, term: number): void {
+    if (term !== this.#term) this.#add([electionEvent(at, name, term)])
+    this.#term = term
   }
 
   #add(events: ReadonlyArray<StatusEvent>): void {

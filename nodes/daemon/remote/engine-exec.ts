@@ -9,30 +9,40 @@ import {
   type ExecStart,
   endSession,
   errorFrame,
+  forSimulatedEngine,
   readStart,
   type TaskPlace,
 } from "../../api/task-exec.ts"
 import { type ApiRequest, hijack, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
+import type { ContainerInspect } from "../../engine/docker/api-types.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"
 import { engineUnreachable } from "../engine-client.ts"
+import { connectToContainer } from "./task-port.ts"
 
 /** An engine may close a command's output shortly before it records the exit code. */
 const exitChecks_max = 40
 const exitCheck_ms = 50
 
+interface TaskEngine {
+  readonly address: UnixAddress
+  readonly isSimulated?: true
+}
+
 /** Runs a command in a task of this node, for the client at the other end of `stream`. Never rejects. */
-export const serveExecSession = (engine: UnixAddress, task: Omit<TaskPlace, "nodeId">, stream: Duplex): Promise<void> =>
+export const serveExecSession = (engine: TaskEngine, task: Omit<TaskPlace, "nodeId">, stream: Duplex): Promise<void> =>
   new ExecSession(engine, stream).serve(task)
 
 class ExecSession {
   readonly #engine: UnixAddress
+  readonly #isSimulated: boolean
   readonly #client: Duplex
   readonly #clientGone = new AbortController()
   /** The command, once it runs. */
   #exec: { readonly path: string; readonly socket: Duplex; readonly readsInput: boolean } | undefined
 
-  constructor(engine: UnixAddress, client: Duplex) {
-    this.#engine = engine
+  constructor(engine: TaskEngine, client: Duplex) {
+    this.#engine = engine.address
+    this.#isSimulated = engine.isSimulated === true
     this.#client = client
     client.once("close", () => {
       this.#clientGone.abort()
@@ -60,17 +70,19 @@ class ExecSession {
   }
 
   async #start({ taskId, containerId: known }: Omit<TaskPlace, "nodeId">, frame: ExecFrame): Promise<void> {
-    const start = readStart(frame)
-    if (Result.isFailure(start)) return endSession(this.#client, errorFrame(start.failure))
+    const read = readStart(frame)
+    if (Result.isFailure(read)) return endSession(this.#client, errorFrame(read.failure))
+    const start = this.#isSimulated ? forSimulatedEngine(read.success) : read.success
     const containerId = known ?? (await this.#findContainer(taskId))
-    const container = await this.#call({ path: `/containers/${containerId}/json` })
+    const container: ContainerInspect = Object(await this.#call({ path: `/containers/${containerId}/json` }))
     // Managers reach tasks only, not the other containers of a host.
     if (objectAt(objectAt(container.Config).Labels)[taskIdLabel] !== taskId)
       return endSession(this.#client, errorFrame({ message: `container ${containerId} is not task ${taskId}` }))
-    if (start.success.Archive) return this.#copy(`/containers/${containerId}`, start.success.Archive)
-    if (start.success.Attach) return this.#attach(`/containers/${containerId}`, start.success)
+    if (start.Forward) return this.#forward(container, start.Forward)
+    if (start.Archive) return this.#copy(`/containers/${containerId}`, start.Archive)
+    if (start.Attach) return this.#attach(`/containers/${containerId}`, start)
 
-    const { Detach = false, ...request } = start.success
+    const { Detach = false, ...request } = start
     const { Tty = false, ConsoleSize } = request
     const readsInput = request.AttachStdin === true && !Detach
     const body = { ...request, AttachStdin: readsInput, AttachStdout: !Detach, AttachStderr: !Detach }
@@ -81,7 +93,7 @@ class ExecSession {
       await this.#call(starting)
       return endSession(this.#client, { type: "exit", code: 0 })
     }
-    this.#converse(path, await hijack(this.#engine, starting), start.success)
+    this.#converse(path, await hijack(this.#engine, starting), start)
   }
 
   async #findContainer(taskId: string): Promise<string> {
@@ -93,6 +105,17 @@ class ExecSession {
   async #attach(path: string, start: ExecStart): Promise<void> {
     const query = { stream: true, stdin: start.AttachStdin, stdout: true, stderr: true }
     this.#converse(path, await hijack(this.#engine, { method: "POST", path: `${path}/attach`, query }), start)
+  }
+
+  async #forward(container: ContainerInspect, port: number): Promise<void> {
+    const fail = ({ message }: Error): undefined => void endSession(this.#client, { type: "error", message })
+    const socket = await connectToContainer(container, port).catch(fail)
+    if (socket === undefined || !this.#begin(`/containers/${container.Id}`, socket.setNoDelay(), true)) return
+    const relay = async (): Promise<void> => {
+      for await (const data of socket) await write(this.#client, encodeExecFrame({ type: "stdout", data }))
+      endSession(this.#client, { type: "exit", code: 0 })
+    }
+    relay().catch(fail)
   }
 
   #copy(path: string, { Method: method, Path, CopyUIDGID }: ArchiveStart): void {
@@ -116,15 +139,20 @@ class ExecSession {
       })
   }
 
-  /** `path`: that of the exec or the container whose streams the socket carries. */
-  #converse(path: string, socket: Duplex, start: ExecStart): void {
+  /** `path`: that of the exec or the container whose streams the socket carries. False if the client has left. */
+  #begin(path: string, socket: Duplex, readsInput: boolean): boolean {
     socket.on("error", () => undefined)
     if (this.#client.destroyed) {
       socket.destroy()
-      return
+      return false
     }
-    this.#exec = { path, socket, readsInput: start.AttachStdin === true }
+    this.#exec = { path, socket, readsInput }
     this.#client.write(encodeExecFrame({ type: "started" }))
+    return true
+  }
+
+  #converse(path: string, socket: Duplex, start: ExecStart): void {
+    if (!this.#begin(path, socket, start.AttachStdin === true)) return
     this.#relayOutput(socket, start)
       // A container may close its output long before it exits.
       .then(() => (start.Attach ? this.#call({ method: "POST", path: `${path}/wait` }) : undefined))

@@ -26,7 +26,7 @@ export interface NodeServerOptions {
   /** Undefined while the daemon starts. */
   readonly node: () => SwarmNode | undefined
   readonly streams: () => NodeStreamOptions
-  readonly runner: Pick<EngineRunner, "address" | "usage" | "volumes" | "holdNetwork">
+  readonly runner: Pick<EngineRunner, "address" | "isSimulated" | "usage" | "volumes" | "holdNetwork">
   readonly log: Log
   /** Runs work in the background until the daemon stops. */
   readonly fork: (work: Effect.Effect<void>) => void
@@ -62,7 +62,7 @@ export class NodeServer {
   exec({ taskId, containerId, by }: Extract<NodeRequest, { op: "exec" }>, stream: Duplex): void {
     // Without the command: its arguments may hold secrets.
     this.#options.log.info("exec in a task", { task: taskId, manager: by })
-    void serveExecSession(this.#options.runner.address, { taskId, containerId }, stream)
+    void serveExecSession(this.#options.runner, { taskId, containerId }, stream)
   }
 
   archive(request: ArchiveRequest, stream: Duplex): void {

@@ -43,6 +43,8 @@ export interface ApiRequest {
   readonly body?: unknown
   /** Aborting it closes the connection, also while the body of the response is read. */
   readonly signal?: AbortSignal
+  /** Gets the headers of each interim response. */
+  readonly onHints?: (headers: IncomingHttpHeaders) => void
 }
 
 export interface ApiResponse {
@@ -136,6 +138,7 @@ async function begin(address: Address, { method = "GET", path, body, ...options 
     },
     ...(options.signal && { signal: options.signal }),
   })
+  outgoing.on("information", ({ headers }) => options.onHints?.(headers))
   // Aborted just as the response ends, Node stops listening to the socket before it raises the error there.
   if (options.signal) outgoing.on("socket", (socket) => socket.off("error", ignore).on("error", ignore))
   if (body instanceof Readable) {

@@ -8,7 +8,7 @@ export class Processes {
 
   /** A daemon that is in a container itself may see others under these numbers, or none: it knows nothing, then. */
   started(containerId: string, pid: number): void {
-    if (isOf(containerId, pid)) this.#pids.set(containerId, pid)
+    if (isProcessOf(containerId, pid)) this.#pids.set(containerId, pid)
   }
 
   ended(containerId: string): void {
@@ -17,14 +17,14 @@ export class Processes {
 
   /** The containers whose processes have exited since the last call. */
   takeGone(): ReadonlyArray<string> {
-    const gone = [...this.#pids].flatMap(([containerId, pid]) => (isOf(containerId, pid) ? [] : [containerId]))
+    const gone = [...this.#pids].flatMap(([containerId, pid]) => (isProcessOf(containerId, pid) ? [] : [containerId]))
     for (const containerId of gone) this.#pids.delete(containerId)
     return gone
   }
 }
 
 /** A process is in the control group of its container, which has its ID for a name. */
-function isOf(containerId: string, pid: number): boolean {
+export function isProcessOf(containerId: string, pid: number): boolean {
   try {
     return readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(containerId)
   } catch (error) {

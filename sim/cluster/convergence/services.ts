@@ -1,15 +1,11 @@
 import { complete } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
-import { checkKindOf } from "../../../core/model/check.ts"
-import { modeOf } from "../../../core/model/defaults.ts"
-import type { Node } from "../../../core/model/node.ts"
-import type { Service, UpdateState } from "../../../core/model/service.ts"
-import { isLeaving, type Task, type TaskStatus } from "../../../core/model/task.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
-import { checkStateOf } from "../../../scheduler/condition/check.ts"
-import { monitorOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
-import { probationOf } from "../../../scheduler/condition/slot.ts"
+import { timeToProve, unrestOf } from "../../../scheduler/condition/rest.ts"
 import type { World } from "../world.ts"
 import type { Problem } from "./problem.ts"
 import { containerOf } from "./tasks.ts"
@@ -20,28 +16,8 @@ const conditionOf = (store: ClusterStore, service: Service): ServiceCondition<Ta
 
 /** Why a service is not well, or not at rest. Undefined if it is both. */
 export function serviceProblem(store: ClusterStore, service: Service): Problem | undefined {
-  const condition = conditionOf(store, service)
-  const outlook = outlooks[condition.state]
-  const isMoving = condition.slots.some(
-    ({ state, task, next }) => state === "running" && (isLeaving(task) || next !== task),
-  )
-  if (outlook === "well" && !isMoving) return watchingProblem(service, condition)
-  // With every node drained, a global service is where it was asked to be.
-  const isActive = ({ Spec }: Node): boolean => Spec.Availability === "active"
-  if (condition.desired === 0 && modeOf(service.Spec) === "global" && ![...store.all("nodes")].some(isActive))
-    return undefined
-  return { text: `${service.Spec.Name}: ${progressOf(service, condition)}`, service, isFinal: outlook === "stuck" }
-}
-
-/** Waiting may help, since a watching check goes on. */
-function watchingProblem(service: Service, condition: ServiceCondition<Task>): Problem | undefined {
-  if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined
-  const { state } = checkStateOf(service, condition)
-  if (state === "passed" || state === "not run") return undefined
-  return {
-    text: `${service.Spec.Name}: ${state === "pending" ? "the check has no result yet" : "not passing"}`,
-    service,
-  }
+  const unrest = unrestOf(service, conditionOf(store, service), store.all("nodes"))
+  return unrest && { ...unrest, service }
 }
 
 /** Reports whose timestamp was in the future, because their host's clock is ahead, and when each was first seen. */
@@ -61,7 +37,7 @@ export function verifiedAt(world: World, store: ClusterStore, service: Service):
   let latest = 0
   for (const slot of conditionOf(store, service).slots) {
     if (slot.state !== "running") continue
-    latest = Math.max(latest, runningSince(world, slot.task) + Math.max(monitorOf(service.Spec), probationOf(slot)))
+    latest = Math.max(latest, runningSince(world, slot.task) + timeToProve(service, slot))
   }
   return latest
 }
@@ -69,18 +45,3 @@ export function verifiedAt(world: World, store: ClusterStore, service: Service):
 /** Whether its last update failed and was undone. A rollback that a user asks for keeps the previous spec. */
 export const wasRolledBack = ({ UpdateStatus, PreviousSpec }: Service): boolean =>
   UpdateStatus?.State === "rollback_completed" && PreviousSpec === undefined
-
-const updateWords: Readonly<Partial<Record<UpdateState, string>>> = {
-  updating: "its update is in progress",
-  rollback_started: "its rollback is in progress",
-  paused: "its update is paused",
-  rollback_paused: "its rollback is paused",
-}
-
-function progressOf({ UpdateStatus, JobStatus }: Service, condition: ServiceCondition<Task>): string {
-  const { state, running, completed, desired } = condition
-  const update = UpdateStatus && updateWords[UpdateStatus.State]
-  if (update) return update
-  if (state === "running") return "a task is moving to another node"
-  return JobStatus ? `${completed} of ${desired} tasks complete` : `${running + completed} of ${desired} tasks running`
-}

@@ -5,7 +5,14 @@ import * as Queue from "effect/Queue"
 import { type ApiError, apiError, refuse } from "../../../core/errors.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import { fromAnswer } from "../../../nodes/api/route.ts"
-import { acceptTaskExec, endSession, errorFrame, readStart, type TaskPlace } from "../../../nodes/api/task-exec.ts"
+import {
+  acceptTaskExec,
+  endSession,
+  errorFrame,
+  forSimulatedEngine,
+  readStart,
+  type TaskPlace,
+} from "../../../nodes/api/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../../nodes/protocol/exec-session.ts"
 import { type Attachment, containerAttachment, execAttachment, relay, unsent_max } from "./attachment.ts"
 import { DetachKeys } from "./detach-keys.ts"
@@ -48,7 +55,7 @@ const runSession: (link: LinkedEngine, containerId: string, socket: Duplex) => E
     const reader = new ExecFrameReader()
     socket.on("data", (chunk: Buffer) => socket.writable && Queue.offerAllUnsafe(frames, reader.push(chunk)))
     socket.on("end", () => socket.destroy()).resume()
-    const start = yield* fromAnswer(readStart(yield* Queue.take(frames)))
+    const start = forSimulatedEngine(yield* fromAnswer(readStart(yield* Queue.take(frames))))
     if (start.Archive) {
       const send = (frame: ExecFrame): void => void socket.write(encodeExecFrame(frame))
       yield* serveArchive(engine, containerId, start.Archive, { next: Queue.take(frames), send })

@@ -53,6 +53,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
   const meter = new UsageMeter()
   return {
     address,
+    isSimulated: true,
     usage: () => meter.read(runner.engine, clock.now()),
     hostFolders,
     volumes,

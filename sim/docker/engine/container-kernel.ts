@@ -5,6 +5,7 @@ import { containerKeysOf } from "../../../core/model/carried/container-keys.ts"
 import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
 import { Random } from "../../../core/random.ts"
 import { objectAt } from "../../../nodes/api/json.ts"
+import { simulatedNetcat } from "../../../nodes/protocol/exec-session.ts"
 import type { Disks } from "../files/disks.ts"
 import { SystemError } from "../files/error.ts"
 import { type Mount as FileMount, FileSystem, type User } from "../files/file-system.ts"
@@ -84,7 +85,9 @@ export function bootKernel(
         : (userland().knownProgram(name) ?? other),
     // An unknown image is assumed to have every program.
     missing: (name) =>
-      name === standInCheck || contentsOf(baseOf(container)).mayHave(name, kernel.files, isLoose(container))
+      name === standInCheck ||
+      name === simulatedNetcat ||
+      contentsOf(baseOf(container)).mayHave(name, kernel.files, isLoose(container))
         ? (userland().knownProgram(programName(name)) ?? other)
         : undefined,
     hasAllFiles: hasAllFiles(container),

@@ -1,3 +1,4 @@
+import { connect } from "node:net"
 import { expect, it } from "vitest"
 import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
@@ -30,7 +31,7 @@ export async function createServices({ leader, workerName }: Hosts): Promise<voi
   })
 }
 
-/** What `exec` and `stats` do in every kind of cluster, after `createServices`. */
+/** What `exec`, `service forward` and `stats` do in every kind of cluster, after `createServices`. */
 export function acrossNodesContract(hosts: () => Hosts): void {
   const atFollower = (args: ReadonlyArray<string>, input?: string | Buffer) => drydockAt(hosts().follower, args, input)
 
@@ -138,6 +139,25 @@ export function acrossNodesContract(hosts: () => Hosts): void {
     const stream = await engine.hijack(`/drydock/tasks/${task?.ID}/exec`)
     stream.write("not a frame at all")
     expect(Buffer.concat(await stream.toArray()).toString()).toContain("must begin with a start frame")
+  })
+
+  it("forwards a local port to a task: a greeting, every byte and the end of the input", async () => {
+    const session = new Session(hosts().follower, ["service", "forward", "db.2", ":7007"])
+    await session.shows("Forwarding 127.0.0.1:")
+    const port = Number(/:(\d+)/.exec(`${session.output}`)?.[1])
+    const bytes = Buffer.from(Array.from({ length: 200_000 }, (_, index) => (index * 7) % 256))
+    await expect(connect(port, "127.0.0.1").toArray()).rejects.toThrow("ECONNRESET")
+
+    await atFollower(["exec", "-d", "db.2", "nc", "-l", "-p", "7007", "-e", "sh", "-c", "echo $TASK; cat"])
+    const chunks = await eventually("the server listens", async () => {
+      const received = await connect(port, "127.0.0.1").end(bytes).toArray()
+      return received.length > 0 && received
+    })
+    expect(Buffer.concat(chunks).equals(Buffer.concat([Buffer.from("db.2\n"), bytes]))).toBe(true)
+
+    expect((await atFollower(["service", "forward", "db", `${port}:80`])).stderr).toContain("it is in use")
+    session.interrupt()
+    expect(await session.ended).toMatchObject({ code: 0, stderr: expect.stringContaining("nothing listens there") })
   })
 
   it("shows the stats of tasks on all nodes", async () => {

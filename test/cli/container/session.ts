@@ -19,6 +19,7 @@ export class Session {
   readonly #resized = new Set<() => void>()
   #size = { rows: 30, columns: 100 }
   #stderr = ""
+  interrupt = (): void => {}
   /** After its first piece of output, the reader takes more once this resolves. */
   reader: Promise<void> = Promise.resolve()
 
@@ -40,7 +41,10 @@ export class Session {
       stdin: async () => Buffer.alloc(0),
       now: Date.now,
       sleep: (span_ms) => delay(span_ms),
-      onInterrupt: () => () => {},
+      onInterrupt: (act) => {
+        this.interrupt = act
+        return () => {}
+      },
       console: {
         isTerminal,
         open: () => this.input,

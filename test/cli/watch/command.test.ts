@@ -48,6 +48,13 @@ describe("drydock watch", () => {
     expect(out).toMatch(/^<svg .*>●vote\.1<.*<\/svg>\n$/s)
   })
 
+  it("--once --format json prints the state, with its health and its problems", async () => {
+    answer = () => ({ status: 200, body: votingApp() })
+    const { nodes, services, tasks } = votingApp()
+    const state = JSON.parse((await watch({ format: "json" })).out)
+    expect(state).toMatchObject({ nodes, services, tasks, problems: [], health: { level: "good" } })
+  })
+
   it("--view draws the screen that one would see, as text or as a picture", async () => {
     answer = () => ({ status: 200, body: votingApp() })
     expect((await watch({ view: "services" })).out).toContain("[3 Services]")

@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { run } from "../../../cli/watch/command.ts"
+import { fetchStatus } from "../../../cli/watch/fetch.ts"
 import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { otherManagers } from "../../../client/managers/addresses.ts"
@@ -56,6 +57,20 @@ describe("the screen on three real managers", () => {
     io.keyboard.write("2")
     await shows(/web running on machine\d/)
     io.keyboard.write("1")
+  })
+
+  it("lists an election once on the leader and on each follower", async () => {
+    const leader = () => world.machines.find(({ daemon }) => daemon.node.isLeader)
+    const before = await eventually("a manager leads", leader)
+    await eventually("another one leads", () => {
+      if (leader() === before) before.daemon.node.runtime.handOver(0, () => {})
+      return (leader() ?? before) !== before
+    })
+    await eventually("all list that", async () => {
+      const expected = `${leader()?.name} leads in term ${leader()?.daemon.node.manager?.status().term}`
+      for (const at of [0, 1, 2])
+        expect((await fetchStatus(engine(at), "")).events.filter(({ text }) => text === expected)).toHaveLength(1)
+    })
   })
 
   it("shows the last log line of a crash, without the task's secret", async () => {

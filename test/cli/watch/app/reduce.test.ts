@@ -1,5 +1,7 @@
+import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { chosenItem, itemsOf, pageOf } from "../../../../cli/watch/app/items.ts"
+import { commandsFor } from "../../../../cli/watch/app/palette.ts"
 import { reduce } from "../../../../cli/watch/app/reduce.ts"
 import { render } from "../../../../cli/watch/app/render.ts"
 import type { Effect } from "../../../../cli/watch/app/state.ts"
@@ -320,4 +322,44 @@ it("shows the keys again ten seconds after a message", () => {
     )
   expect(footerAfter(0, 9_000)).toContain("crashed manager1")
   expect(footerAfter(0, 9_000, 1_000)).toContain("? help")
+})
+
+describe("a read-only screen", () => {
+  const keys = Array.from({ length: 95 }, (_, index) => [String.fromCharCode(32 + index)])
+  const commands = commandsFor(start()).map(({ name }) => [...`:${name} `, "tab", "enter"])
+  const changes = (from: State, pressed: ReadonlyArray<string>): boolean => {
+    let state = from
+    return pressed.some((key) => {
+      const next = reduce(state, { type: "key", key })
+      state = next.state
+      return next.effects.some(({ type }) => ["dry run", "apply", "scale", "drydock", "shell"].includes(type))
+    })
+  }
+
+  it("has no key or command that changes anything, wherever the cursor is", () => {
+    const moves = fc.array(fc.constantFrom(..."01235j<", "right", "enter"), { maxLength: 3 })
+    const state = start()
+    const changing = (from: State) => [...keys, ...commands].filter((action) => changes(from, [...action, "enter"]))
+    expect(changing(state).length).toBeGreaterThan(20)
+    const law = fc.property(moves, (before) => changing(press({ ...state, isReadOnly: true }, before)).length === 0)
+    fc.assert(law, { seed: 1, numRuns: 20 })
+  })
+
+  it.each(["1", "2", "3", "5", "?"])("does not offer one after the key %s", (key) => {
+    const shown = (isReadOnly: boolean) =>
+      render(press({ ...start(), isReadOnly }, [key]))
+        .map(plainText)
+        .join("\n")
+    const offer = /c crash|s start|S scale|space pause|node: drain/
+    expect(shown(false)).toMatch(offer)
+    expect(shown(true)).not.toMatch(offer)
+  })
+})
+
+it("M and the commands promote and demote ask before they change a role", () => {
+  expect(effectsOf(start(), "2", "M")).toMatchObject([{ type: "dry run", change: { type: "role", to: "worker" } }])
+  expect(effectsOf(start(), ...":promote worker1", "enter")).toMatchObject([
+    { change: { name: "worker1", to: "manager" } },
+  ])
+  expect(effectsOf(start(), ...":demote worker1", "enter")).toEqual([])
 })

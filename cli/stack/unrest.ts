@@ -1,0 +1,74 @@
+import * as api from "../../client/api/index.ts"
+import type { Engine } from "../../client/engine-client.ts"
+import { ifAnswered } from "../../client/errors.ts"
+import { fromRfc3339 } from "../../core/instant.ts"
+import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
+import { supports } from "../../core/model/features.ts"
+import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
+import { nodeName } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
+import { timeToProve, type Unrest, unrestOf } from "../../scheduler/condition/rest.ts"
+import { countTasks } from "../watch/task-counts.ts"
+
+export const servicesOf = ({ services }: ClusterStatus, stack: string): ReadonlyArray<Service> =>
+  services.filter(({ Spec }) => stackNameOf(Spec) === stack && Spec.Labels?.[oneOffLabel] === undefined)
+
+export const lastReleaseOf = ({ releases = [] }: ClusterStatus, stack: string): ReleaseView | undefined =>
+  releases.filter(({ Stack }) => Stack === stack).sort((a, b) => b.Number - a.Number)[0]
+
+/** Its node's clock may be ahead of the managers'. */
+const runningSince = ({ Status, UpdatedAt }: Task): number =>
+  Math.min(fromRfc3339(Status.Timestamp), fromRfc3339(UpdatedAt))
+
+/** Why a stack is not well, or not at rest, as far as the managers know. */
+export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unrest> {
+  const services = servicesOf(status, stack)
+  const specs = services.map(({ Spec }) => Spec)
+  const release = lastReleaseOf(status, stack)
+  const isOpen = release?.Outcome?.State === "deploying" || release?.Outcome?.Undo?.State === "pending"
+
+  for (const [service, condition] of countTasks({ ...status, services }).conditions) {
+    const { Name } = service.Spec
+    const unrest = unrestOf(service, condition, status.nodes)
+    if (unrest?.isFinal && isOptionalJob(specs, Name)) continue
+    const isYoung = condition.slots.some(
+      (slot) => slot.state === "running" && status.now - runningSince(slot.task) < timeToProve(service, slot),
+    )
+    // A rollback may still repair it.
+    if (unrest)
+      yield {
+        text: isStopped(service.Spec) ? `${Name}: it is stopped` : unrest.text,
+        isFinal: unrest.isFinal === true && !isOpen,
+      }
+    else if (isYoung) yield { text: `${Name}: a task has just started` }
+  }
+
+  if (isOpen) yield { text: `release ${release.Number} is under way` }
+  for (const { Name, Move, Services } of status.volumes ?? [])
+    if (Move && specs.some((spec) => Services.includes(spec.Name))) yield { text: `volume ${Name} is moving` }
+}
+
+/** Asks the nodes themselves: the managers list a lost node's tasks as running until its heartbeats are overdue. */
+export async function unconfirmedIn(
+  engine: Engine,
+  status: ClusterStatus,
+  stack: string,
+): Promise<ReadonlyArray<Unrest>> {
+  const ids = servicesOf(status, stack).map(({ ID }) => ID)
+  const running = status.tasks.filter(
+    ({ ServiceID, DesiredState, Status }) =>
+      ids.includes(ServiceID) && DesiredState === "running" && Status.State === "running",
+  )
+  const answers = status.nodes.map(async (node) => {
+    const own = running.filter(({ NodeID }) => NodeID === node.ID)
+    if (own.length === 0 || !supports(node, "remote-tasks")) return []
+    const containers = await ifAnswered(api.getTaskStats(engine, node.ID, ids))
+    if (containers === undefined) return [{ text: `${nodeName(node)} does not respond` }]
+    const areThere = own.every(({ Status }) => containers.some(({ ID }) => ID === Status.ContainerStatus?.ContainerID))
+    return areThere ? [] : [{ text: `a container on ${nodeName(node)} has exited` }]
+  })
+  return (await Promise.all(answers)).flat()
+}

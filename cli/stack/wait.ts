@@ -1,0 +1,86 @@
+import * as api from "../../client/api/index.ts"
+import { CliError, ifAnswered, isTemporary, ResponseError } from "../../client/errors.ts"
+import { isNoManager } from "../../client/find-target.ts"
+import { findHint } from "../../client/name-hint.ts"
+import { linesOf } from "../../client/output.ts"
+import { readProblems } from "../../client/problems/read.ts"
+import { Deadline } from "../../client/release/deadline.ts"
+import { exitCodes } from "../../client/release/exit-codes.ts"
+import { stackFilter } from "../../client/release/namespace.ts"
+import { problemLines } from "../../nodes/protocol/problem.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { Unrest } from "../../scheduler/condition/rest.ts"
+import type { Cli } from "../cli.ts"
+import { command as define, exactly } from "../command.ts"
+import { fetchStatus } from "../watch/fetch.ts"
+import { releaseFlags, timeoutOf } from "./release-flags.ts"
+import { lastReleaseOf, servicesOf, unconfirmedIn, unrestIn } from "./unrest.ts"
+
+const poll_ms = 500
+
+export const command = define({
+  usage: "[OPTIONS] STACK",
+  arity: exactly(1),
+  flags: { quiet: releaseFlags.quiet, timeout: releaseFlags.timeout },
+  examples: [
+    ["drydock stack wait shop", "Wait until all replicas run, jobs have completed and watching checks pass"],
+    ["drydock stack wait --timeout 2m shop", "Exit with 5 after that time, or with 2 as soon as waiting cannot help"],
+  ],
+  run: (cli, { flags, args: [stack = ""] }) =>
+    Deadline.within(cli, timeoutOf(flags.timeout), (deadline) => wait(deadline, stack, flags.quiet)),
+})
+
+/** Without a status, no manager has answered. */
+interface Look {
+  readonly status?: ClusterStatus
+  readonly unrest: ReadonlyArray<Unrest>
+}
+
+async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): Promise<void> {
+  const { caller: cli } = deadline
+  deadline.expectQuickAnswers()
+  let shown: ReadonlyArray<string> | undefined
+  for (;;) {
+    const { status, unrest } = await look(cli, stack).catch((error: unknown): Look => {
+      // An election is worth waiting for, but a wrong address is not.
+      const hasManager = !isNoManager(error) && (shown !== undefined || error instanceof ResponseError)
+      if (!hasManager || !isTemporary(error)) throw error
+      return { unrest: [{ text: error.message }] }
+    })
+    deadline.checkInterrupt()
+    if (status && unrest.length === 0) return reportSuccess(cli, stack, status, isQuiet)
+
+    const texts = unrest.map(({ text }) => text)
+    const hasFailed = unrest.some(({ isFinal }) => isFinal)
+    if (hasFailed || deadline.isOver) {
+      const verdict = hasFailed ? "failed" : "timed out"
+      cli.err(linesOf([...texts, ...(status ? await causesIn(cli, status, stack) : [])]))
+      throw new CliError(`stack ${stack}: ${verdict}`, exitCodes[verdict])
+    }
+
+    if (!isQuiet) cli.err(linesOf(texts.filter((text) => !shown?.includes(text)).map((text) => `waiting: ${text}`)))
+    shown = texts
+    await cli.sleep(poll_ms)
+  }
+}
+
+async function look({ engine, host }: Cli, stack: string): Promise<Look> {
+  // A list needs a quorum, and brings a follower up to date. The status does neither.
+  if ((await api.listServices(engine, { filters: [stackFilter(stack)] })).length === 0)
+    throw new CliError(`nothing found in stack: ${stack}${await findHint(engine, stack, "stack")}`)
+  const status = await fetchStatus(engine, host)
+  const unrest = [...unrestIn(status, stack)]
+  return { status, unrest: unrest.length > 0 ? unrest : await unconfirmedIn(engine, status, stack) }
+}
+
+function reportSuccess(cli: Cli, stack: string, status: ClusterStatus, isQuiet: boolean): void {
+  const undone = lastReleaseOf(status, stack)?.Undoes
+  if (undone) cli.err(linesOf([`Warning: release ${undone} of ${stack} has failed, and was rolled back`]))
+  if (!isQuiet) cli.out(linesOf([`stack ${stack}: converged`]))
+}
+
+async function causesIn({ engine }: Cli, status: ClusterStatus, stack: string): Promise<ReadonlyArray<string>> {
+  const names = servicesOf(status, stack).map(({ Spec }) => Spec.Name)
+  const problems = (await ifAnswered(readProblems(engine, status))) ?? []
+  return problems.filter(({ Services }) => Services.some((name) => names.includes(name))).flatMap(problemLines)
+}

@@ -1,0 +1,12 @@
+import type { State } from "./state.ts"
+
+/** A shell counts, since anything can be done in it. */
+export const changingKeys: ReadonlySet<string> = new Set("DPAMSRriUXcsxh")
+
+/** They set a simulation's clock for everybody, unless the past is shown. */
+const clockKeys: ReadonlySet<string> = new Set([..." .,+=-", "space"])
+
+export const isLocked = ({ isReadOnly, past }: State, key: string): boolean =>
+  isReadOnly && (changingKeys.has(key) || (past === undefined && clockKeys.has(key)))
+
+export const readOnlyMessage = "this screen is read-only"

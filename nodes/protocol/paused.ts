@@ -1,0 +1,2 @@
+/** The Link header of an interim response (103), by which a simulation tells Drydock's client that its clock stands. */
+export const pausedHint = "</drydock/time>; rel=paused"

@@ -1,0 +1,65 @@
+// What `converge()` and `stack wait` wait for.
+
+import type { Millis } from "../../core/instant.ts"
+import { checkKindOf } from "../../core/model/check.ts"
+import { modeOf } from "../../core/model/defaults.ts"
+import { isSpared } from "../../core/model/health.ts"
+import type { Node } from "../../core/model/node.ts"
+import type { Service, UpdateState } from "../../core/model/service.ts"
+import { isLeaving, type Task } from "../../core/model/task.ts"
+import { checkStateOf } from "./check.ts"
+import { monitorOf, outlooks, type ServiceCondition } from "./condition.ts"
+import { probationOf, type SlotCondition } from "./slot.ts"
+
+export interface Unrest {
+  readonly text: string
+  /** Waiting does not help. */
+  readonly isFinal?: boolean
+}
+
+/** Why a service is not well, or not at rest. Undefined if it is both. */
+export function unrestOf(
+  service: Service,
+  condition: ServiceCondition<Task>,
+  nodes: Iterable<Node>,
+): Unrest | undefined {
+  const { Name } = service.Spec
+  const outlook = outlooks[condition.state]
+  const running = condition.slots.filter(({ state }) => state === "running")
+  if (outlook === "well" && running.every(({ task, next }) => !isLeaving(task) && next === task)) {
+    const text = running.some(({ task }) => isSpared(task)) ? "a task is unhealthy" : awaitedCheck(service, condition)
+    return text === undefined ? undefined : { text: `${Name}: ${text}` }
+  }
+
+  // With every node drained, a global service is where it was asked to be.
+  const isActive = ({ Spec }: Node): boolean => Spec.Availability === "active"
+  if (condition.desired === 0 && modeOf(service.Spec) === "global" && ![...nodes].some(isActive)) return undefined
+  return { text: `${Name}: ${progressOf(service, condition)}`, isFinal: outlook === "stuck" }
+}
+
+/** How long a slot's task must have run. */
+export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Millis =>
+  Math.max(monitorOf(Spec), probationOf(slot))
+
+/** Waiting may help, since a watching check goes on. */
+function awaitedCheck(service: Service, condition: ServiceCondition<Task>): string | undefined {
+  if (checkKindOf(service.Spec) !== "watching" || condition.desired === 0) return undefined
+  const { state } = checkStateOf(service, condition)
+  if (state === "passed" || state === "not run") return undefined
+  return state === "pending" ? "the check has no result yet" : "not passing"
+}
+
+const updateWords: Readonly<Partial<Record<UpdateState, string>>> = {
+  updating: "its update is in progress",
+  rollback_started: "its rollback is in progress",
+  paused: "its update is paused",
+  rollback_paused: "its rollback is paused",
+}
+
+function progressOf({ UpdateStatus, JobStatus }: Service, condition: ServiceCondition<Task>): string {
+  const { state, running, completed, desired } = condition
+  const update = UpdateStatus && updateWords[UpdateStatus.State]
+  if (update) return update
+  if (state === "running") return "a task is moving to another node"
+  return JobStatus ? `${completed} of ${desired} tasks complete` : `${running + completed} of ${desired} tasks running`
+}
