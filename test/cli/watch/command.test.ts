@@ -52,7 +52,8 @@ describe("drydock watch", () => {
     answer = () => ({ status: 200, body: votingApp() })
     const { nodes, services, tasks } = votingApp()
     const state = JSON.parse((await watch({ format: "json" })).out)
-    expect(state).toMatchObject({ nodes, services, tasks, problems: [], health: { level: "good" } })
+    expect(state).toMatchObject({ nodes, services, tasks, health: { level: "bad" } })
+    expect(state.problems.map(({ Cause }) => Cause)).toContain("worker3 is down: it does not answer")
   })
 
   it("--view draws the screen that one would see, as text or as a picture", async () => {
