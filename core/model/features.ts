@@ -155,7 +155,7 @@ export const features = {
     since: "0.8.0",
     on: "the managers",
     shownBy: "release",
-    what: "the label [`drydock.rollback`](deploying.md#jobs-in-a-rollback)",
+    what: "the label [`drydock.rollback`](release-reference.md#jobs-in-a-rollback)",
   },
   "rollback-copies": {
     since: "0.8.0",
@@ -230,13 +230,13 @@ export const features = {
     since: "0.9.0",
     on: "the managers",
     shownBy: "nothing",
-    what: "keeping a single replica [on its node](projects.md#ports-and-sockets-of-one-host)",
+    what: "keeping a single replica [on its node](project-reference.md#ports-and-sockets-of-one-host)",
   },
   "health-checks": {
     since: "0.9.0",
     on: "the managers and the task's node",
     shownBy: "nothing",
-    what: "[health checks that start early, and wait for a restore](projects.md#health-checks)",
+    what: "[health checks that start early, and wait for a restore](project-reference.md#health-checks)",
   },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
 } as const satisfies Readonly<Record<string, FeatureRow>>

@@ -30,7 +30,7 @@ const guides: Readonly<Record<string, string>> = {
   "stack logs": "deploying.md#read-the-logs",
   "stack rollback": "deploying.md#roll-back",
   "swarm backup": "backup.md#back-up-the-clusters-state",
-  "swarm restore": "backup.md#restore-a-backup",
+  "swarm restore": "recovery.md#restore-a-backup",
   task: "",
   up: "daemon.md#try-it-on-one-host",
   "volume default": "volumes.md#keep-a-service-with-its-data",

@@ -98,12 +98,12 @@ it.each([
   "checks",
   "connecting",
   "daemon",
+  "data",
   "maintenance",
   "operating",
   "rehearsal",
   "shipped-images",
   "troubleshooting",
-  "volumes",
 ])("docs/%s.md shows what its commands print", async (name) => {
   vi.stubEnv("TZ", "UTC")
   onTestFinished(() => void vi.unstubAllEnvs())

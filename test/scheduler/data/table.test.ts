@@ -1,5 +1,6 @@
 // Every kind of mount in every operation. The answers are those of docs/volumes.md, projects.md and maintenance.md.
 
+import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { usesOf } from "../../../core/model/mounts.ts"
 import { type Kind, kinds, rowOf } from "./kinds.ts"
@@ -309,4 +310,16 @@ describe.each(keysOf(table))("%s", (kind) => {
 it.each(Object.entries(rowOf))("the model's kind %s is tried as %s", (kind, row) => {
   const { Services } = new Site(kinds[row], false).wanted()
   expect(Services.flatMap(usesOf).map((use) => use.kind)).toContain(kind)
+})
+
+it("is the table of docs/volumes.md (vitest --update writes it)", async () => {
+  const words: Readonly<Record<string, string>> = { "names it": "leaves it, and warns", moves: "moves the task" }
+  const rows = Object.entries(table).map(([kind, { update, drain, lostNode, deploy }]) => {
+    const answers = [update, drain, lostNode, deploy].map((cell) => (typeof cell === "string" ? cell : cell.data))
+    return `| ${[kind, ...answers.map((answer) => words[answer] ?? answer)].join(" | ")} |\n`
+  })
+  const place = /^(\| Mount \|.*\n.*\n)(\|.*\n)*/m
+  const page = readFileSync("docs/volumes.md", "utf8")
+  expect(page).toMatch(place)
+  await expect(page.replace(place, `$1${rows.join("")}`)).toMatchFileSnapshot("../../../docs/volumes.md")
 })
