@@ -51,7 +51,7 @@ export const userLabels: ReadonlyArray<UserLabel> = [
     name: rollbackLabel,
     values: { text: "rerun or skip", accepts: isRollbackChoice },
     places: ofEither,
-    meaning: "Whether a [rollback](deploying.md#jobs-in-a-rollback) runs a job",
+    meaning: "Whether a [rollback](release-reference.md#jobs-in-a-rollback) runs a job",
   },
   {
     name: volumeLabel,
@@ -85,7 +85,7 @@ export const userLabels: ReadonlyArray<UserLabel> = [
     places: ofService,
     meaning: "Makes [DNS names](networking.md#dns-names) resolve while tasks start",
   },
-  { name: rotateLogsLabel, values: flag, places: ofService, meaning: "Limits the size of [logs](projects.md)" },
+  { name: rotateLogsLabel, values: flag, places: ofService, meaning: "Limits the size of [logs](project-reference.md)" },
 ]
 
 export const spellingOf = ({ name, suffix = "" }: UserLabel): string => name + suffix
