@@ -85,7 +85,12 @@ export const userLabels: ReadonlyArray<UserLabel> = [
     places: ofService,
     meaning: "Makes [DNS names](networking.md#dns-names) resolve while tasks start",
   },
-  { name: rotateLogsLabel, values: flag, places: ofService, meaning: "Limits the size of [logs](project-reference.md)" },
+  {
+    name: rotateLogsLabel,
+    values: flag,
+    places: ofService,
+    meaning: "Limits the size of [logs](project-reference.md)",
+  },
 ]
 
 export const spellingOf = ({ name, suffix = "" }: UserLabel): string => name + suffix
