@@ -14,6 +14,7 @@ import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
 import { probationEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
+import { guardedServices } from "./outcomes.ts"
 import { haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 
 /**
@@ -57,8 +58,9 @@ function lastingCrashes({ state, slots, reasons }: ServiceCondition<Task>): Read
     const [latest] = slot.failures
     if (!latest || !blamed.has(latest) || !slot.failures.slice(0, 2).every(isOwnFailure)) continue
     if (state !== "down" && probationOf(slot) === 0) continue
-    // A task that has lived much longer than those after it ran before the loop began.
-    return slot.failures.filter((task) => lifeOf(task) <= 2 * lifeOf(latest))
+    // A task that has lived much longer than those after it ran before the loop began, and so did all earlier ones.
+    const before = slot.failures.findIndex((task) => lifeOf(task) > 2 * lifeOf(latest))
+    return before < 0 ? slot.failures : slot.failures.slice(0, before)
   }
   return []
 }
@@ -80,6 +82,9 @@ function blame(tx: Transaction, stack: string, service: Service, crashes: Readon
   // A service that is rolled back or changed by hand runs its spec before a release records it.
   const origin = records.slice(Math.max(current, 0)).find((record) => hasSpecOf(record, service))
   if (!origin || !trialOf(origin).Unproven.includes(Name)) return
+  // The release on trial may be the cause, and its check needs a good one to return to.
+  const guarded = guardedServices(tx, stack)
+  if (records.at(-1)?.Trial?.Checks?.some((check) => guarded.includes(check.Name))) return
 
   const Reason = describeReason({ type: isDown ? "given-up" : "crash-loop", tasks: crashes })
   for (const record of records) {

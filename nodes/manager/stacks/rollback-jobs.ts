@@ -34,7 +34,7 @@ export type JobRun = "skipped" | "runs by its label" | "runs for its output"
 export const choiceFor = (restored: ServiceSpec, left: ReadonlyArray<ServiceSpec>): RollbackChoice | undefined =>
   rollbackChoiceOf(left.find(({ Name }) => Name === restored.Name)) ?? rollbackChoiceOf(restored)
 
-/** The label of such a service is meant for these jobs, which inherit it. */
+/** The label of such a service may be meant only for these jobs, which inherit it. */
 export const hasInitJobs = (spec: ServiceSpec): boolean =>
   dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`))
 

@@ -7,7 +7,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { skippedMessage } from "../../../scheduler/dependencies/run-once.ts"
 import { mayGetTask } from "../../../scheduler/orchestrator/nodes.ts"
-import { mayBeAlive, newTask, type SlotOrNode, stopTask } from "../../../scheduler/tasks.ts"
+import { newTask, type SlotOrNode, stopTask } from "../../../scheduler/tasks.ts"
 import { mayBeOneShot } from "./one-shots.ts"
 import { releasesOf } from "./records.ts"
 import { choiceFor, describeRun, hasInitJobs } from "./rollback-jobs.ts"
@@ -17,8 +17,11 @@ import type { ReleaseContext } from "./take-step.ts"
 /** The names of the scripts that have completed, in the last release or the one before. Call it before the steps. */
 export function* completedScripts(tx: Transaction, stack: string): Work<ReadonlySet<string>> {
   const names = new Set(releasesOf(tx, stack).at(-1)?.Trial?.OneShots)
-  for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot))
+  for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
+    // It may be a server that has begun to exit at once, and whose label is only for its jobs.
+    if (hasInitJobs(service.Spec)) continue
     if ((yield* conditionIn(tx, service, tx.wallTime)).state === "completed") names.add(service.Spec.Name)
+  }
   return names
 }
 
@@ -33,9 +36,7 @@ export function skipScripts(
   const scripts = servicesWith(steps, "create", "update", "replace")
     .filter((name) => completed.has(name))
     .flatMap((name) => tx.find("services", "name", name))
-    .filter((script) => mayBeOneShot(script) && !hasInitJobs(script.Spec) && choiceFor(script.Spec, left) === "skip")
-    // One that is at work is stopped by the update, so what it has written is incomplete.
-    .filter(({ ID }) => !tx.find("tasks", "service", ID).some(mayBeAlive))
+    .filter((script) => mayBeOneShot(script) && choiceFor(script.Spec, left) === "skip")
 
   for (const script of scripts) fillSlots(context, script)
   return scripts.map(({ Spec }) => describeRun(Spec.Name, "skipped"))
