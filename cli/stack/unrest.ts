@@ -3,6 +3,7 @@ import type { Engine } from "../../client/engine-client.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
 import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { supports } from "../../core/model/features.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
@@ -10,6 +11,8 @@ import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
+import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { timeToProve, type Unrest, unrestOf } from "../../scheduler/condition/rest.ts"
 import { countTasks } from "../watch/task-counts.ts"
 
@@ -23,12 +26,18 @@ export const lastReleaseOf = ({ releases = [] }: ClusterStatus, stack: string): 
 const runningSince = ({ Status, UpdatedAt }: Task): number =>
   Math.min(fromRfc3339(Status.Timestamp), fromRfc3339(UpdatedAt))
 
+function isUnrunCheck(service: Service, condition: ServiceCondition<Task>): boolean {
+  const check = isCheck(service.Spec) ? checkStateOf(service, condition) : undefined
+  return check?.state === "not run" && check.gap === undefined
+}
+
 /** Why a stack is not well, or not at rest, as far as the managers know. */
 export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unrest> {
   const services = servicesOf(status, stack)
   const specs = services.map(({ Spec }) => Spec)
   const release = lastReleaseOf(status, stack)
   const isOpen = release?.Outcome?.State === "deploying" || release?.Outcome?.Undo?.State === "pending"
+  const owesChecks = release?.Outcome?.State === "failed" && !release.SkippedChecks && !isOpen
 
   for (const [service, condition] of countTasks({ ...status, services }).conditions) {
     const { Name } = service.Spec
@@ -44,6 +53,9 @@ export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unres
         isFinal: unrest.isFinal === true && !isOpen,
       }
     else if (isYoung) yield { text: `${Name}: a task has just started` }
+    // Not final: it still gets its turn if the failed service recovers by itself.
+    else if (owesChecks && isUnrunCheck(service, condition))
+      yield { text: `${Name}: it has not run, because release ${release.Number} has failed. Deploy again to run it` }
   }
 
   if (isOpen) yield { text: `release ${release.Number} is under way` }

@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { CliError, ifAnswered, isTemporary, ResponseError } from "../../client/errors.ts"
+import { CliError, ifAnswered, isTemporary } from "../../client/errors.ts"
 import { isNoManager } from "../../client/find-target.ts"
 import { findHint } from "../../client/name-hint.ts"
 import { linesOf } from "../../client/output.ts"
@@ -7,7 +7,7 @@ import { readProblems } from "../../client/problems/read.ts"
 import { Deadline } from "../../client/release/deadline.ts"
 import { exitCodes } from "../../client/release/exit-codes.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
-import { problemLines } from "../../nodes/protocol/problem.ts"
+import { type Problem, problemLines } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Unrest } from "../../scheduler/condition/rest.ts"
 import type { Cli } from "../cli.ts"
@@ -39,12 +39,12 @@ interface Look {
 async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): Promise<void> {
   const { caller: cli } = deadline
   deadline.expectQuickAnswers()
-  let shown: ReadonlyArray<string> | undefined
+  // An election is worth waiting for, but a wrong address is not. This needs no leader.
+  await api.getVersion(cli.engine)
+  let shown: ReadonlyArray<string> = []
   for (;;) {
     const { status, unrest } = await look(cli, stack).catch((error: unknown): Look => {
-      // An election is worth waiting for, but a wrong address is not.
-      const hasManager = !isNoManager(error) && (shown !== undefined || error instanceof ResponseError)
-      if (!hasManager || !isTemporary(error)) throw error
+      if (isNoManager(error) || !isTemporary(error)) throw error
       return { unrest: [{ text: error.message }] }
     })
     deadline.checkInterrupt()
@@ -58,7 +58,7 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
       throw new CliError(`stack ${stack}: ${verdict}`, exitCodes[verdict])
     }
 
-    if (!isQuiet) cli.err(linesOf(texts.filter((text) => !shown?.includes(text)).map((text) => `waiting: ${text}`)))
+    if (!isQuiet) cli.err(linesOf(texts.filter((text) => !shown.includes(text)).map((text) => `waiting: ${text}`)))
     shown = texts
     await cli.sleep(poll_ms)
   }
@@ -76,11 +76,19 @@ async function look({ engine, host }: Cli, stack: string): Promise<Look> {
 function reportSuccess(cli: Cli, stack: string, status: ClusterStatus, isQuiet: boolean): void {
   const undone = lastReleaseOf(status, stack)?.Undoes
   if (undone) cli.err(linesOf([`Warning: release ${undone} of ${stack} has failed, and was rolled back`]))
+  cli.err(linesOf(ofStack(status.problems ?? [], status, stack).map(({ Cause }) => `Warning: ${Cause}`)))
   if (!isQuiet) cli.out(linesOf([`stack ${stack}: converged`]))
 }
 
 async function causesIn({ engine }: Cli, status: ClusterStatus, stack: string): Promise<ReadonlyArray<string>> {
-  const names = servicesOf(status, stack).map(({ Spec }) => Spec.Name)
   const problems = (await ifAnswered(readProblems(engine, status))) ?? []
-  return problems.filter(({ Services }) => Services.some((name) => names.includes(name))).flatMap(problemLines)
+  return ofStack(problems, status, stack).flatMap(problemLines)
+}
+
+function ofStack(problems: ReadonlyArray<Problem>, status: ClusterStatus, stack: string): ReadonlyArray<Problem> {
+  const names = servicesOf(status, stack).map(({ Spec }) => Spec.Name)
+  return problems.filter(
+    ({ Subject, Services }) =>
+      (Subject.Kind === "stack" && Subject.Name === stack) || Services.some((name) => names.includes(name)),
+  )
 }

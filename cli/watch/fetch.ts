@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
-import { CliError, isNotFound } from "../../client/errors.ts"
+import { CliError, ConnectionError, isNotFound } from "../../client/errors.ts"
 import { isStatus } from "../../client/managers/status.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
@@ -27,7 +27,7 @@ export async function fetchStatus(engine: Engine, host: string, inFull = false):
     if (!isStatus(answer)) throw new CliError(notDrydock)
     return answer
   } catch (error) {
-    if (signal.aborted) throw new CliError(`${host} does not answer`)
+    if (signal.aborted) throw new ConnectionError(`${host} does not answer`)
     throw isNotFound(error) ? new CliError(notDrydock) : error
   }
 }

@@ -6,10 +6,16 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Scheduler from "effect/Scheduler"
 import * as Scope from "effect/Scope"
+import { type ApiError, apiError } from "../../core/errors.ts"
 import type { Millis } from "../../core/instant.ts"
 import { accessError } from "../../nodes/api/access.ts"
 import { makeApp } from "../../nodes/api/app.ts"
 import { skipLengthCheck } from "../../nodes/api/server.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { Host } from "../cluster/host.ts"
+import type { Journal } from "../cluster/journal.ts"
+import { statusOf } from "../cluster/status.ts"
+import type { World } from "../cluster/world.ts"
 import { serveUpgrades } from "../docker/api/attach.ts"
 import type { SimulatedGateway } from "../docker/api/local-engine.ts"
 import { ClusterRequests, type RequestSession } from "../interactive/cluster-requests.ts"
@@ -67,6 +73,14 @@ function virtualContext(zone: Zone): Context.Context<never> {
     Context.add(Scheduler.PreventSchedulerYield, true),
   )
 }
+
+/** As a real manager serves it, because a tool cannot steer this simulation. */
+export const statusAt = (world: World, journal: Journal, host: Host): Effect.Effect<ClusterStatus, ApiError> =>
+  Effect.suspend(() => {
+    if (host.manager === undefined) return Effect.fail(apiError(503, "This node is not a swarm manager."))
+    const { simulation: _, ...status } = statusOf(world, journal, host, { speed: 1, hostOf: () => undefined })
+    return Effect.succeed(status)
+  })
 
 /** A host's Engine API, in a server that never listens. `hosts`: its names in a Host header. */
 export function createApiServer(gateway: SimulatedGateway, hosts: ReadonlyArray<string>, zone: Zone): http.Server {

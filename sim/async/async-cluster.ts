@@ -69,7 +69,9 @@ export class AsyncCluster extends Cluster {
     // Cold at first: the methods that form it need this class's fields.
     super({ ...rest, cold: true })
     this.#timeline = new Timeline(this.world, [...allow], (what) => this.explain(what))
-    this.#network = new ToolNetwork(this.world, this.#timeline, (input, callbacks) => this.#apply(input, callbacks))
+    this.#network = new ToolNetwork(this.world, this.journal, this.#timeline, (input, callbacks) =>
+      this.#apply(input, callbacks),
+    )
     if (!rest.cold && rest.managers !== 0) this.form()
     watchResources(this.#timeline)
   }

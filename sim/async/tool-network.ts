@@ -3,10 +3,11 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { Random } from "../../core/random.ts"
 import type { Host } from "../cluster/host.ts"
+import type { Journal } from "../cluster/journal.ts"
 import type { World } from "../cluster/world.ts"
 import type { RequestSession } from "../interactive/cluster-requests.ts"
 import { HostGateways } from "../interactive/host-gateways.ts"
-import { createApiServer, VirtualRequests } from "./api-server.ts"
+import { createApiServer, statusAt, VirtualRequests } from "./api-server.ts"
 import { Connection } from "./connection.ts"
 import { socketError } from "./errors.ts"
 import { MemorySocket } from "./memory-socket.ts"
@@ -40,6 +41,7 @@ export const urlOf = (host: Host): string => `tcp://${namesOf(host)[0]}:${apiPor
 export class ToolNetwork {
   readonly requests: Array<ToolRequest> = []
   readonly #world: World
+  readonly #journal: Journal
   readonly #clock: ZoneClock
   readonly #random: Random
   readonly #serverZone: Zone
@@ -50,8 +52,9 @@ export class ToolNetwork {
   readonly #toLose: Array<RegExp> = []
   readonly #hash = createHash("sha256")
 
-  constructor(world: World, clock: ZoneClock, apply: RequestSession["apply"]) {
+  constructor(world: World, journal: Journal, clock: ZoneClock, apply: RequestSession["apply"]) {
     this.#world = world
+    this.#journal = journal
     this.#clock = clock
     this.#random = new Random(`${world.seed}/tools`)
     this.#serverZone = this.newZone()
@@ -138,7 +141,8 @@ export class ToolNetwork {
   #serverOf(host: Host): Server {
     const known = this.#servers.get(host)
     if (known) return known
-    const server = createApiServer(this.#gateways.gateway(host), namesOf(host), this.#serverZone)
+    const gateway = { ...this.#gateways.gateway(host), status: () => statusAt(this.#world, this.#journal, host) }
+    const server = createApiServer(gateway, namesOf(host), this.#serverZone)
     server.prependListener("request", (request, response) => this.#noteRequest(request, response))
     server.prependListener("upgrade", (request) => this.#noteRequest(request))
     this.#servers.set(host, server)

@@ -3,6 +3,8 @@
 import { describe, expect, it } from "vitest"
 import { prepareChange } from "../../../cli/watch/app/prepare-change.ts"
 import * as api from "../../../client/api/index.ts"
+import { ConnectionError } from "../../../client/errors.ts"
+import { script, watching } from "../checks/checked-shop.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 
 const onWorker = { ...sleeper, restart: "always", deploy: { placement: { constraints: ["node.role==worker"] } } }
@@ -55,6 +57,31 @@ describe("stack wait", () => {
     shop.save({ app: crashing })
     await shop.deploys(0, "--detach")
     expect(await wait(shop)).toMatchObject({ code: 0, text: expect.stringContaining("release 2 of shop has failed") })
+  })
+
+  it.each([
+    [5, [], "shop_check: it has not run"],
+    [0, ["--skip-checks"], "Warning: release 1 of shop failed"],
+  ])("exits with %d if a failed release with %j was repaired by hand, and never checked", async (code, flags, text) => {
+    const shop = new Checkout({}, { servesMachines: true })
+    shop.save({ app: crashing, check: script() })
+    await shop.deploys(2, ...flags)
+    await shop.run("service", "scale", "--detach", "shop_app=0")
+    expect(await wait(shop)).toMatchObject({ code, text: expect.stringContaining(text) })
+  })
+
+  it("warns of a check that often fails", async () => {
+    const shop = await deployed({ app: onWorker, check: watching({}, "rm /odd || ! touch /odd") })
+    shop.cluster.run("1m")
+    expect(await wait(shop)).toMatchObject({ code: 0, text: expect.stringContaining("often fails") })
+  })
+
+  it("asks again if its first list gets no response, as without a leader", async () => {
+    const shop = await deployed({ app: onWorker })
+    let lists = 0
+    shop.intercept = (request, send) =>
+      request.url.includes("/services") && lists++ === 0 ? Promise.reject(new ConnectionError("silence")) : send()
+    expect(await wait(shop)).toMatchObject({ code: 0, text: expect.stringContaining("waiting: ") })
   })
 
   it("refuses a stack that does not exist", async () => {

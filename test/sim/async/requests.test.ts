@@ -35,6 +35,14 @@ describe("a tool's requests", () => {
     expect(other).not.toBe(first)
   })
 
+  it("get the status that why and stack wait need, from managers only", async () => {
+    const cluster = smallCluster()
+    const status = (host: string) =>
+      cluster.call(async () => (await fetch(`${httpUrl(cluster, host)}/drydock/status`)).json())
+    expect(await status("manager1")).toMatchObject({ problems: [], nodes: [{}, {}] })
+    expect(await status("worker1")).toEqual({ message: "This node is not a swarm manager." })
+  })
+
   it("reach a host by its name and by its node's address", async () => {
     const cluster = smallCluster()
     for (const host of ["worker1", cluster.node("worker1").Status.Addr]) {
