@@ -238,6 +238,24 @@ export const features = {
     shownBy: "nothing",
     what: "[health checks that start early, and wait for a restore](project-reference.md#health-checks)",
   },
+  "label-warnings": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "warnings about mistyped [labels](labels.md)",
+  },
+  "skipped-scripts": {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "`drydock.rollback: skip` on a script that is no job",
+  },
+  "check-rates": {
+    since: "0.9.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "the warning that a check often fails",
+  },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 

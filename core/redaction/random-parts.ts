@@ -31,9 +31,16 @@ function isRandomWord(word: string): boolean {
 const isBase64 = (text: string): boolean =>
   text.length >= base64Length_min && /[a-z][A-Z]/.test(text) && hasShortPieces(text)
 
+/** From a password generator. Of a URL, only the random parts are hidden. */
+const hasRandomSymbols = (text: string): boolean =>
+  /^\S{16,}$/.test(text) &&
+  !text.includes("://") &&
+  [/[a-z]/, /[A-Z]/, /[!#$&*@^]/].every((kind) => kind.test(text)) &&
+  hasShortPieces(text)
+
 /** The long random parts of a value, such as the key in the URL of a webhook. */
 export function* randomPartsOf(value: string): Generator<string> {
-  if (/^[\w+/]+=*$/.test(value) && isBase64(value)) yield value
+  if ((/^[\w+/]+=*$/.test(value) && isBase64(value)) || hasRandomSymbols(value)) yield value
   for (const [part] of value.matchAll(/[\w+-]+/g)) {
     const words = part.split(/[_+-]/).filter(isRandomWord)
     if (words.length > 0 || isBase64(part) || uuid.test(part)) yield part

@@ -30,8 +30,7 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
   maskSecrets(redactorOf(assignment).redact(text).replace(new RegExp(escapeSequence, "g"), ""))
 
-/** Hides the task's own secrets, and not what merely looks like one. */
-export const redactorOf = (assignment: Secrets | undefined): Redactor => new Redactor(secretsOf(assignment))
+const redactorOf = (assignment: Secrets | undefined): Redactor => new Redactor(secretsOf(assignment))
 
 /**
  * An engine's error, which may quote the options of a volume or a log driver. The task's other secrets never appear

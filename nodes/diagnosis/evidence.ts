@@ -29,7 +29,13 @@ export function quoteEntries(entries: ReadonlyArray<LogEntry>, secrets: Secrets,
     if (!seen.has(shape)) news.push(line)
     seen.add(shape)
   }
-  return news.length > 0 ? { ...quoteOfLines(news, secrets), IsNew: true } : quoteOfLines(later, secrets)
+  const ofAll = quoteOfLines(later, secrets)
+  if (news.length === 0) return ofAll
+
+  // When an incident comes back, its error is no news, and any harmless line would hide it.
+  const ofNews = quoteOfLines(news, secrets)
+  const RepeatedError = ofAll.IsError && !ofNews.IsError ? ofAll.Line : undefined
+  return { ...ofNews, IsNew: true, ...(RepeatedError && { RepeatedError }) }
 }
 
 /** A line without its times, counts and IDs. The status of a failed request stays: it is all that an access log shows. */
@@ -61,10 +67,17 @@ export function describeNews(
 ): ReadonlyArray<string> {
   const all = witnesses.map(({ Service }, at) => ({ Service, ...quotes[at] })).filter(({ Line }) => Line)
   const newErrors = all.filter(({ IsNew, IsError }) => IsNew && IsError)
-  const otherErrors = newErrors.length > 0 ? [] : all.filter(({ IsError }) => IsError)
 
   const lines = new Map<string, string>()
-  for (const { Service, Line } of [...newErrors, ...all.filter(({ IsNew }) => IsNew), ...otherErrors])
+  for (const { Service, Line } of [...newErrors, ...all.filter(({ IsNew }) => IsNew)])
     if (!lines.has(Service)) lines.set(Service, `${Service} logs: ${Line}`)
-  return [...lines.values()]
+  if (newErrors.length > 0) return [...lines.values()]
+
+  const repeated = new Map<string, string>()
+  for (const { Service, Line, IsError, RepeatedError } of all) {
+    const error = IsError ? Line : RepeatedError
+    if (error && !repeated.has(Service))
+      repeated.set(Service, `${Service} ${lines.has(Service) ? "also logs" : "logs"}: ${error}`)
+  }
+  return [...lines.values(), ...repeated.values()]
 }

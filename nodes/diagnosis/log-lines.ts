@@ -76,6 +76,8 @@ export interface Quote {
   readonly FinalLine?: string
   /** Only for a log since some time: no line from before is like `Line`. */
   readonly IsNew?: true
+  /** If `Line` is new but no error: an error since that time which is like an earlier one. */
+  readonly RepeatedError?: string
 }
 
 export const quoteOf = (log: string, secrets: Secrets): Quote => quoteOfLines(quotableLines(log, secrets), secrets)

@@ -79,3 +79,12 @@ it("a check that fails every second run is a warning with its rate, which costs 
   shop.cluster.run("1m")
   expect(shop.healthLine()).toBe("healthy")
 })
+
+it("a harmless new line does not hide the error of an incident that has come back", async () => {
+  const shop = await opened()
+  shop.shell("db", "(echo ERROR long ago; echo checkpoint complete) >/next")
+  shop.shell("web", "mv /w/cart /w/lost")
+  shop.cluster.run("10s")
+  const LoggedErrors = ["shop_db logs: checkpoint complete", "shop_db also logs: ERROR long ago"]
+  expect(problemsIn(shop)).toMatchObject([{ LoggedErrors }])
+})
