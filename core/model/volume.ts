@@ -46,6 +46,8 @@ export interface VolumeUser {
   readonly Slot?: number | undefined
   /** The policy in its labels when it was last seen. */
   readonly Label?: VolumePolicy | undefined
+  /** Where a project's service last had the volume, or an anchor's folder, to write to. */
+  readonly Target?: string | undefined
   /** It has had a task at the home, so it must not go on with another copy. */
   readonly AtHome?: true | undefined
   /** Another service had the volume first. Leaders before 0.6.0 do not note that, so what they let share goes on. */

@@ -1,7 +1,11 @@
 // What containers and backups outside the cluster's services would get in place of its data.
 
+import type { Mount } from "../../core/model/container-spec.ts"
+import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
 import { answersIn, detailsLabel } from "../../core/model/path-details.ts"
 import { pathKey } from "../../core/model/project-files.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import { scope, stackNameOf } from "../../core/model/stack.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -41,6 +45,26 @@ export const missedData = (
     if (mounted.includes(Name)) return HomeID !== nodeId || IsMissing
     return paths.includes(Name) || (Origin?.Stack === stack && Origin.Kind !== "merged")
   })
+
+/** Where a project's service writes to a named volume, or to the host folder of an anchor. */
+export function writtenTarget(spec: ServiceSpec, name: string): string | undefined {
+  if (!isOfProject(spec.Labels)) return undefined
+  const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
+  const use = uses.find(({ volume }) => volume === name)
+  if (use?.kind === "named") return use.target
+  return use && uses.find(({ hostPath }) => hostPath && anchorTarget(hostPath) === use.target)?.target
+}
+
+/** A service that returns after `down`, with the mounts in which it had data. Undefined if it had none. */
+export function withFormerMounts(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolume>): ServiceSpec | undefined {
+  const Mounts = volumes.flatMap(({ Name, HostFolder, IsNew, FormerMounts = [] }): ReadonlyArray<Mount> => {
+    const Target = FormerMounts.find(({ Service }) => Service === spec.Name)?.Target
+    return Target && !IsNew ? [{ Type: HostFolder ? "bind" : "volume", Source: HostFolder ?? Name, Target }] : []
+  })
+  if (Mounts.length === 0) return undefined
+  const ContainerSpec = { ...spec.TaskTemplate.ContainerSpec, Mounts }
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
+}
 
 /** What a record has to note of its services' specs, because the data outlasts them. */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {

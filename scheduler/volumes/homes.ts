@@ -6,7 +6,7 @@ import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { updatedAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { notesOf } from "../data/outside.ts"
+import { notesOf, writtenTarget } from "../data/outside.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import {
@@ -134,7 +134,9 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
   const Users = record.Users.map((user) => {
     const one = live.find((other) => other.user === user)
     const isBound = binding.bound.some((other) => other.user.Service === user.Service)
-    const present = one ? presentUser(record, one, isBound, live.filter(isSingle).length === 1) : user
+    const seen = one ? presentUser(record, one, isBound, live.filter(isSingle).length === 1) : user
+    const spec = serviceNamed(tx, user.Service)?.Spec
+    const present = spec ? { ...seen, Target: writtenTarget(spec, name) } : seen
     // The data has moved even if the service has not started since.
     return record.Fixed && present.AtHome && present.Node ? { ...present, Node: Home } : present
   })

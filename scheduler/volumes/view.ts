@@ -12,7 +12,7 @@ import type {
 import type { ImportOutcome } from "../../core/model/volume-import.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
-import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
+import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { anchoredFolder } from "./host-folders.ts"
 import { originStatus } from "./kept/words.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
@@ -36,6 +36,8 @@ export interface ShownVolume {
   /** The stack of a volume that no spec names. */
   readonly Stack?: string
   readonly Services: ReadonlyArray<string>
+  /** Where removed services of a project have written to it, or to its host folder. */
+  readonly FormerMounts?: ReadonlyArray<{ readonly Service: string; readonly Target: string }>
   /** Services of which only one replica may write to it. Further replicas would wait. */
   readonly SingleWriters?: ReadonlyArray<string>
   readonly Copies: ReadonlyArray<VolumeCopy>
@@ -98,6 +100,9 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
   const HostFolder = record.HostFolder ?? anchoredFolder(users)
   const left = withoutData(reader, record)
   const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
+  const FormerMounts = record.Users.flatMap(({ Service, Target, AtHome }) =>
+    Target && AtHome && !serviceNamed(reader, Service) ? { Service, Target } : [],
+  )
 
   return {
     Name: ID,
@@ -109,6 +114,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(Home && { Home: host(Home), HomeID: Home }),
     Epoch,
     Services: users.map(({ user }) => user.Service),
+    ...(FormerMounts.length > 0 && { FormerMounts }),
     ...(writers.length > 0 && { SingleWriters: writers }),
     Copies: Copies.map(({ Node, Kind, AsOf }) => ({ Node: host(Node), Kind, AsOf })),
     Status: move ? describeMove(move, record) : describeRest(reader, record) || (left[0]?.Message ?? ""),

@@ -8,6 +8,7 @@ import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { descope } from "../../../core/model/stack.ts"
+import { withFormerMounts } from "../../../scheduler/data/outside.ts"
 import { coveredData, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
@@ -26,7 +27,8 @@ import { dataQuestions } from "./questions.ts"
 
 /** Asks before an image takes data from its service. Returns the volumes that are empty, and need no question. */
 export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment): Promise<ReadonlyArray<ShownVolume>> {
-  const { specs, deployed, held, nodes, volumes } = built
+  const { specs, held, nodes, volumes } = built
+  const deployed = [...built.deployed, ...specs.services.flatMap((spec) => withFormerMounts(spec, volumes) ?? [])]
   const reliesOnImage = (spec: ServiceSpec): boolean =>
     volumes.some(({ Origin }) => {
       if (Origin?.Kind !== "anonymous" || Origin.Service !== spec.Name) return false
@@ -37,7 +39,8 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   const earlier = ({ Name }: ServiceSpec) => deployed.filter((spec) => spec.Name === Name)
   const keepsTag = (spec: ServiceSpec): boolean =>
     earlier(spec).some((old) => imageOf(old) === imageOf(spec) || tagOf(old) === taggedImage(imageOf(spec)))
-  const mayDrop = (spec: ServiceSpec): boolean => !held.has(spec.Name) && reliesOnImage(spec)
+  const mayDrop = (spec: ServiceSpec): boolean =>
+    built.deployed.some(({ Name }) => Name === spec.Name) && !held.has(spec.Name) && reliesOnImage(spec)
   const mayCover = (spec: ServiceSpec): boolean =>
     earlier(spec).some((old) => mayCoverData(old, spec, !keepsTag(spec), facts))
   const wanted = specs.services.filter((spec) => mayDrop(spec) || mayCover(spec))
@@ -68,7 +71,7 @@ export async function checkImageVolumes(caller: Deployer, built: BuiltDeployment
   const dropped = findings.filter(({ Kind, Volume }) => Kind === "loses" && isAnonymous(built, Volume))
   const { atStake, empty } = await sortOutEmptyVolumes(caller, dropped, volumes)
   await withAnswers(caller, built.flagged, async (flagged) => {
-    const questions = dataQuestions([...atStake, ...covered], { ...built, unrecorded: [], flagged })
+    const questions = dataQuestions([...atStake, ...covered], { ...built, deployed, unrecorded: [], flagged })
     const [first] = questions
     if (first) throw new Unanswered(`${renderErrors(questions, "deploy")}\n\nNo service was changed.`, first)
   })
