@@ -72,18 +72,42 @@ async function findByComposeName(engine: Engine, name: string): Promise<Readonly
 
 /** SERVICE or SERVICE.SLOT for a project's `container_name`, PROJECT-SERVICE-N or PROJECT_SERVICE_N. Throws CliError if several match. */
 export async function translateComposeName(engine: Engine, name: string): Promise<string | undefined> {
-  const number = /[1-9]\d*$/.exec(name)?.[0]
-  const services = (await ifAnswered(api.listServices(engine, { filters: [["label", earlyNamesLabel]] }))) ?? []
-  const found = services.flatMap(({ Spec }) => {
-    if (Spec.Labels?.[containerNameLabel] === name) return Spec.Name
-    const stack = stackNameOf(Spec) ?? ""
-    const parts = [stack, descope(stack, Spec.Name), number]
-    if (number === undefined || ![parts.join("-"), parts.join("_")].includes(name)) return []
-    // After scaling down, the only replica may be in any slot.
-    return number === "1" && replicasOf(Spec) <= 1 ? Spec.Name : `${Spec.Name}.${number}`
-  })
+  const found = (await matchComposeName(engine, name)).map(({ target }) => target)
   if (found.length > 1) throw new CliError(`${name} is ambiguous: name one of ${found.sort().join(", ")}`)
   return found[0]
+}
+
+async function matchComposeName(engine: Engine, name: string) {
+  const number = /[1-9]\d*$/.exec(name)?.[0]
+  const services = (await ifAnswered(api.listServices(engine, { filters: [["label", earlyNamesLabel]] }))) ?? []
+  return services.flatMap(({ Spec }) => {
+    const stack = stackNameOf(Spec) ?? ""
+    const key = descope(stack, Spec.Name)
+    if (Spec.Labels?.[containerNameLabel] === name) return { stack, key, target: Spec.Name }
+    const parts = [stack, key, number]
+    if (number === undefined || ![parts.join("-"), parts.join("_")].includes(name)) return []
+    // After scaling down, the only replica may be in any slot.
+    return { stack, key, target: number === "1" && replicasOf(Spec) <= 1 ? Spec.Name : `${Spec.Name}.${number}` }
+  })
+}
+
+/** For a command that takes only this engine's containers. If the name is a deployed service's, the error says what takes that. */
+export async function withComposeHint<A>(
+  engine: Engine,
+  name: string,
+  command: "start" | "stop" | "restart" | "cp",
+  request: Promise<A>,
+): Promise<A> {
+  try {
+    return await request
+  } catch (error) {
+    if (!(error instanceof CliError && error.message.includes("No such container"))) throw error
+    for (const { stack, key } of await matchComposeName(engine, name)) {
+      const operands = command === "cp" ? `' with ${key}:PATH` : ` ${key}'`
+      error.message += `\n${name} is deployed as a service. Use 'drydock compose -p ${stack} ${command}${operands}`
+    }
+    throw error
+  }
 }
 
 /** `which`: a slot, a node, or what follows the service in the name of a task's container. */

@@ -1,5 +1,6 @@
 import { CliError } from "../../client/errors.ts"
 import { copyArchiveInto, copyFrom, copyInto, parsePlace } from "../../client/files/copy.ts"
+import { withComposeHint } from "../../client/find-target.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
@@ -30,13 +31,14 @@ export const command = define({
       },
     }
     if (from.owner && to.owner) throw new CliError("copying between containers is not supported")
-    if (from.owner) await copyFrom(cli, from.owner, options)
+    const withHint = <A>(copy: Promise<A>) => withComposeHint(cli.engine, from.owner || to.owner || "", "cp", copy)
+    if (from.owner) await withHint(copyFrom(cli, from.owner, options))
     else if (!to.owner) throw new CliError("must specify at least one container source")
-    else if (source !== "-") await copyInto(cli, to.owner, options)
+    else if (source !== "-") await withHint(copyInto(cli, to.owner, options))
     else {
       const archive = await cli.stdin()
       size = archive.length
-      await copyArchiveInto(cli, to.owner, { ...options, archive })
+      await withHint(copyArchiveInto(cli, to.owner, { ...options, archive }))
     }
     const isQuiet = changed.has("quiet") ? flags.quiet : !cli.isTerminal
     if (!isQuiet && target !== "-") cli.err(`Successfully copied ${humanSize(size, 3)} to ${target}\n`)

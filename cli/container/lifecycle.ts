@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
+import { withComposeHint } from "../../client/find-target.ts"
 import { stoppedReplicaAdvice } from "../../core/model/lifecycle.ts"
 import { bool, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -62,7 +63,7 @@ export const start = define({
     const failed: string[] = []
     for (const name of args) {
       try {
-        await cli.engine.post(at("containers", name, "/start"))
+        await withComposeHint(cli.engine, name, "start", cli.engine.post(at("containers", name, "/start")))
         cli.out(`${name}\n`)
       } catch (error) {
         if (!(error instanceof CliError)) throw error
@@ -93,7 +94,7 @@ export const stop = define({
     const query = stopQuery(cli, flags)
     await forEachName(cli, args, async (name) => {
       const service = await serviceWithData(cli, name)
-      await cli.engine.post(at("containers", name, "/stop"), { query })
+      await withComposeHint(cli.engine, name, "stop", cli.engine.post(at("containers", name, "/stop"), { query }))
       if (service)
         cli.err(`Warning: ${name} belongs to the service ${service}, and ${stoppedReplicaAdvice(service)}.\n`)
     })
@@ -120,7 +121,7 @@ export const restart = define({
     const query = stopQuery(cli, flags)
     // One after another, as docker does it; stop, kill and rm go to all at once.
     await forEach(args, async (name) => {
-      await cli.engine.post(at("containers", name, "/restart"), { query })
+      await withComposeHint(cli.engine, name, "restart", cli.engine.post(at("containers", name, "/restart"), { query }))
       cli.out(`${name}\n`)
     })
   },

@@ -43,6 +43,8 @@ export interface Difference {
   readonly image: { readonly deployed: string; readonly named: string } | undefined
   /** Mounted paths, and the files of secrets and configs. */
   readonly files: ReadonlyArray<string>
+  /** Data folders that have local files, such as a restored backup. The service has a volume in their place. */
+  readonly unseen: ReadonlyArray<{ readonly name: string; readonly volume: string }>
 }
 
 /** One for each of these services. It builds and uploads nothing, and asks no registry. */
@@ -77,7 +79,11 @@ export async function compareWithCheckout(
       const staysVolume = earlier && paths.some((path) => path.name === name && path.treatment !== "ship")
       if (!staysVolume && !(await isDeployed(caller, stack, { name, earlier }, contents))) files.push(name)
     }
-    differences.push({ key, files, image: otherImage(spec, taggedImage(imageInFile(loaded.project, key))) })
+    const unseen = paths.flatMap(({ name, kind, treatment }) => {
+      const volume = remembered.get(name)?.volume
+      return volume && kind === "folder" && treatment !== "ship" ? { name, volume } : []
+    })
+    differences.push({ key, files, unseen, image: otherImage(spec, taggedImage(imageInFile(loaded.project, key))) })
   }
   return differences
 }

@@ -26,6 +26,8 @@ export const start = composeCommand({
     if (deployed) {
       const services = chosenServices(deployed, args)
       const finished = args.length > 0 ? await finishedAmong(cli, services) : []
+      const { noteDifferences } = await import("../deployed/checkout.ts")
+      await noteDifferences(cli, deployed, services, "restart")
       await startDeployed(cli, deployed, withDependencies(deployed, services), flags["wait-timeout"])
       // A script or a job runs again only if it is named.
       if (finished.length > 0) await restartDeployed(cli, deployed, finished)

@@ -1,4 +1,4 @@
-// Under docker compose, `run` and `restart` see the checkout. On a cluster they get what was deployed.
+// Under docker compose, `run`, `start` and `restart` see the checkout. On a cluster they get what was deployed.
 
 import * as Result from "effect/Result"
 import { compareWithCheckout, type ImageWish, withCheckoutImage } from "../../../client/deploy/ahead.ts"
@@ -11,6 +11,7 @@ import type { Service } from "../../../client/types.ts"
 import { renderErrors } from "../../../compose/render.ts"
 import { isOfProject } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import type { Cli } from "../../cli.ts"
 import { DeployPrinter } from "../../deploy/printer.ts"
 import { withParts } from "../../written.ts"
@@ -44,7 +45,7 @@ export async function noteDifferences(
     const specs = ofProject.flatMap((service) =>
       loaded.project.services.has(keyOf(deployed, service)) ? service.Spec : [],
     )
-    for (const { key, image, files } of await compareWithCheckout(deployerOf(cli, {}), loaded, specs)) {
+    for (const { key, image, files, unseen } of await compareWithCheckout(deployerOf(cli, {}), loaded, specs)) {
       const deploy = `To apply that: drydock deploy ${key}`
       if (image && use !== "new image") {
         const advice = use === "run" ? "To run that image, use 'drydock compose run --pull missing'" : deploy
@@ -52,6 +53,11 @@ export async function noteDifferences(
       }
       if (files.length > 0)
         warn(`${key} uses the deployed files, but the checkout differs in ${files.join(", ")}. ${deploy}`)
+      // A restore ends with a start. Other commands stay quiet about what a local test has left.
+      for (const { name, volume } of use === "restart" ? unseen : []) {
+        const copy = `tar -cf - -C ${shellWord(name)} . | drydock volume import ${volume}`
+        warn(`${key} uses the cluster's data, not your local ${name}. If that is a backup to restore: ${copy}`)
+      }
     }
   } catch (error) {
     if (!(error instanceof CliError)) throw error

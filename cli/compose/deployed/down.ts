@@ -9,7 +9,7 @@ import type { ComposeCli } from "../command.ts"
 import { askFirst, requireUpgrade } from "./checks.ts"
 import { chosenServices, type Deployed, keyOf } from "./find.ts"
 import { poll_ms } from "./lifecycle.ts"
-import { findVolumes, removeVolumes } from "./volumes.ts"
+import { findVolumes, removeVolumes, warnOfFolders } from "./volumes.ts"
 
 interface DownOptions {
   /** None means the whole stack. */
@@ -35,6 +35,7 @@ export async function takeDownDeployed(
     ...(doomed.length > 0 ? [`delete the data in ${doomed.join(", ")} on all nodes`] : []),
   ].join(", and ")
   if (actions === "") return cli.err(`Nothing found in stack: ${deployed.stack}\n`)
+  if (doomed.length > 0) await warnOfFolders(cli, deployed, doomed)
   if (deployed.opened.progress.isDry) return cli.out(`This would ${actions}\n`)
   await askFirst(cli, deployed, actions, yes)
 

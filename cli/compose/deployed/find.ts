@@ -105,18 +105,27 @@ export async function refuseMissedData(cli: Cli, opened: OpenProject): Promise<v
     ...own.flatMap(({ Mounts }) => Mounts ?? []).flatMap(({ Name }) => Name ?? []),
     ...folders.map((folder) => anchorOf(stack, folder)),
   ]
-  const paths = folders.map((folder) => scope(stack, pathKey(pathName(opened.directory, folder))))
+  const paths = [...pathsByVolume(opened).keys()]
   const missed = missedData({ stack, nodeId, mounted, paths }, known?.Volumes ?? [])
   const empty = await emptyAmong(cli, missed.filter(mayProveEmpty))
-  const places = missed
-    .filter((volume) => !empty.includes(volume))
-    .map(({ Name, HostFolder, Home }) => `${HostFolder ?? Name} on ${Home}`)
+  const withData = missed.filter((volume) => !empty.includes(volume))
+  const places = withData.map(({ Name, HostFolder, Home }) => `${HostFolder ?? Name} on ${Home}`)
   if (places.length === 0) return
 
   const fact = `the cluster keeps data of project ${stack} that these containers would not get: ${places.join(", ")}`
-  throw new CliError(
-    `${shownLine(fact)}\nTo start the project with its data, use 'drydock deploy'. For a fresh start, use another name with -p`,
+  const fixed = withData.flatMap(({ Name }) =>
+    declaredVolumes(opened).includes(Name) && !Name.startsWith(scope(stack, "")) ? Name : [],
   )
+  const rename = fixed.length > 0 ? `, and another 'name:' for the volume ${shownLine(fixed.join(", "))}` : ""
+  throw new CliError(
+    `${shownLine(fact)}\nTo start the project with its data, use 'drydock deploy'. For a fresh start, use another name with -p${rename}`,
+  )
+}
+
+/** The mounted paths, by the name of the volume that a deploy would make of each. */
+export function pathsByVolume(opened: OpenProject): ReadonlyMap<string, string> {
+  const names = mountedFolders(opened).map((folder) => pathName(opened.directory, folder))
+  return new Map(names.map((name) => [scope(opened.project.name, pathKey(name)), name]))
 }
 
 /** The sources of bind mounts, and the folders behind volumes with a `device`. */

@@ -3,13 +3,14 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ResponseError } from "../../../client/errors.ts"
+import { linesOf } from "../../../client/output.ts"
 import type { Node, Service } from "../../../client/types.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { NodeVolume } from "../../../nodes/protocol/node-volumes.ts"
 import type { Cli } from "../../cli.ts"
-import { type Deployed, declaredVolumes } from "./find.ts"
+import { type Deployed, declaredVolumes, pathsByVolume } from "./find.ts"
 import { poll_ms } from "./lifecycle.ts"
 
 /** Containers are removed a little after their tasks have ended, and nodes then report the removal of a volume. */
@@ -71,6 +72,17 @@ export async function findVolumes(
   }
   if (doomed.length === 0) for (const error of errors) cli.err(`Some volumes may be left: ${error}\n`)
   return doomed.sort()
+}
+
+/** A project's manual may reset its database with `down -v`, and count on its uploads to stay in their folder. */
+export async function warnOfFolders(cli: Cli, { opened }: Deployed, doomed: ReadonlyArray<string>): Promise<void> {
+  const paths = pathsByVolume(opened)
+  for (const { Name, Origin } of (await api.listClusterVolumes(cli.engine)).Volumes) {
+    const path = doomed.includes(Name) && paths.get(Origin?.Kind === "path" ? Origin.Path : Name)
+    if (!path) continue
+    const fact = `unlike docker compose, this deletes what the services wrote to ${path}`
+    cli.err(linesOf([`Warning: ${fact}. To save it first: drydock volume export --output FILE ${Name}`]))
+  }
 }
 
 export async function removeVolumes(cli: Cli, names: ReadonlyArray<string>): Promise<void> {

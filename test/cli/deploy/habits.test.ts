@@ -47,8 +47,21 @@ describe("after down", () => {
   it("with --volumes, the engine may start afresh", async () => {
     const shop = new Checkout()
     await withRow(shop, { volumes: ["./state:/data", "data:/more"], deploy: onWorker })
+    const warnings = (await runs(shop, "compose down --volumes", 1)).match(/^Warning.*/gm)
+    expect(warnings).toEqual([expect.stringMatching(/deletes what the services wrote to \.\/state.* export /)])
     await runs(shop, "compose down --yes --volumes")
     await runs(shop, "compose --dry-run create")
+  })
+
+  it("the refusal says that another project name does not rename a volume with a name of its own", async () => {
+    const shop = new Checkout()
+    shop.save(
+      { app: { ...server, volumes: ["data:/data"], deploy: onWorker } },
+      { volumes: { data: { name: "rows" } } },
+    )
+    await shop.deploys()
+    await runs(shop, "compose down --yes")
+    expect(await runs(shop, "compose create", 1)).toContain("another 'name:' for the volume rows")
   })
 
   it("the engine may run a project whose volumes it has, or are empty and anonymous", async () => {
@@ -96,6 +109,25 @@ describe("after down", () => {
   })
 })
 
+it("start and restart say that a backup in the local data folder is not restored, and what restores it", async () => {
+  const shop = new Checkout({ workers: 0 })
+  await withRow(shop, { volumes: ["./state:/data"] })
+  expect(await runs(shop, "compose restart")).not.toContain("Warning")
+  await runs(shop, "compose stop --yes")
+  shop.write("state/row", "restored")
+  for (const command of ["start", "restart"])
+    expect(await runs(shop, `compose ${command}`)).toMatch(/not your local \.\/state.* volume import shop_state-/)
+})
+
+it("commands for containers name the command that takes a deployed service", async () => {
+  const shop = new Checkout({ workers: 0 })
+  await withRow(shop, { container_name: "store", volumes: ["data:/data"] })
+  for (const command of ["stop", "start", "restart"])
+    expect(await runs(shop, `${command} store`, 1)).toContain(`'drydock compose -p shop ${command} app'`)
+  expect(await runs(shop, "cp shop-app-1:/data -", 1)).toContain("'drydock compose -p shop cp' with app:PATH")
+  expect(await runs(shop, "stop other", 1)).not.toContain("compose")
+})
+
 it("a backup can be restored with run -v once the volume's home is down", async () => {
   const shop = new Checkout()
   await withRow(shop, { volumes: ["data:/data"], deploy: onWorker })
@@ -129,6 +161,29 @@ describe("where the image declares a volume, a deploy", () => {
     expect(shop.shell("app", "cat /data/row")).toBe("precious")
     await shop.deploys(0, "--path", `${name}=detach`)
     expect(shop.shell("app", "ls /data")).toBe("")
+  })
+
+  it.each([
+    ["drops a host folder", "/srv/data", redis("/srv/data:/data"), redis()],
+    ["drops a volume", "shop_data", redis("data:/data"), redis()],
+    ["moves a mount", "shop_data", redis("data:/data"), redis("data:/other")],
+  ])("asks after down too, and only once, before it %s", async (_, name, before, app) => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, before)
+    await runs(shop, "compose down --yes")
+    shop.save({ app }, { volumes })
+    expect(await shop.deploys(1)).toContain("app would lose its data in /data, and get a new, empty volume")
+    await shop.deploys(0, "--path", `${name}=detach`)
+    await runs(shop, "compose down --yes")
+    await shop.deploys()
+  })
+
+  it("asks nothing after down about a log folder, or a volume that the file replaces", async () => {
+    const shop = new Checkout({ workers: 0 })
+    await withRow(shop, redis("data:/data", "/srv/a:/logs"))
+    await runs(shop, "compose down --yes")
+    shop.save({ app: redis("next:/data") }, { volumes: { next: {} } })
+    await shop.deploys()
   })
 
   it("goes by the deployed image if the manager cannot pull the next one", async () => {
