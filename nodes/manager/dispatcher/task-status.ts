@@ -1,9 +1,12 @@
 import { fromRfc3339 } from "../../../core/instant.ts"
 import { isSpared } from "../../../core/model/health.ts"
 import { factsIn } from "../../../core/model/kept-volumes.ts"
+import type { Service } from "../../../core/model/service.ts"
+import { stackNameOf } from "../../../core/model/stack.ts"
 import { isReportable, isTerminal, stateRank, type Task, type TaskStatus } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import { isOnTrial } from "../stacks/task-versions.ts"
+import { releasesOf } from "../stacks/records.ts"
+import { hasVersionWorked, isOnTrial } from "../stacks/task-versions.ts"
 
 /** Writes a node's report on a task. Late and repeated reports, and those on deleted tasks or other nodes' tasks, are ignored. */
 export function applyReport(tx: Transaction, nodeId: string, taskId: string, status: TaskStatus): void {
@@ -28,7 +31,13 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
 
 function write(tx: Transaction, task: Task): void {
   const service = isSpared(task) && tx.get("services", task.ServiceID)
-  tx.update("tasks", service && isOnTrial(tx, service, task) ? { ...task, IsOnTrial: true } : task)
+  tx.update("tasks", service && isBeingJudged(tx, service, task) ? { ...task, IsOnTrial: true } : task)
+}
+
+/** A restart is an update too, and a restore often follows it at once. */
+function isBeingJudged(tx: Transaction, service: Service, task: Task): boolean {
+  const isDeploying = releasesOf(tx, stackNameOf(service.Spec) ?? "").at(-1)?.Release.Outcome?.State === "deploying"
+  return isOnTrial(tx, service, task) && (isDeploying || !hasVersionWorked(tx, service, task))
 }
 
 /** Whether the second of two reports on a task replaces the first. */

@@ -61,6 +61,14 @@ describe("a replica that turns unhealthy during a command", () => {
     expect(runs()).toBe(false)
   })
 
+  it("is spared right after a restart, which is no release", async () => {
+    const shop = await deployed({ ...app, deploy: { update_config: { monitor: "90s" } } })
+    expect((await shop.run("compose", "restart")).code).toBe(0)
+    const runs = maintain(shop, "sleep 1d")
+    shop.cluster.run("4m")
+    expect(runs()).toBe(true)
+  })
+
   it("is stopped if it has no data", async () => {
     const shop = await deployed({ ...app, volumes: [] })
     const runs = maintain(shop, "sleep 1d")
