@@ -400,7 +400,8 @@ describe("an app with uploads", () => {
     const [first, second, third] = shop.started("app")
     // The health check takes 10 s, and sleep ignores the signal.
     expect(endOf(first) - startOf(second)).toBeGreaterThanOrEqual(28_000)
-    expect(endOf(second) - startOf(third)).toBeGreaterThanOrEqual(28_000)
+    // A version that has worked is checked at once.
+    expect(endOf(second) - startOf(third)).toBeGreaterThanOrEqual(20_000)
     await update(shop, app(3, {}, more), false)
   })
 
