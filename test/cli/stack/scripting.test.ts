@@ -34,7 +34,7 @@ describe("stack wait", () => {
     shop.intercept = async (request, send) => {
       const response = await send()
       if (!request.url.includes("/drydock/status")) return response
-      return Response.json({ ...(await response.json()), simulation: undefined })
+      return Response.json({ ...Object(await response.json()), simulation: undefined })
     }
     shop.cluster.run("10s")
     shop.cluster.world.host(first?.NodeID ?? "")?.crash()

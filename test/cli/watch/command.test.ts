@@ -53,7 +53,7 @@ describe("drydock watch", () => {
     const { nodes, services, tasks } = votingApp()
     const state = JSON.parse((await watch({ format: "json" })).out)
     expect(state).toMatchObject({ nodes, services, tasks, health: { level: "bad" } })
-    expect(state.problems.map(({ Cause }) => Cause)).toContain("worker3 is down: it does not answer")
+    expect(state.problems).toContainEqual(expect.objectContaining({ Cause: "worker3 is down: it does not answer" }))
   })
 
   it("--view draws the screen that one would see, as text or as a picture", async () => {

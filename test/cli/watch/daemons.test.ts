@@ -63,7 +63,7 @@ describe("the screen on three real managers", () => {
     const leader = () => world.machines.find(({ daemon }) => daemon.node.isLeader)
     const before = await eventually("a manager leads", leader)
     await eventually("another one leads", () => {
-      if (leader() === before) before.daemon.node.runtime.handOver(0, () => {})
+      if (leader() === before) before?.daemon.node.runtime.handOver(0, () => {})
       return (leader() ?? before) !== before
     })
     await eventually("all list that", async () => {
