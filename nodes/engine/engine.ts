@@ -167,7 +167,14 @@ export type EngineReply =
   | { readonly op: "fence"; readonly isRunning: boolean }
   | { readonly op: "remove" }
   /** The output and the exit code of the last run that has failed, as far as the engine keeps them. */
-  | { readonly op: "health"; readonly failedCheck: string; readonly exitCode?: number; readonly gap?: string }
+  | {
+      readonly op: "health"
+      readonly failedCheck: string
+      readonly exitCode?: number
+      readonly gap?: string
+      /** The last five, the oldest first. */
+      readonly runs?: ReadonlyArray<HealthRun>
+    }
   /** `failures`: of its health check, in a row. `retries`: how many make it unhealthy. */
   | { readonly op: "activity"; readonly runsCommand: boolean; readonly failures: number; readonly retries: number }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
@@ -176,6 +183,17 @@ export type EngineReply =
   | { readonly op: "logs"; readonly isCut?: true }
   | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }
+
+/** One run of a container's health check. */
+export interface HealthRun {
+  readonly endedAt: Instant
+  readonly hasPassed: boolean
+}
+
+export const healthRunOf = ({ End, ExitCode }: { readonly End: string; readonly ExitCode: number }): HealthRun => ({
+  endedAt: Date.parse(End),
+  hasPassed: ExitCode === 0,
+})
 
 export type EngineEvent =
   | { readonly type: "done"; readonly command: number; readonly reply: EngineReply }

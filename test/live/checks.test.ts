@@ -77,10 +77,20 @@ describe.skipIf(missingDockerd() !== undefined)("checks on real engines", () => 
     const before = await watchers()
     const untilShown = (pattern: RegExp) =>
       eventually(`the screen has ${pattern}`, async () => pattern.test(await drydock(0, "watch", "--once")), slowly)
-    await inWeb("mv /site/cart /site/lost")
-    await untilShown(/the check shop_watch fails: .*404 Not Found/)
+    await inWeb(
+      "echo ERROR an old one >/proc/1/fd/1; sleep 3; mv /site/cart /site/lost; sleep 1; echo the cart has gone >/proc/1/fd/1",
+    )
+    await untilShown(/the check shop_watch fails: .*404 Not Found.*shop_web logs: the cart has gone/s)
     await inWeb("mv /site/lost /site/cart")
     await untilShown(/drydock .*\bhealthy/)
     expect(await watchers()).toBe(before)
+  })
+
+  it("warn of failures that are never enough in a row", async () => {
+    const isShown = async () => {
+      await inWeb("mv /site/cart /site/lost; sleep 1; mv /site/lost /site/cart")
+      return /shop_watch often fails \(\d+ of \d+ runs\)/.test(await drydock(0, "watch", "--once"))
+    }
+    await eventually("the screen has the rate", isShown, slowly)
   })
 })

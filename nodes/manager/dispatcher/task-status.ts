@@ -52,6 +52,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (prefetches !== 0) return prefetches > 0
   const sparings = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)
   if (sparings !== 0) return sparings > 0
-  if (after.Check || before.Check) return (after.Check?.Number ?? 0) > (before.Check?.Number ?? 0)
+  const results = (after.Check?.Number ?? 0) - (before.Check?.Number ?? 0)
+  if (results !== 0) return results > 0
+  if (after.Check) return (after.CheckTrend?.Number ?? 0) > (before.CheckTrend?.Number ?? 0)
   return !isTerminal(after.State) && fromRfc3339(after.Timestamp) > fromRfc3339(before.Timestamp)
 }
