@@ -26,7 +26,8 @@ function isProject({ files, workingDir: directory, env, readFile }: LoadInput, e
 
 /** `loadModel` decodes no values, so it accepts one that both dialects refuse, such as `memory: 512Mi`. */
 function isValueInvalidInBoth(input: ProjectInput, errors: Errors): boolean {
-  if (!errors.every(({ kind }) => kind === "decode")) return false
-  const project = loadProject(input)
-  return Result.isFailure(project) && project.failure.some(({ kind }) => kind === "decode")
+  const invalid = Result.match(loadProject(input), { onSuccess: () => [], onFailure: (found) => found })
+  return errors.every(({ kind, location }) =>
+    invalid.some((other) => other.kind === "decode" && (kind === "decode" || other.location.line === location.line)),
+  )
 }

@@ -63,7 +63,7 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   // One cause is one finding. Every scenario goes badly for a service that never ran, or without a quorum.
   const hasQuorum = ({ services }: ScenarioOutcome): boolean => services.every(({ reason }) => reason !== noQuorum)
   const failed = doesNotStart.find(subject)
-  const counted = failed
+  const counted = failed?.outcomes
     ? subject.outcomes.filter(({ scenario }) => /^(start|deployment)$/.test(scenario.kind))
     : subject.outcomes
   const seen = { ...subject, outcomes: noQuorumRule.find(subject) ? counted.filter(hasQuorum) : counted }
@@ -165,8 +165,8 @@ export function worstFirst(a: Finding, b: Finding): number {
 }
 
 /** Whether it is true of nearly every file, so that a report folds it into one line. */
-export const isAdvice = ({ id, severity, level, isDoubtful }: Finding): boolean =>
-  ruleOf(id).advice !== undefined &&
+export const isAdvice = ({ id, facts, severity, level, isDoubtful }: Finding): boolean =>
+  ruleOf(id).advice?.(facts) !== undefined &&
   (severity === "hardening" || (ruleOf(id).severity === "short-outage" && level === "note" && !isDoubtful))
 
 /** Findings of one rule, in words for a person. */

@@ -16,7 +16,9 @@ export type {
   ConvergeOptions,
   DiskOptions,
   HostName,
+  ImageOptions,
   LinkOptions,
+  SizeOptions,
   WaitOptions,
 } from "./cluster/options.ts"
 export type { Placeholder } from "./cluster/placeholders.ts"

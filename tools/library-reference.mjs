@@ -20,6 +20,9 @@ const modules = [
 /** What the reference leaves out: the simulation's own parts, and the Engine API's objects, which Docker documents. */
 const hidden = /^(World|Host|WorldOptions|Node|Service|ServiceSpec|Task)$/
 
+/** Options that inherit from hidden types. */
+const flattened = ["ClusterOptions", "ImageOptions", "SizeOptions"]
+
 /** Types that only connect other types. Editors show them where they are needed. */
 const plumbing =
   /^(AnswerTo|AnyMachine|CallArguments|CommandCall|Commands|Condition|ControlAnswers|FastCheck|MachineCalls|Queries|RunOf|Schedule)$/
@@ -82,9 +85,26 @@ function membersOf({ file, node }) {
   return members
 }
 
+/** The fields of an interface and of those that it extends, also through `Omit` or `Partial`. */
+function fieldsOf({ file, node }) {
+  const fields = new Map()
+  for (const { start, end } of node.extends ?? []) {
+    const clause = parsed(file).text.slice(start, end)
+    const parent = declarationOf(file, clause.match(/\w+(?=,|$)/)[0])
+    for (const [key, text] of fieldsOf(parent)) {
+      if (clause.startsWith("Pick") && !clause.includes(`"${key}"`)) continue
+      fields.set(key, clause.startsWith("Partial") ? text.replace(`readonly ${key}:`, `${key}?:`) : text)
+    }
+  }
+  for (const member of node.body.body) fields.set(member.key.name, textOf(file, member).replace(" | undefined;", ";"))
+  return fields
+}
+
 function codeOf(name, found) {
   const { file, node, statement } = found
   const text = textOf(file, statement).replace(/^export (declare )?/m, "")
+  if (flattened.includes(name))
+    return `interface ${name} {${[...fieldsOf(found).values()].map((field) => `\n    ${field}`).join("")}\n}`
   if (node.type !== "ClassDeclaration") return text
   const comment = /^\/\*.*?\*\/\n/s.exec(text)?.[0] ?? ""
   const base = /Error$/.test(name) ? ` extends ${node.superClass.name}` : ""

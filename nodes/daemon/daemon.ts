@@ -240,6 +240,7 @@ export const startDaemon: (
         ingress.end()
         void runner.forward?.([])
       },
+      observeManagerStart: (raft) => eventLogger.managerStarts(raft),
       observeManager: (output) => {
         if (output.type === "applied") events.applied(clock.wall(), output.index, output.changes)
         status.observe(output)

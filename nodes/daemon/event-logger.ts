@@ -1,3 +1,4 @@
+import type { RaftStatus } from "../../raft/status.ts"
 import type { AgentOutput } from "../agent/agent.ts"
 import type { ManagerOutput } from "../manager/io.ts"
 import type { ClockEvent } from "./driver/host-clock.ts"
@@ -19,12 +20,20 @@ export class EventLogger {
     else this.#log.warn("the wall clock stepped back", { seconds })
   }
 
+  managerStarts({ id, term, vote, lastIndex }: RaftStatus): void {
+    this.#log.info("has read its Raft state", { member: id, term, vote, lastIndex })
+  }
+
   manager(output: ManagerOutput): void {
     if (output.type === "role") {
       const { role, term, leader } = output
       if (role === "leader") this.#log.info("leads", { term })
       else if (leader !== 0) this.#log.info("follows", { term, leader })
       else this.#log.info("without a leader", { term, role })
+    } else if (output.type === "send" && output.envelope.kind === "raft") {
+      const { message } = output.envelope
+      if (message.type === "vote-reply" && message.granted)
+        this.#log.info("votes", { term: message.term, candidate: output.to })
     } else if (output.type === "prepare") {
       this.#savesSnapshot(output)
     } else if (output.type === "save") {

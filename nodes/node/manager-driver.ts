@@ -42,6 +42,7 @@ export function startManager(
     encode: member.encode,
     prepares: member.prepare !== undefined,
   })
+  platform.observeManagerStart?.(manager.status())
   const execute = (output: ManagerOutput): void => {
     platform.observeManager?.(output)
     switch (output.type) {

@@ -7,6 +7,7 @@ import type { RootCa } from "../../core/model/root-ca.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Limits, PersistentState, Save, Timing } from "../../raft/index.ts"
+import type { RaftStatus } from "../../raft/status.ts"
 import type { AgentInput, AgentOutput } from "../agent/agent.ts"
 import type { EngineCommand } from "../engine/engine.ts"
 import type { VolumeHost } from "../engine/volumes.ts"
@@ -61,6 +62,7 @@ export interface Platform {
   readonly charge?: (units: number) => void
   /** Observers for metrics, logs and events. */
   readonly observeManager?: (output: ManagerOutput) => void
+  readonly observeManagerStart?: (raft: RaftStatus) => void
   /** What arrives for the manager. `from` is a node's ID. */
   readonly observeMessage?: (from: string, envelope: Envelope) => void
   readonly observeAgent?: (output: AgentOutput) => void

@@ -29,8 +29,8 @@ export interface Rule<Facts = unknown> {
   inDeployment?(facts: Facts, subject: Subject): string | undefined
   /** It is the cause if its service's containers exit or stay unhealthy, and is reported instead of that. */
   readonly explainsFailedStart?: true
-  /** A few words for the one line of general advice, which replaces its findings that are hardening or expected downtime. */
-  advice?(facts: Facts): string
+  /** A few words for the one line of general advice, which replaces its findings that are hardening or expected downtime. Undefined: this one keeps its own line. */
+  advice?(facts: Facts): string | undefined
   readonly page: Page
   find(subject: Subject): Symptom<Facts> | undefined
   /** How bad it is in one outcome; a proposal has to halve that. Left out: it is there or it is not. */

@@ -43,7 +43,8 @@ export const ignoredKey = faultRule(
     )
     // With --compat spec, it depends on what the daemons allow, which is unknown.
     const reason = file.specs.dropped?.find(({ service, key }) => service === name && key === first)?.reason
-    yield fault(first, text, reason, {
+    const isUnwritable = serious.includes("tmpfs") && spec.TaskTemplate.ContainerSpec?.ReadOnly
+    yield fault(first, isUnwritable ? `${text}, so read_only covers those folders too` : text, reason, {
       level: isNeeded && reason === undefined ? "problem" : "note",
       ...(serious.length === 0 && { severity: "hardening" }),
     })

@@ -48,9 +48,13 @@ export function checkNames(method: string, options: unknown, known: ReadonlyArra
   }
   const unknown = Object.keys(options).find((key) => !known.includes(key))
   if (unknown === undefined) return
-  const meant = closestMatch(unknown, known)
-  const hint = meant === undefined ? `there are ${known.join(", ")}` : `did you mean ${meant}?`
-  throw new TypeError(`unknown option ${unknown} of ${method}; ${hint}`)
+  throw new TypeError(`unknown option ${unknown} of ${method}; ${describeUnknown(unknown, known)}`)
+}
+
+/** The name that may be meant, or else all of them. */
+export function describeUnknown(name: string, known: ReadonlyArray<string>): string {
+  const meant = closestMatch(name, known)
+  return meant === undefined ? `there are ${known.join(", ") || "none"}` : `did you mean ${meant}?`
 }
 
 /** The library's options that are true or false. JavaScript would take "no" for true. */

@@ -4,12 +4,12 @@ import { listOf, readAs } from "../../core/go/json/types.ts"
 import type { Millis } from "../../core/instant.ts"
 import type { Availability, Node, Role, Service, Task } from "../../core/model/index.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import type { EngineOperation } from "../actions/engines.ts"
 import { undoFaults } from "../actions/table.ts"
-import type { HostSize } from "../docker/engine/description.ts"
 import { type Usage, usageOf } from "../docker/engine/usage.ts"
 import { type FetchOptions, type FetchResponse, fetchFrom } from "../ports/fetch.ts"
 import { startTraffic, type Traffic, type TrafficOptions } from "../ports/traffic.ts"
@@ -34,21 +34,22 @@ import { type DeployOptions, deployStack, withProjectAdvice } from "./deploy-fil
 import type { Host } from "./host.ts"
 import type { Input, InputCallbacks, NetworkFaults } from "./input.ts"
 import { type LogLine, type RaftView, readLogs, readRaft } from "./observations.ts"
-import {
-  type ClusterOptions,
-  type ConvergeOptions,
-  type DiskOptions,
-  type HostName,
-  type LinkOptions,
-  type RequestOptions,
-  sizeNames,
+import type {
+  ClusterOptions,
+  ConvergeOptions,
+  DiskOptions,
+  HostName,
+  LinkOptions,
+  RequestOptions,
+  SizeOptions,
 } from "./options.ts"
 import { type Placeholder, placeholdersOf } from "./placeholders.ts"
+import { readOptions, readSize, warnOfUnknown } from "./read-options.ts"
 import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
 import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
-import { warnOfGuesses, warnOfLeftData } from "./warnings.ts"
+import { warnOfGuesses, warnOfLeftData, warnOfUnjudgedChecks } from "./warnings.ts"
 
 /** An API level that has every field of the model. */
 const everyField = "99"
@@ -64,10 +65,15 @@ export class Cluster extends Simulation {
   readonly #serviceNames = new Set<string>()
 
   constructor(options: ClusterOptions) {
-    const own = copy(options)
+    const own = readOptions(copy(options))
     // Cold at first: an error while it forms would need the log.
     super({ ...own, cold: true })
     checkSwitches(own)
+    warnOfUnknown(
+      "in sizes, the host",
+      Object.keys(own.sizes ?? {}),
+      this.world.hosts.map(({ name }) => name),
+    )
     this.#strict = own.strict
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
     this.world.observe(({ manager }, output) => {
@@ -124,7 +130,9 @@ export class Cluster extends Simulation {
   }
 
   removeStack(stack: string): void {
-    removeStack(stackName(stack), (request) => this.request(request))
+    if (removeStack(stackName(stack), (request) => this.request(request))) return
+    const stacks = new Set(this.services().flatMap(({ Spec }) => stackNameOf(Spec) ?? []))
+    warnOfUnknown("in removeStack, the stack", [stack], [...stacks])
   }
 
   /**
@@ -236,9 +244,8 @@ export class Cluster extends Simulation {
   }
 
   /** Adds a running host that is not in a swarm. */
-  addHost(name: string, size: HostSize = {}): Host {
-    checkOptionNames("addHost", size, sizeNames)
-    this.apply({ type: "create", host: checkedText("the name of a host", name), size })
+  addHost(name: string, size: SizeOptions = {}): Host {
+    this.apply({ type: "create", host: checkedText("the name of a host", name), size: readSize("addHost", size) })
     return this.host(name)
   }
 
@@ -500,6 +507,7 @@ export class Cluster extends Simulation {
   protected override *convergeSteps(method: string, options: ConvergeOptions): Generator<Millis, Millis> {
     const took_ms = yield* super.convergeSteps(method, options)
     warnOfGuesses(this.world, this.#strict)
+    warnOfUnjudgedChecks(this.world, this.storeOf())
     return took_ms
   }
 

@@ -1,6 +1,7 @@
 import { seconds } from "../../core/instant.ts"
 import type { HostSize } from "../docker/engine/description.ts"
-import { checkOptionNames, checkSwitches, type Duration, shown } from "./arguments.ts"
+import type { ImageBehaviour } from "../docker/engine/image-behaviour.ts"
+import { checkSwitches, type Duration, shown } from "./arguments.ts"
 import type { Input } from "./input.ts"
 import type { WorldOptions } from "./world.ts"
 
@@ -46,7 +47,7 @@ export interface DiskOptions {
 }
 
 /** Everything but the seed has a default: 3 managers, 3 workers. */
-export interface ClusterOptions extends Partial<Omit<WorldOptions, "seed">>, Pick<WorldOptions, "seed"> {
+export interface SimulationOptions extends Partial<Omit<WorldOptions, "seed">>, Pick<WorldOptions, "seed"> {
   /**
    * Start before the first election, with no leader and no nodes. By default there is a leader, and every host has
    * joined.
@@ -56,8 +57,33 @@ export interface ClusterOptions extends Partial<Omit<WorldOptions, "seed">>, Pic
   readonly observeInput?: (input: Input) => void
 }
 
+/** The options of a test's cluster, also under the names that a rehearsal file has for them. */
+export interface ClusterOptions extends Omit<SimulationOptions, "images" | "size" | "sizes"> {
+  /** The same as `orchestrator`. */
+  readonly as?: WorldOptions["orchestrator"]
+  /** How images behave that the engines do not know, or know otherwise: as a list, or by repository. */
+  readonly images?: ReadonlyArray<ImageOptions> | Readonly<Record<string, Omit<ImageOptions, "repository">>> | undefined
+  /** What each host has. Default: 4 CPUs and 8 GiB. */
+  readonly size?: SizeOptions
+  /** By name, the hosts that differ. */
+  readonly sizes?: Readonly<Record<string, SizeOptions>> | undefined
+}
+
+export interface ImageOptions extends Omit<ImageBehaviour, "healthcheck"> {
+  /** The same as `startup_ms`, such as "12s". */
+  readonly startup?: Duration
+  /** With `true`, one that passes after the startup. */
+  readonly healthcheck?: ImageBehaviour["healthcheck"] | boolean
+}
+
+export interface SizeOptions extends HostSize {
+  readonly cpus?: number
+  /** Such as "64G". */
+  readonly memory?: string
+}
+
 /** Every option that there is: a misspelt one would be taken in silence. */
-const known: Readonly<Record<keyof ClusterOptions, true>> = {
+const known: Readonly<Record<keyof SimulationOptions, true>> = {
   seed: true,
   managers: true,
   workers: true,
@@ -84,12 +110,10 @@ export const sizeNames: ReadonlyArray<keyof HostSize> = [
   "plugins",
 ]
 
-export function checkOptions(options: ClusterOptions): void {
+export function checkOptions(options: SimulationOptions): void {
   const unknown = Object.keys(options).find((key) => !(key in known))
   if (unknown !== undefined)
     throw new TypeError(`unknown option ${unknown}; there are ${Object.keys(known).join(", ")}`)
-  for (const size of [options.size ?? {}, ...Object.values(options.sizes ?? {})])
-    checkOptionNames("size", size, sizeNames)
   const { seed, managers = 0, workers = 0 } = options
   checkSwitches(options)
   if (options.start !== undefined && !Number.isFinite(options.start)) {

@@ -39,12 +39,12 @@ import { InputRouter } from "./input-router.ts"
 import { Journal } from "./journal.ts"
 import { checkedName, hostNamed, managerAt, runningHost, serviceIn, type TaskView, tasksIn } from "./lookup.ts"
 import {
-  type ClusterOptions,
   type ConvergeOptions,
   checkOptions,
   defaultWithin,
   type HostName,
   type RequestOptions,
+  type SimulationOptions,
   type WaitOptions,
 } from "./options.ts"
 import { sinceStart, World } from "./world.ts"
@@ -70,7 +70,7 @@ export class Simulation {
   readonly #inputs: InputRouter
   #execs = 0
 
-  constructor(options: ClusterOptions) {
+  constructor(options: SimulationOptions) {
     checkOptions(options)
     this.world = new World({ managers: 3, workers: 3, ...options })
     this.journal = new Journal(this.world)

@@ -141,12 +141,15 @@ export function makeExternals(specs: StackSpecs, ask: ClusterRequest): ReadonlyA
 }
 
 /** Removes what carries the stack's label: services, secrets, configs, networks, in this order. */
-export function removeStack(stack: string, ask: ClusterRequest): void {
+export function removeStack(stack: string, ask: ClusterRequest): boolean {
   const filters = { label: [`${namespaceLabel}=${stack}`] }
-  for (const { ID } of ask({ op: "service.list", filters, status: false })) ask({ op: "service.remove", name: ID })
-  for (const { ID } of ask({ op: "secret.list", filters })) ask({ op: "secret.remove", name: ID })
-  for (const { ID } of ask({ op: "config.list", filters })) ask({ op: "config.remove", name: ID })
-  for (const { Id } of ask({ op: "network.list", filters })) ask({ op: "network.remove", name: Id })
+  const removed = [
+    ...ask({ op: "service.list", filters, status: false }).map(({ ID }) => ask({ op: "service.remove", name: ID })),
+    ...ask({ op: "secret.list", filters }).map(({ ID }) => ask({ op: "secret.remove", name: ID })),
+    ...ask({ op: "config.list", filters }).map(({ ID }) => ask({ op: "config.remove", name: ID })),
+    ...ask({ op: "network.list", filters }).map(({ Id }) => ask({ op: "network.remove", name: Id })),
+  ]
+  return removed.length > 0
 }
 
 /** Or says why there is none, in Go's words. */

@@ -1,7 +1,15 @@
+import { textOf } from "../../core/files/bytes.ts"
+import { complete } from "../../core/files/work.ts"
 import { familiarName } from "../../core/image-name.ts"
+import { isCheck } from "../../core/model/check.ts"
+import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { withoutSecrets } from "../../nodes/agent/failure.ts"
+import { checkStateOf } from "../../scheduler/condition/check.ts"
+import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { liveUsers } from "../../scheduler/volumes/binding.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { followsOthers } from "../../scheduler/volumes/starts.ts"
@@ -10,13 +18,14 @@ import { hasKnownPorts, policyOf } from "../docker/engine/policy.ts"
 import { misconfiguration } from "../docker/engine/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import { factsOf } from "../docker/images/look-up.ts"
+import { containerOf } from "./convergence/tasks.ts"
 import { describePlaceholder, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
 
 /** A chaos test builds hundreds of clusters with the same stack. */
 const printed = new Set<string>()
 
-function warnOnce(text: string, key = text): void {
+export function warnOnce(text: string, key = text): void {
   if (!printed.has(key)) console.warn(`drydock: ${text}`)
   printed.add(key)
 }
@@ -50,6 +59,28 @@ export function warnOfGuesses(world: World, strict: boolean | undefined): void {
         `${serviceNameOf(container)} would fail on a real cluster: ${failure}\nSet strict: true to simulate that, or strict: false to hide this warning.`,
       )
   }
+}
+
+/** Such a check fails no wait, whatever it has printed. */
+export function warnOfUnjudgedChecks(world: World, reader: Reader): void {
+  for (const service of reader.all("services")) {
+    if (!isCheck(service.Spec)) continue
+    const condition = complete(conditionIn(reader, service, world.now))
+    const result = checkStateOf(service, condition)
+    if (result.state !== "not run" || result.gap === undefined) continue
+    const text = `The check ${service.Spec.Name} decides nothing, because the simulation cannot judge it: ${result.gap}`
+    const output = condition.slots.slice(0, 1).flatMap(({ task }) => lastOutputOf(world, task))
+    warnOnce([text, ...output.map((line) => `  | ${line}`)].map(shownLine).join("\n"), text)
+  }
+}
+
+function lastOutputOf(world: World, task: Task): ReadonlyArray<string> {
+  const host = world.host(task.NodeID ?? "")
+  const container = host && containerOf(host, task)
+  if (!container) return []
+  const log = host.engine.logs(container.Id, {}).map(({ data }) => textOf(data))
+  const output = host.engine.healthLog(container.Id).at(-1)?.Output ?? log.join("")
+  return withoutSecrets(output, container.Request).split("\n").filter(Boolean).slice(-5)
 }
 
 function forgivenFailure(world: World, engine: SimulatedEngine, container: SimulatedContainer): string | undefined {

@@ -39,13 +39,13 @@ export interface WorldOptions {
   readonly size?: HostSize
   /** What hosts have that differ from the others. */
   readonly sizes?: HostSizes | undefined
-  /** Raft's limits, where a story needs others: snapshots more often, say. */
+  /** Raft's limits, such as `snapshotInterval_entries`. */
   readonly raftLimits?: Partial<Limits> | undefined
   /** Raft's timeouts, in place of the orchestrator's. */
   readonly raftTiming?: Partial<Timing> | undefined
   /** For the checkers of `drydock/chaos`: sees each step of each manager's Raft member. */
   readonly observeRaft?: HostEnvironment["observeRaft"]
-  /** Whose timeouts and behaviour the cluster has. Default: Drydock's. */
+  /** Whose timeouts and behaviour the cluster has: "drydock", the default, or "swarm". */
   readonly orchestrator?: Orchestrator | undefined
   /** Tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
   readonly strict?: boolean | undefined

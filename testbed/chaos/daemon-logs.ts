@@ -1,5 +1,6 @@
 import { closeSync, openSync, readFileSync } from "node:fs"
 import type { NodeProcess } from "../node-process.ts"
+import { Promises } from "./promises.ts"
 
 const poll_ms = 10
 
@@ -10,14 +11,20 @@ interface Followed {
   rest: string
 }
 
-/** Follows the daemons' logs, to aim faults at leaders and snapshots. No term may have two leaders. */
+/** Follows the daemons' logs, to aim faults at leaders, votes and snapshots. No term may have two leaders, and no member may break a promise. */
 export class DaemonLogs {
   readonly #followed: ReadonlyArray<Followed>
   readonly #found: (finding: string) => void
   readonly #leaders = new Map<number, NodeProcess>()
   readonly #snapshots = new Map<NodeProcess, number>()
+  /** A manager that is demoted and promoted again is a new member. */
+  readonly #members = new Map<NodeProcess, { readonly id: string; readonly promises: Promises }>()
+  /** The managers in the order of their votes. */
+  readonly voters: Array<NodeProcess> = []
   readonly #timer = setInterval(() => this.#poll(), poll_ms)
   #term = 0
+  /** How often a member was compared with its promises. */
+  restarts = 0
 
   constructor(nodes: ReadonlyArray<NodeProcess>, found: (finding: string) => void) {
     this.#followed = nodes.map((node) => ({ node, file: openSync(node.logFile, "r"), rest: "" }))
@@ -45,6 +52,13 @@ export class DaemonLogs {
     return this.#snapshots.get(node) ?? 0
   }
 
+  /** The leader of this term has counted on the manager's disk up to this index. */
+  acknowledged(node: NodeProcess, term: number, index: number): void {
+    // Its earlier starts must not be judged by this.
+    this.#poll()
+    this.#members.get(node)?.promises.acknowledged(term, index)
+  }
+
   close(): void {
     clearInterval(this.#timer)
     this.#poll()
@@ -59,7 +73,24 @@ export class DaemonLogs {
     }
   }
 
+  #brokenPromise(node: NodeProcess, line: string): string | undefined {
+    const [, term, candidate] = / votes term=(\d+) candidate=(\w+)$/.exec(line) ?? []
+    if (candidate) {
+      this.voters.push(node)
+      return this.#members.get(node)?.promises.voted(Number(term), candidate)
+    }
+
+    const [, id, ...state] = / Raft state member=(\d+) term=(\d+) vote=(\d+) lastIndex=(\d+)$/.exec(line) ?? []
+    if (id === undefined) return undefined
+    if (this.#members.get(node)?.id !== id) this.#members.set(node, { id, promises: new Promises() })
+    else this.restarts++
+    const [restored = 0, vote = 0, lastIndex = 0] = state.map(Number)
+    return this.#members.get(node)?.promises.restarted({ term: restored, vote, lastIndex })
+  }
+
   #read(node: NodeProcess, line: string): void {
+    const broken = this.#brokenPromise(node, line)
+    if (broken) this.#found(`${node.name} ${broken}`)
     if (line.includes(" saves a snapshot ")) this.#snapshots.set(node, this.snapshotsOf(node) + 1)
     const term = Number(/ leads term=(\d+)$/.exec(line)?.[1])
     if (Number.isNaN(term)) return

@@ -81,6 +81,7 @@ async function survivesFaults(options: PlayOptions, ledger: Ledger): Promise<boo
   if (options.clients > 0 && clients.counts.writes === 0) found("no write succeeded, so the histories show nothing")
   if (logs.term === 0) found("the daemons' logs name no leader, so no fault was aimed at one")
   log(reportFaults(schedule.counts))
+  log(`${logs.restarts} restarts of managers were compared with their votes and acknowledgements`)
   if (options.writers > 0) for (const line of reportWriters(ledger)) log(line)
   for (const line of reportHistories(clients.counts, logs.leaderChanges)) log(line)
   if (findings > 0) log(`findings: ${findings}`)

@@ -8,6 +8,7 @@ import type * as Scope from "effect/Scope"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { Random } from "../../../core/random.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
+import type { RaftStatus } from "../../../raft/status.ts"
 import { missingSqlite } from "../../../raft/storage/sqlite/driver.ts"
 import type { AgentOutput } from "../../agent/agent.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
@@ -50,6 +51,7 @@ export interface LiveNodeOptions {
   /** The host belongs to no swarm any more. */
   readonly onLeave: () => void
   readonly observeManager: (output: ManagerOutput) => void
+  readonly observeManagerStart: (raft: RaftStatus) => void
   readonly observeMessage?: Platform["observeMessage"]
   readonly observeAgent: (output: AgentOutput) => void
   readonly networksApplied?: Platform["networksApplied"]
@@ -143,6 +145,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       member,
       identity: identityFile,
       authority: certificateAuthority({ now: clock.wall, asking: certificateClient(log), run }),
+      observeManagerStart: options.observeManagerStart,
       observeManager: (output) => {
         options.observeManager(output)
         if (output.type === "applied" && output.changes.some(({ table }) => table === "clusters")) links.cutRemoved()

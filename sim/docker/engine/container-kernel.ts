@@ -91,6 +91,7 @@ export function bootKernel(
         ? (userland().knownProgram(programName(name)) ?? other)
         : undefined,
     hasAllFiles: hasAllFiles(container),
+    unknownMounts: unknownMounts(container, disks),
     server: {
       startup_ms:
         container.Defect === undefined
@@ -114,6 +115,19 @@ export function bootKernel(
 /** Its image brings no application of its own. A stack's bare `node` may stand for one, or mount it from a real host. */
 const hasAllFiles = (container: SimulatedContainer): boolean =>
   /^(node|python|alpine|debian|ubuntu)([:@]|$)/.test(baseOf(container)) && !isLoose(container)
+
+/** Only a task gets the benefit of the doubt. A host path with files in it is as the test or the user has made it. */
+function unknownMounts(container: SimulatedContainer, disks: Disks): ReadonlyArray<string> {
+  if (container.Settings) return []
+  const pathOf = (text = ""): string => bytesOf(`/${partsOf(text).join("/")}`)
+  const madeUp = (container.Request.spec.ContainerSpec?.Mounts ?? []).filter(({ Type, Source, BindOptions }) => {
+    const entry = Type === "bind" && !BindOptions?.CreateMountpoint && disks.host.get(pathOf(Source))
+    return entry && entry.type === "folder" && entry.entries.size === 0
+  })
+  const image = baseOf(container)
+  const isUnknown = !contentsOf(image).isListed && !/^scratch(:|$)/.test(image)
+  return [...(isUnknown ? ["/"] : []), ...madeUp.map(({ Target }) => pathOf(Target))]
+}
 
 /** The files of a container, with all that is mounted there. */
 export function containerFiles(
@@ -276,6 +290,7 @@ export interface ProcessRequest {
   readonly argv: ReadonlyArray<string>
   readonly console: Console
   readonly tty: boolean
+  readonly around?: (program: Program) => Program
   /** What it runs, whatever its words say. */
   readonly program?: Program
   /** With all capabilities. */
@@ -332,7 +347,7 @@ export function startProcess(kernel: Kernel, container: SimulatedContainer, requ
   try {
     const { program, argv: line } = request.program ? { program: request.program, argv } : kernel.load(process, argv)
     process.argv = line
-    process.begin(program(process, line.slice(1)))
+    process.begin((request.around?.(program) ?? program)(process, line.slice(1)))
     return process
   } catch (error) {
     if (!(error instanceof SystemError)) throw error

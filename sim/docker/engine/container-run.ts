@@ -11,7 +11,7 @@ import { shownCommand } from "./container.ts"
 import { bootKernel, type KernelEnvironment, startProcess } from "./container-kernel.ts"
 import { type HealthProbe, probeOf } from "./health.ts"
 import { type PlainProgram, type Print, plainProgram, serverCommand, withEntrypoint } from "./program.ts"
-import { server } from "./stand-in.ts"
+import { forgivingUnknownFiles, server } from "./stand-in.ts"
 
 /** A scheduled event of a running container. It is dropped if the container ends before. */
 export type RuntimeEvent = RunEvent & { readonly id: string; readonly run: number }
@@ -94,10 +94,14 @@ export class ContainerRun {
       this.outcome = { exitCode, ...(outOfMemory && { outOfMemory }) }
     }
     const kernel = bootKernel(container, now, environment, ended, now - this.since)
+    let lastOutput = ""
     const console = new Console({
       tty,
       stdin,
-      write: (stream, data) => print(kernel.now, { stream, data }),
+      write: (stream, data) => {
+        lastOutput = data
+        print(kernel.now, { stream, data })
+      },
       signal: (group, signal) => kernel.deliverTo(group, signal),
     })
     const command = Argv.length > 0 ? withEntrypoint(container) : this.plain ? undefined : serverCommand(container)
@@ -109,6 +113,7 @@ export class ContainerRun {
       argv: Init && program === undefined ? ["/sbin/docker-init", "--", ...argv] : argv,
       console,
       tty,
+      around: (own) => forgivingUnknownFiles(own, () => lastOutput),
       ...(program ? { program } : Init ? { program: userland().init } : {}),
     })
     if (typeof first === "string") return first

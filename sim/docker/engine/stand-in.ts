@@ -33,5 +33,21 @@ export const server: Program = function* (process, args) {
   return 0
 }
 
+/** How tools and shells name the path that they have not found. */
+const missingPath = /([^\s'"]+)'?: (no such file|nonexistent directory)[^\n]*\n?$/i
+
+/** A task whose command ends over a file that the real one may have becomes a placeholder. `lastOutput`: its last write. */
+export const forgivingUnknownFiles = (program: Program, lastOutput: () => string): Program =>
+  function* (process, args) {
+    const exitCode = yield* program(process, args)
+    const name = exitCode === 1 || exitCode === 2 ? missingPath.exec(lastOutput().slice(-1_000))?.[1] : undefined
+    if (name === undefined || !process.kernel.unknownFiles.has(process.path(name))) return exitCode
+    process.descriptors
+      .get(2)
+      ?.write(`${name}: not simulated: the real task may have it, so this one runs until it is stopped\n`)
+    process.kernel.standsFor = name
+    return yield* server(process, [])
+  }
+
 /** A `true` that every image has. Rehearsals run it for health checks whose result they cannot know. */
 export const standInCheck = "/.drydock/true"

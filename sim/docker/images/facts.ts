@@ -46,6 +46,8 @@ export interface KnownImage {
   readonly needsPeers?: true
   /** It resolves the host names in its config file once, at startup. */
   readonly resolvesOnce?: true
+  /** With its own settings, its server exits unless it can write to these folders. */
+  readonly writesAtStart?: ReadonlyArray<string>
   /** The user that it runs as, if that is not root. */
   readonly uid?: number
   /** MiB. With less, it is killed at startup or under light load. Far below what its makers recommend. */
@@ -140,11 +142,11 @@ export const factRows: ReadonlyArray<Row> = [
   { images: named("nginx(-unprivileged)?|openresty"), resolvesOnce: true },
 
   // Databases and queues.
-  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", database: "DB", superuser: "postgres" },
+  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, writesAtStart: ["/run/postgresql"], memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", database: "DB", superuser: "postgres" },
   { images: postgres, since: [13], needs: postgresPassword, protectedBy: /^POSTGRES_PASSWORD/m },
   { images: postgres, tag: /(^|pg)\d+\b/, needsExactMount: true },
   { images: postgres, tag: /(^|pg)(1[89]|[2-9]\d)\b/, data: "/var/lib/postgresql" },
-  { images: "postgres", since: [18], data: "/var/lib/postgresql" },
+  { images: "postgres", since: [18], data: "/var/lib/postgresql", needsExactMount: true },
   { images: "postgres", since: [9, 3], check: "pg_isready HOST LOGIN" },
   { images: "postgis/postgis timescale/timescaledb", check: "pg_isready HOST LOGIN" },
   { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", database: "DATABASE", superuser: "root" },
@@ -206,9 +208,9 @@ export const factRows: ReadonlyArray<Row> = [
   // Web servers. The result page's socket.io sessions need the same replica for each request.
   { images: "nginx httpd traefik/whoami containous/whoami dockersamples/examplevotingapp_vote", state: "none", ports: [80] },
   { images: "dockersamples/examplevotingapp_result", ports: [80] },
-  { images: "nginx", startup_ms: 200 },
+  { images: "nginx", startup_ms: 200, writesAtStart: ["/var/cache/nginx", "/run"] },
   { images: "nginx", since: [1, 17, 10], httpPorts: [80, 8080, 443] },
-  { images: "nginxinc/nginx-unprivileged", state: "none", ports: [8080] },
+  { images: "nginxinc/nginx-unprivileged", state: "none", ports: [8080], writesAtStart: ["/tmp"] },
   { images: "haproxy", state: "none" },
   { images: "traefik", since: [2], removed: [traefik1] },
   { images: "traefik", since: [3], removed: [traefik1, traefik2] },

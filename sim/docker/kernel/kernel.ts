@@ -8,6 +8,7 @@ import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { programHeader } from "../files/image-files.ts"
 import type { Quota } from "../files/quota.ts"
+import { UnknownFiles } from "../files/unknown-files.ts"
 import { Process, type Program } from "./process.ts"
 import { defaultAction, signalNumber, signals } from "./signals.ts"
 import { PortTable } from "./socket.ts"
@@ -37,6 +38,8 @@ export interface KernelOptions {
   readonly missing?: (name: string) => Program | undefined
   /** As `System` has it. Default: true. */
   readonly hasAllFiles?: boolean
+  /** See `UnknownFiles`. */
+  readonly unknownMounts?: ReadonlyArray<string>
   /** How servers behave. */
   readonly server?: {
     readonly startup_ms: Millis
@@ -135,6 +138,10 @@ export class Kernel implements System<Process> {
     const known = chosen.flatMap((port) => port ?? this.#options.server?.ports ?? [])
     const ports = new Set(this.listens(this.now, true) ? known : [])
     return [...this.ports.list(), ...[...ports].map((port) => ({ address: "0.0.0.0", port }))]
+  }
+
+  get unknownFiles(): UnknownFiles {
+    return new UnknownFiles(this.files, this.#options.unknownMounts ?? [])
   }
 
   get hasAllFiles(): boolean {

@@ -4,6 +4,7 @@ import type { Random } from "../../../core/random.ts"
 import type { NetworkSandbox } from "../engine/sandbox.ts"
 import type { FileSystem, User } from "../files/file-system.ts"
 import type { Quota } from "../files/quota.ts"
+import type { UnknownFiles } from "../files/unknown-files.ts"
 import type { OpenFile } from "./open-file.ts"
 import type { PortTable } from "./socket.ts"
 
@@ -45,6 +46,7 @@ export interface System<P> {
   readonly processes: ReadonlyArray<P>
   /** False if the real container may have files that this one lacks. A missing script is then no error. */
   readonly hasAllFiles: boolean
+  readonly unknownFiles: UnknownFiles
   /** Each server's configured port, by process. Undefined means the image's default ports. */
   readonly serverPorts: Map<number, number | undefined>
   /** What stands for a program that is not simulated. */

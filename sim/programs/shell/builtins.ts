@@ -27,7 +27,13 @@ function* cd(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   const [given = shell.get("HOME") ?? "/"] = args.filter((arg) => arg !== "--" && !/^-[LP]$/.test(arg))
   const target = given === "-" ? (shell.get("OLDPWD") ?? "") : given
   const before = process.directory
+  const { unknownFiles } = process.kernel
   try {
+    const path = process.path(target)
+    if (target !== "" && !target.includes("..") && unknownFiles.has(path) && !process.files.find(path)) {
+      unknownFiles.assumeFolder(path)
+      warn(process, `the contents of ${target}`)
+    }
     process.chdir(target)
   } catch (error) {
     if (!(error instanceof SystemError)) throw error

@@ -1,6 +1,6 @@
 import { SystemError } from "../../docker/files/error.ts"
 import type { Process, Run } from "../../docker/kernel/process.ts"
-import { NotSimulated } from "../tools/refusal.ts"
+import { NotSimulated, warn } from "../tools/refusal.ts"
 import { Return } from "./control.ts"
 import type { Shell } from "./shell.ts"
 
@@ -66,6 +66,10 @@ export function* readScript(process: Process, path: string): Run<string> {
 export function* source(shell: Shell, [name = "", ...args]: ReadonlyArray<string>): Run<number> {
   const { process, positional } = shell
   const path = name.includes("/") ? process.path(name) : findSource(shell, name)
+  if (process.kernel.unknownFiles.has(path)) {
+    warn(process, `the contents of ${name}`)
+    return 0
+  }
   const text = yield* readScript(process, path)
   shell.frames = [{ name: "source", file: name }, ...shell.frames]
   if (args.length > 0) shell.positional = args

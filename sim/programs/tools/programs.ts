@@ -68,6 +68,10 @@ function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
   }
   if (file !== undefined) {
     const path = process.path(file)
+    if (process.kernel.unknownFiles.has(path)) {
+      process.argv = [file, ...running.positional]
+      return yield* process.kernel.unsimulated(process, running.positional)
+    }
     if (process.files.find(path)?.type !== "file" && !/^\/dev\/(fd\/|stdin)/.test(path)) {
       yield* process.write(`${process.argv[0]}: can't open '${file}': No such file or directory\n`, 2)
       return running.bash ? 127 : 2

@@ -1,4 +1,5 @@
 import type { Random } from "../../../core/random.ts"
+import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import type { NodeProcess } from "../../node-process.ts"
 import type { SlowDisk } from "../../slow-disk.ts"
 import type { WriteCache } from "../../write-cache.ts"
@@ -71,7 +72,43 @@ export function diskFaults(diskOf: (node: NodeProcess) => Disk): ReadonlyArray<F
     await killInSnapshot(node, random.chance(0.7) ? node : (logs.leader ?? node), scene)
   }
 
+  /** The leader is killed, and the first manager that votes for its successor loses power. */
+  async function cutAfterVote({ cluster, logs, random, wait, note }: Scene): Promise<void> {
+    const before = logs.voters.length
+    for (const node of cluster.managers) diskOf(node).flushes.delay(aiming_ms)
+    await logs.leader?.end("SIGKILL")
+    await wait(cluster.managers.length < 3 ? 0 : 20_000, () => logs.voters.length > before)
+    const voter = logs.voters[before]
+    if (voter) await crash(voter, true, random)
+    if (voter) note("power cut after a vote", voter)
+    for (const node of cluster.managers) diskOf(node).flushes.delay(0)
+    await Promise.all(cluster.nodes.map(startAgain))
+  }
+
+  /** A follower loses power as soon as the leader has said what it has acknowledged. */
+  async function cutAfterAcknowledgement({ cluster, logs, random, wait, note }: Scene): Promise<void> {
+    const follower = random.pick(cluster.managers.filter((node) => node !== logs.leader))
+    if (!follower) return
+    // The leader's answer has to take less time than a flush.
+    diskOf(follower).flushes.delay(10 * aiming_ms)
+    await wait(random.range(500, 1_500))
+    const { managers = [] }: Partial<ClusterStatus> = Object(
+      await logs.leader?.get("/drydock/status").catch(() => ({})),
+    )
+    await crash(follower, true, random)
+
+    const leader = managers.find(({ role, partial }) => role === "leader" && !partial)
+    const index = managers.find(({ name, partial }) => name === follower.name && partial)?.lastIndex
+    if (leader && index) {
+      logs.acknowledged(follower, leader.term, index)
+      note("power cut after an acknowledgement", follower)
+    }
+    await startAgain(follower)
+  }
+
   return [
+    { name: "aim at a vote", isAlone: true, play: cutAfterVote },
+    { name: "aim at an acknowledgement", weight: 3, isAlone: true, play: cutAfterAcknowledgement },
     { name: "slow flushes", play: delayFlushes },
     { name: "failing flushes", play: failFlushes },
     { name: "power cut", play: (scene) => cutPower([scene.node], scene) },
