@@ -26,6 +26,7 @@ it.each([
 })
 
 it("the last line of a process is quoted too, and a counter at zero is no error", () => {
+  expect(quoteOf("FATAL no heap\n 9: 0x7f36 [node]\n10: 0x7f37 [node]", { spec: {} }).FinalLine).toBeUndefined()
   expect(quoteOf("ERROR no cache\nBad file format", { spec: {} }).FinalLine).toBe("Bad file format")
   expect(quoteOf("keys expired: 0.\nBad file format", { spec: {} }).Line).toBe("Bad file format")
 })
