@@ -24,7 +24,7 @@ import { QuietTime } from "./quiet-time.ts"
 export type HostSizes = Readonly<Record<string, HostSize>>
 
 export interface WorldOptions {
-  /** 1 to 7; 0: there is no swarm yet, and `workers` hosts that belong to none. */
+  /** 1 to 7; 0: there is no swarm yet, and `workers` hosts that belong to none. Default: three of each. */
   readonly managers: number
   readonly workers: number
   /** The same seed gives the same run. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { examine, statementsOf, verdictOf } from "../../rehearsal/finding.ts"
+import { examine, isAdvice, statementsOf, verdictOf } from "../../rehearsal/finding.ts"
 import { rules } from "../../rehearsal/findings/all.ts"
 import { severities } from "../../rehearsal/findings/rule.ts"
 import { withBaseline } from "../../rehearsal/gate.ts"
@@ -315,4 +315,40 @@ it("a file can say that an image has a health check of its own", () => {
     false,
     true,
   ])
+})
+
+describe("what only the file shows", () => {
+  const found = async (id: string, service: object, as: "swarm" | "compose" | "deploy" = "swarm") => {
+    const text = JSON.stringify({ services: { app: service }, volumes: { data: {} } })
+    const { findings } = await diagnose(optionsOf(text, { as, ...(as !== "compose" && { managers: 1, workers: 1 }) }))
+    return findings.find((finding) => finding.id === id)
+  }
+  const nginx = { image: "nginx:1.27-alpine", read_only: true }
+  const tmpfs = ["/var/cache/nginx", "/var/run"]
+
+  it.each([
+    ["swarm", { tmpfs }, "problem"],
+    ["swarm", { volumes: tmpfs.map((target) => ({ type: "tmpfs", target })) }, undefined],
+    ["swarm", { volumes: ["/srv/nginx.conf:/etc/nginx/nginx.conf:ro"] }, "note"],
+    ["deploy", { tmpfs }, undefined],
+    ["compose", { tmpfs }, undefined],
+  ] as const)("a read-only nginx under %s with %j is a %s", async (as, keys, level) => {
+    expect((await found("does-not-start", { ...nginx, ...keys }, as))?.level).toBe(level)
+  })
+
+  it.each([
+    ["alpine", "/var/lib/postgresql/data", "problem"],
+    ["alpine", "/var/lib/postgresql", undefined],
+    ["17-alpine", "/var/lib/postgresql/data", undefined],
+  ])("postgres:%s with a volume at %s is a %s", async (tag, path, level) => {
+    const service = { image: `postgres:${tag}`, environment: ["POSTGRES_PASSWORD=x"], volumes: [`data:${path}`] }
+    expect((await found("has-no-volume", service))?.level).toBe(level)
+  })
+
+  it("the outage of a written stop-first is a note of its own", async () => {
+    const deploy = { update_config: { order: "stop-first" } }
+    const finding =
+      (await found("fails-in-updates", { image: "nginx:1.27", ports: ["80:80"], deploy })) ?? expect.unreachable()
+    expect([finding.level, isAdvice(finding)]).toEqual(["note", false])
+  })
 })

@@ -44,7 +44,7 @@ it.each([
   ["postgres:18", "/var/lib/postgresql/data", "/var/lib/postgresql"],
   ["pgvector/pgvector:pg17", "/var/lib/postgresql", "/var/lib/postgresql/data"],
   ["postgres", "/var/lib/postgresql", undefined],
-  ["postgres", "/var/lib/postgresql/data", undefined],
+  ["postgres", "/var/lib/postgresql/data", "/var/lib/postgresql"],
   ["postgres:latest", "/backup", "/var/lib/postgresql"],
   ["postgres:alpine", "/backup", "/var/lib/postgresql"],
   ["mongo:7", "/data", "/data/db"],
