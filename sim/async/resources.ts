@@ -28,13 +28,18 @@ function beginJob({ clock }: Zone, id: number, type: string, isOver = (): boolea
   owners.set(id, clock)
 }
 
+/** ws draws the key of a handshake and the masks of frames. The other end undoes both, so they cannot change a run. */
+const isDrawnByWs = (): boolean =>
+  /node:internal\/crypto\/random.*\n.*[\\/]ws[\\/]lib[\\/](sender|websocket)\.js/.test(new Error().stack ?? "")
+
 function noteResource(zone: Zone, id: number, type: string, resource: object): void {
   if (/^(FSREQ|FILEHANDLECLOSEREQ)/.test(type)) beginJob(zone, id, "files")
   else if (type === "Immediate") beginJob(zone, id, "setImmediate", () => Reflect.get(resource, "_destroyed"))
   else if (type === "Timeout") {
     zone.clock.report("clock", "set a timer on the wall clock (import drydock/sim/async before the tool)")
-  } else if (type === "RANDOMBYTESREQUEST")
-    zone.clock.report("random", "used random bytes that the seed does not decide")
+  } else if (type === "RANDOMBYTESREQUEST") {
+    if (!isDrawnByWs()) zone.clock.report("random", "used random bytes that the seed does not decide")
+  }
   // A job of node:crypto has `ondone` unless it is synchronous.
   else if (type.endsWith("REQUEST")) beginJob(zone, id, "crypto", () => !Reflect.get(resource, "ondone"))
   else if (type === "ZLIB") {

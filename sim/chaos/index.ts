@@ -14,7 +14,15 @@ export type { Coverage } from "./property/coverage.ts"
 export { type RaftScheduleOptions, raftSchedules } from "./property/raft-schedules.ts"
 export { noLostRequests, outageAtMost } from "./property/requests.ts"
 export { type RunOf, type RunOptions, type RunResult, runSchedule } from "./property/run-schedule.ts"
-export type { ClusterAction, ClusterSchedule, ClusterStep, RaftSchedule, Schedule } from "./property/schedule.ts"
+export type {
+  ClusterAction,
+  ClusterSchedule,
+  ClusterStep,
+  RaftSchedule,
+  Schedule,
+  ShortRaftSchedule,
+  WrittenSchedule,
+} from "./property/schedule.ts"
 export { ChaosError } from "./property/search.ts"
 export { noSecondCopy } from "./property/second-copy.ts"
 export type { ChaosRun, ClusterRun } from "./property/target.ts"

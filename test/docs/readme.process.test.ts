@@ -73,7 +73,7 @@ describe("the README", () => {
 
   it("has a property of Raft that passes as it is pasted", async () => {
     expect(await node(["--input-type=module", "-e", blocks("js")[1] ?? ""])).toMatch(
-      /^Passed .* and "no lost writes" in 20 runs, with [1-9]\d+ elections and [1-9]\d+ acknowledged writes\.\n$/,
+      /^Passed .* and "no lost writes" in 20 runs, with [1-9]\d+ faults, [1-9]\d+ elections and [1-9]\d+ acknowledged writes\.\n$/,
     )
   })
 
@@ -84,13 +84,18 @@ describe("the README", () => {
 
 describe("the guide to elections", () => {
   const lease = blocks("js")[2] ?? ""
-  const [lock = ""] = blocks("js", elections)
+  const [lowestId = "", lock = ""] = blocks("js", elections)
   const [result, report] = blocks("text", elections)
   const run = (source: string) => node(["--input-type=module", "-e", source])
 
   it("has a lease that passes as it is pasted, and fails as shown if it counts from the reply", async () => {
     expect(await run(lease)).toBe(result)
     expect(await run(lease.replace("asked + 2800", "performance.now() + 2800"))).toContain(report)
+  })
+
+  it("has an election over UDP that passes as it is pasted, but can have two leaders", async () => {
+    expect(await run(`${lowestId}console.log("passed")`)).toBe("passed\n")
+    expect(await run(lowestId.replace('"recovery"', '"overlap"'))).toContain("lead at the same time")
   })
 
   it("has an advisory lock that passes as it is pasted", async () => {

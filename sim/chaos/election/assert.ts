@@ -2,13 +2,14 @@ import type * as FastCheckModule from "fast-check"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import type { FastCheck } from "../property/arbitraries.ts"
 import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
+import { type Effect, reportUntested } from "../property/effects.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
 import { explainElection } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
 import { electionSchedules } from "./schedules.ts"
 import { checkSpec, type ElectionSpec, setupOf } from "./spec.ts"
-import { checkElectionSchedule, type ElectionSchedule } from "./steps.ts"
+import { checkElectionSchedule, type ElectionSchedule, faultNamesOf } from "./steps.ts"
 
 export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed"> {
   /** Runs only this schedule, as a regression test. `sometimes` checks need not be reached. */
@@ -46,8 +47,9 @@ function resultOf(
   runs: number,
   reached: ElectionResult["reached"],
   counts: Counts,
+  faults: number,
 ): ElectionResult {
-  const summary = describePass(spec.checks, runs, { fault: counts.steps - counts.skipped, election: counts.elections })
+  const summary = describePass(spec.checks, runs, { fault: faults, election: counts.elections })
   return { summary, runs, reached, ...counts }
 }
 
@@ -95,6 +97,7 @@ export async function assertElection<Message>(
     askedRuns(fc, parameters),
   )
   let counts = noCounts
+  const effects: Array<Effect> = []
   let waitsLong = true
   let mayShrink = true
   const passes = async (schedule: ElectionSchedule): Promise<boolean> => {
@@ -104,6 +107,7 @@ export async function assertElection<Message>(
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
       const outcome = await runElection(spec, schedule, { trace, until_ms, waitsLong, onEvent: search.showProgress })
       counts = withRun(counts, schedule, outcome)
+      effects.push(...outcome.effective.map(faultNamesOf))
       // Nodes that never elect anyone would make every run as long as this one.
       if (schedule.origin === "leader") waitsLong = counts.elections > 0 || outcome.failure !== undefined
 
@@ -146,7 +150,8 @@ export async function assertElection<Message>(
       `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,
     )
   }
-  return resultOf(spec, details.numRuns, reached, counts)
+  const result = resultOf(spec, details.numRuns, reached, counts, effects.length)
+  return { ...result, summary: reportUntested(result.summary, spec.faults ?? [], effects) }
 }
 
 async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: boolean): Promise<ElectionResult> {
@@ -155,7 +160,13 @@ async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: 
   const { failure, reached, elections } = outcome
   if (failure) throw createError(explainElection(failure, outcome, schedule, "what happened", trace), schedule, outcome)
   requireElections(elections.length)
-  return resultOf(spec, 1, Object.fromEntries(reached.map((name) => [name, 1])), withRun(noCounts, schedule, outcome))
+  return resultOf(
+    spec,
+    1,
+    Object.fromEntries(reached.map((name) => [name, 1])),
+    withRun(noCounts, schedule, outcome),
+    outcome.effective.length,
+  )
 }
 
 function requireElections(count: number): void {

@@ -1,4 +1,5 @@
 import { EventEmitter } from "node:events"
+import net from "node:net"
 import { inspect, types } from "node:util"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
@@ -10,7 +11,11 @@ import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
-import type { Segment, Transmit } from "./socket.ts"
+import { addressAdvice, addressOf, tcpRoute } from "./sockets/addresses.ts"
+import type { Ports } from "./sockets/ports.ts"
+import type { Segment, Transmit } from "./sockets/socket.ts"
+import type { Tcp } from "./sockets/tcp.ts"
+import type { UdpHandle } from "./sockets/udp.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
@@ -41,6 +46,10 @@ export interface Envelope {
   readonly exchange?: Exchange | undefined
   /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
   readonly arrive?: () => void
+  /** Of a packet between sockets of nodes. It decides what faults do, in place of the election's `transport`. */
+  readonly protocol?: "tcp" | "udp"
+  /** It opens or closes a connection, and has no data. */
+  readonly isControl?: boolean
 }
 
 /** What a process needs of its world. */
@@ -49,6 +58,10 @@ export interface Surroundings {
   readonly now: Millis
   readonly isStream: boolean
   readonly traffic: Traffic
+  /** Of all hosts. */
+  readonly ids: ReadonlyArray<string>
+  readonly tcp: Tcp
+  readonly udp: Ports<UdpHandle>
   readonly failure: Failure | undefined
   /** The simulated Redis or Postgres. */
   readonly store:
@@ -107,9 +120,12 @@ export class NodeProcess implements ZoneClock {
     this.world = world
     this.#bootedAt = world.timeline.now
     this.jobs = world.timeline.jobs
-    this.zone = new Zone(this, host.random.fork("boot"), () => {
-      this.report("outside", "made an HTTP request, but only send() and request() reach other nodes")
-      throw new Error("a node has no HTTP: use send() or request()")
+    this.zone = new Zone(this, host.random.fork("boot"), (to) => {
+      const isToNode = !to.socketPath && tcpRoute(this, to.host ?? "localhost", Number(to.port))
+      if (isToNode) return net.connect(to as net.NetConnectOpts)
+      const place = to.socketPath ?? `${to.host}:${to.port}`
+      this.report("outside", `made an HTTP request to ${place}, which is no node's. ${addressAdvice}`)
+      throw new Error("a node's HTTP requests reach only nodes")
     })
   }
 
@@ -130,7 +146,7 @@ export class NodeProcess implements ZoneClock {
     return this.#isFrozen
   }
 
-  get #isAlive(): boolean {
+  get isAlive(): boolean {
     return this.#host.process === this
   }
 
@@ -170,7 +186,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Fails the run, whatever listeners the node has. */
   fail(error: unknown): void {
-    if (this.#isAlive) this.world.threw(this.#host.id, error)
+    if (this.isAlive) this.world.threw(this.#host.id, error)
   }
 
   /** Runs code of the node that has no caller to catch its errors. */
@@ -211,7 +227,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Whether a listener gets this error, which is then logged. None gets a mistake in the test, or "not simulated". */
   #admitError(event: NodeJS.UncaughtExceptionOrigin, error: unknown): boolean {
-    const isOver = !this.#isAlive || this.world.failure !== undefined
+    const isOver = !this.isAlive || this.world.failure !== undefined
     if (isOver || error instanceof CheckMisuse || this.events.listenerCount(event) === 0) return false
     this.world.note(`${this.id} handles an ${event}: ${String(asError(error)).split("\n")[0]}`)
     // A listener that causes another error would loop without letting time pass.
@@ -241,7 +257,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
   exit(how: string): never {
-    if (this.#isAlive) this.world.exited(this.#host, how)
+    if (this.isAlive) this.world.exited(this.#host, how)
     throw new Error(`${this.id} ${how}`)
   }
 
@@ -278,11 +294,17 @@ export class NodeProcess implements ZoneClock {
       this.#unanswered.add(from)
       const reply = (answer: unknown): void => {
         if (request === undefined) return void this.#sendMessage(from, answer)
-        if (exchange && this.#isAlive) traffic.noteReplied(exchange)
+        if (exchange && this.isAlive) traffic.noteReplied(exchange)
         this.send(from, { json: JSON.stringify(answer), replyTo: request, exchange })
       }
       for (const listener of this.#listeners) listener(from, parse(json), reply)
     })
+  }
+
+  /** Its code gets data from a socket. What it next sends to that host counts as an answer. */
+  noteRead(exchange: Exchange): void {
+    this.world.traffic.noteRead(exchange, "request")
+    this.#unanswered.add(exchange.from)
   }
 
   #wallClock(at: Instant): Instant {
@@ -294,7 +316,7 @@ export class NodeProcess implements ZoneClock {
   #enter(span: Millis, act: () => void, isTimer = false): () => void {
     let isCancelled = false
     const fire = (): void => {
-      if (isCancelled || !this.#isAlive) return
+      if (isCancelled || !this.isAlive) return
       if (this.#isFrozen) {
         this.#held.push({ fire, isTimer })
         return
@@ -310,12 +332,12 @@ export class NodeProcess implements ZoneClock {
   }
 
   send(to: string, envelope: Envelope): void {
-    if (this.#isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
+    if (this.isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
   }
 
   /** Follows a message for the report of a failure. A dead process sends none. */
   track(to: string, describe: () => string): Exchange | undefined {
-    return this.#isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
+    return this.isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
   }
 
   #sendMessage(to: string, message: unknown, request?: number): void {
@@ -330,6 +352,8 @@ export class NodeProcess implements ZoneClock {
     return {
       id: host.id,
       peers: [...host.peers],
+      address: addressOf(host.id),
+      addresses: Object.fromEntries(this.world.ids.filter((id) => id !== "store").map((id) => [id, addressOf(id)])),
       send: (to, message) => this.#sendMessage(to, message),
       request: <Reply>(to: string, message: unknown) => {
         const request = ++host.requests
@@ -352,7 +376,7 @@ export class NodeProcess implements ZoneClock {
               release()
               resolve()
             }
-            if (this.#isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
+            if (this.isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
           }),
       },
     }

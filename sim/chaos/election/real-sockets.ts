@@ -12,6 +12,11 @@ const ownedByNodes = new WeakSet<object>()
 /** Notes that a node has created or connected it. */
 export const noteOwner = (resource: object): void => void ownedByNodes.add(resource)
 
+const simulated = new WeakSet<object>()
+
+/** Notes that a UDP socket has no real handle. */
+export const noteSimulated = (socket: dgram.Socket): void => void simulated.add(socket)
+
 export const isOwnedByNode = (resource: unknown): boolean => ownedByNodes.has(Object(resource))
 
 /** Ends the test. The error is recorded before it is returned, so it does not help a node to catch it. */
@@ -96,8 +101,13 @@ function guardProtocols(): void {
 }
 
 function guardDatagrams(): void {
+  wrapInNodes(dgram.Socket.prototype, "bind", ({ node, self, original }) => {
+    if (simulated.has(Object(self)) || node.world.timeline.allows("outside")) return original()
+    throw refuseUse(node, "a UDP socket that does not come from dgram.createSocket() in start")
+  })
   wrapInNodes(dgram.Socket.prototype, "send", ({ node, self, original }) => {
-    if (!isOwnedByNode(self)) refuseWrite(node, self)
+    if (simulated.has(Object(self))) original()
+    else if (!isOwnedByNode(self)) refuseWrite(node, self)
     // Otherwise the node's own socket was reported when it was created.
     else if (node.world.timeline.allows("outside")) original()
   })

@@ -22,6 +22,8 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly log: ReadonlyArray<string>
   /** Steps whose event never came. */
   readonly skipped: number
+  /** The steps that took effect. */
+  readonly effective: ReadonlyArray<ElectionStep["do"]>
   /** Whether a node led at some moment of a fault. */
   readonly hasMetLeader: boolean
   readonly hasHadFault: boolean
@@ -64,6 +66,7 @@ class Runner {
   /** Steps whose event has come, and that wait for their `after_ms`. */
   #starting = 0
   #skipped = 0
+  readonly #effective: Array<ElectionStep["do"]> = []
   #hasMetLeader = false
 
   constructor(spec: ElectionSpec, world: ElectionWorld, onEvent: () => void) {
@@ -118,6 +121,7 @@ class Runner {
       wins,
       reached: [...this.#checks.reached],
       skipped: this.#skipped,
+      effective: [...this.#effective, ...Array.from({ length: world.lateDeliveries }, () => "late-replies" as const)],
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
@@ -188,6 +192,7 @@ class Runner {
   }
 
   #trigger(event: NodeEvent, host: string): void {
+    if (event === "new-term") this.#world.noteNewTerm(host)
     const step = this.#armed.find((armed) => armed.host === event)
     if (step === undefined) return
     this.#armed = this.#armed.filter((armed) => armed !== step)
@@ -199,6 +204,7 @@ class Runner {
     this.#world.timeline.after(step.after_ms ?? 0, () => {
       this.#starting--
       this.#hasMetLeader ||= this.#observer.leaders.length > 0
+      if (step.do !== "late-replies") this.#effective.push(step.do)
       this.#world.begin(step)
     })
   }

@@ -1,15 +1,20 @@
 import type { Arbitrary } from "fast-check"
 import { type FastCheck, seeds } from "../property/arbitraries.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
-import { type ElectionSchedule, type ElectionStep, healthyLatency_ms, nodeIds, stepNames, stepTable } from "./steps.ts"
+import {
+  type ElectionSchedule,
+  type ElectionStep,
+  faultNamesOf,
+  healthyLatency_ms,
+  nodeIds,
+  stepNames,
+  stepTable,
+} from "./steps.ts"
 
 /** The steps that an election's `faults` ask for. */
 function wantedSteps(spec: ElectionSpec): ReadonlyArray<ElectionStep["do"]> {
   const { faults = ["default"] } = spec
-  return stepNames(setupOf(spec)).filter((name) => {
-    const { kind } = stepTable[name]
-    return faults.includes(name) || faults.includes(kind) || (kind !== "stop" && faults.includes("default"))
-  })
+  return stepNames(setupOf(spec)).filter((name) => faultNamesOf(name).some((fault) => faults.includes(fault)))
 }
 
 const spansOf =
@@ -50,7 +55,7 @@ function leaderStops(fc: FastCheck, spec: ElectionSpec): Arbitrary<ReadonlyArray
 export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<ElectionSchedule> {
   const { timeout_ms, sizes = [3, 4, 5], drift = 0.01 } = spec
   const wanted = wantedSteps(spec)
-  const names = wanted.filter((name) => name !== "lapse" && name !== "slow")
+  const names = wanted.filter((name) => name !== "lapse" && name !== "slow" && name !== "late-replies")
   const timeouts = spansOf(fc, spec)
   const healthy_ms = Math.min(healthyLatency_ms, Math.ceil(0.005 * timeout_ms))
   const index = fc.integer({ min: 0, max: Math.max(...sizes) })
@@ -134,7 +139,21 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
     }),
   )
 
-  const aimed = [...(wanted.includes("lapse") ? [lapses] : []), ...(wanted.includes("stop") ? [stops] : [])]
+  // It hits the first candidate after the boot, or after a restart of the leader.
+  const lateReplies = fc
+    .record({ restarts: fc.boolean(), for_ms: timeouts(2, 4), size: fc.constantFrom(...sizes), seed: seeds(fc) })
+    .map(({ restarts, for_ms, size, seed }): ElectionSchedule => {
+      const settings = { seed, size, latency_ms: healthy_ms, drift: 0 }
+      const late: ElectionStep = { at_ms: 0, do: "late-replies", host: "new-term", for_ms }
+      if (!restarts || !wanted.includes("crash")) return { ...settings, steps: [late] }
+      return { ...settings, origin: "leader", steps: [{ at_ms: 0, do: "crash", host: "leader", for_ms: 0 }, late] }
+    })
+
+  const aimed = [
+    ...(wanted.includes("lapse") ? [lapses] : []),
+    ...(wanted.includes("stop") ? [stops] : []),
+    ...(wanted.includes("late-replies") ? [lateReplies] : []),
+  ]
   if (aimed.length === 0) return mixed
   return fc.oneof({ arbitrary: mixed, weight: 5 }, ...aimed.map((arbitrary) => ({ arbitrary, weight: 1 })))
 }

@@ -22,6 +22,10 @@ export interface ElectionNode<Message = unknown> {
   readonly id: string
   /** The other nodes, without the store. */
   readonly peers: ReadonlyArray<string>
+  /** Its IPv4 address, at which it can listen on any port. */
+  readonly address: string
+  /** The address of every node by its ID, with its own. IDs also work as host names. */
+  readonly addresses: Readonly<Record<string, string>>
   send(to: string, message: Message): void
   /** Resolves with the first reply. It never settles if the request or the reply is lost: add your own timeout. */
   request<Reply = Message>(to: string, message: Message): Promise<Reply>
@@ -88,7 +92,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly transport?: "datagram" | "stream"
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
-  /** Default: all but "stop", which sends SIGTERM. `["default", "stop"]` adds it. */
+  /** Default: all but "late-replies" and "stop", which sends SIGTERM. `["default", "stop"]` adds that. */
   readonly faults?: ReadonlyArray<ElectionFault>
   /** By which share a clock may run fast or slow. Default: 0.01. */
   readonly drift?: number

@@ -43,8 +43,9 @@ type StepName =
   | "slow"
   | "stop"
   | "roll"
+  | "late-replies"
 
-/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop". */
+/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop" and "late-replies". */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
 
 /** A fault that ends by itself. Its time is absolute, so that shrinking can remove it without moving the others. */
@@ -172,6 +173,17 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
   outage: { kind: "outage", fields: [], fits: hasServer, describe: () => "the store is down" },
   stop: { kind: "stop", fields: ["host", "grace_ms"], describe: ({ host }) => `${host} gets SIGTERM` },
   roll: { kind: "stop", fields: ["grace_ms"], describe: () => "a rolling restart begins" },
+  "late-replies": {
+    kind: "late-replies",
+    fields: ["host"],
+    describe: ({ host }) => `replies to ${host} wait for its next term, and its later messages are held`,
+  },
+}
+
+/** The entries of `faults` that ask for a step. */
+export function faultNamesOf(name: StepName): ReadonlyArray<ElectionFault> {
+  const { kind } = stepTable[name]
+  return kind === "stop" || kind === "late-replies" ? [name, kind] : [name, kind, "default"]
 }
 
 export function describeStep(step: ElectionStep): string {

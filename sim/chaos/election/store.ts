@@ -1,6 +1,7 @@
 import type { LockServer, LockStore } from "../../docker/lock-store.ts"
 import type { NodeProcess, Surroundings } from "./process.ts"
-import { type Segment, storeAddress, type Transmit } from "./socket.ts"
+import { storeAddress } from "./sockets/addresses.ts"
+import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { Exchange } from "./traffic.ts"
 
 interface Connection {

@@ -9,7 +9,12 @@ import { EventQueue } from "../../time/event-queue.ts"
 import { CheckMisuse } from "../property/check.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
+import { LateReplies } from "./late-replies.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
+import { PacketNetwork } from "./sockets/packets.ts"
+import { Ports } from "./sockets/ports.ts"
+import { Tcp } from "./sockets/tcp.ts"
+import type { UdpHandle } from "./sockets/udp.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
 import { describeStep, type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
 import { Stops } from "./stops.ts"
@@ -30,6 +35,9 @@ export class ElectionWorld implements Surroundings {
   readonly isStream: boolean
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
+  readonly ids: ReadonlyArray<string>
+  readonly tcp = new Tcp()
+  readonly udp = new Ports<UdpHandle>()
   /** The hosts without the store. */
   readonly nodes: ReadonlyArray<Host>
   readonly active = new Set<ElectionStep>()
@@ -42,12 +50,16 @@ export class ElectionWorld implements Surroundings {
   isDirty = true
   /** Whether any fault has begun. */
   hasHadFault = false
+  /** How many steps have delivered replies in a later term. */
+  lateDeliveries = 0
   onSend: (from: Host) => void = () => {}
   readonly #spec: ElectionSpec
   readonly #latency_ms: Millis
   readonly #isTraced: boolean
   readonly #hosts: ReadonlyArray<Host>
   readonly #network: Network<Envelope>
+  readonly #packets: PacketNetwork
+  readonly #lateReplies = new LateReplies(this.active)
   #stalled: Array<{ readonly from: string; readonly to: string; readonly envelope: Envelope }> = []
   #window = { start: 0, events: 0 }
   readonly #stops = new Stops(this)
@@ -88,7 +100,16 @@ export class ElectionWorld implements Surroundings {
       reorder: !this.isStream,
     })
     const ids = nodeIds(size)
-    this.#hosts = [...ids, ...(spec.store ? ["store"] : [])].map((id): Host => {
+    this.ids = [...ids, ...(spec.store ? ["store"] : [])]
+    this.#packets = new PacketNetwork(queue, new Random(`packets ${seed}`), {
+      ids: this.ids,
+      resend: (from, to, packet) => this.post(from, to, packet),
+      deliver: (from, to, packet) => {
+        if (isTraced) this.note(`  ${from} > ${to} ${packet.json}`)
+        packet.arrive?.()
+      },
+    })
+    this.#hosts = this.ids.map((id): Host => {
       const random = root.fork(id)
       const durable = new Map<string, string>()
       // A host's link to itself stays healthy.
@@ -244,8 +265,27 @@ export class ElectionWorld implements Surroundings {
 
   post(from: string, to: string, envelope: Envelope): void {
     const isCut = from !== to && [...this.active].some((step) => stepTable[step.do].cuts?.(step, from, to))
-    if (!isCut) this.#network.send(from, to, envelope)
-    else if (this.isStream && this.#network.isAttached(to)) this.#stalled.push({ from, to, envelope })
+    const { protocol, isControl } = envelope
+    const isReliable = protocol ? protocol === "tcp" : this.isStream
+    if (isCut && !isReliable) return
+
+    const waits = isCut || (from !== to && !isControl && this.#lateReplies.holds(from, to))
+    const network = protocol ? this.#packets : this.#network
+    if (!waits) network.send(from, to, envelope)
+    else if (protocol || this.#network.isAttached(to)) this.#stalled.push({ from, to, envelope })
+  }
+
+  /** Replies that were held arrive once the node has had the time to save its new term. */
+  noteNewTerm(id: string): void {
+    for (const step of this.#lateReplies.holding(id)) {
+      this.timeline.after(2 * this.#network.conditions.latency_ms_max, () => {
+        if (!this.#lateReplies.holding(id).includes(step)) return
+        this.note(`${id} is in a new term, and gets the messages that were held`)
+        this.lateDeliveries++
+        this.#lateReplies.release(step)
+        this.#reconcile()
+      })
+    }
   }
 
   /** Derives the state of hosts and links from the active faults, so that faults which overlap end correctly. */
@@ -267,6 +307,7 @@ export class ElectionWorld implements Surroundings {
       duplication: this.#find("duplicate")?.share ?? 0,
       delay: this.#find("delay")?.share ?? 0,
     }
+    this.#packets.setConditions(this.#network.conditions)
     for (const { from, to, envelope } of this.#stalled.splice(0)) this.post(from, to, envelope)
     this.isDirty = true
   }
@@ -275,7 +316,11 @@ export class ElectionWorld implements Surroundings {
     const dead = host.process
     host.process = undefined
     host.disk.crash()
-    if (dead) this.#stops.noteDeath(dead)
+    if (dead) {
+      this.#stops.noteDeath(dead)
+      this.tcp.release(dead)
+      this.udp.release(dead)
+    }
     if (this.store && host.id === "store") {
       this.store.stop()
       return
@@ -285,7 +330,7 @@ export class ElectionWorld implements Surroundings {
     if (!this.isStream) return
     this.#network.detach(host.id)
     this.#stalled = this.#stalled.filter(
-      ({ from, to, envelope }) => to !== host.id && (from !== host.id || envelope.arrive),
+      ({ from, to, envelope }) => envelope.protocol || (to !== host.id && (from !== host.id || envelope.arrive)),
     )
     if (dead) this.#announceDeath(dead)
   }

@@ -7,10 +7,12 @@ import type { FastCheck } from "./arbitraries.ts"
 import { type Check, checkList } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { addCoverage, type Coverage } from "./coverage.ts"
+import { type Effect, reportUntested } from "./effects.ts"
 import { type RunOf, type RunOptions, type RunResult, runSchedule, type Verdict } from "./run-schedule.ts"
-import type { Schedule } from "./schedule.ts"
-import { keepMembers } from "./schedule-arbitrary.ts"
+import type { Schedule, WrittenSchedule } from "./schedule.ts"
+import { inContext } from "./schedule-arbitrary.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "./search.ts"
+import { withoutDefaults } from "./short-schedule.ts"
 import { type ChaosRun, offset } from "./target.ts"
 
 export interface PropertyOptions extends Pick<RunOptions, "setup" | "strict" | "maxEvents"> {
@@ -33,6 +35,9 @@ export interface PropertyResult {
 /** A run of a cluster costs several of a Raft group, and a property should fit a test runner's default timeout. */
 const clusterRuns = 50
 
+const shorten = (schedule: Schedule): WrittenSchedule =>
+  schedule.target === "raft" ? withoutDefaults(schedule) : schedule
+
 /**
  * Runs many schedules with these checks. If one fails, it shrinks the schedule and throws ChaosError.
  *
@@ -50,24 +55,31 @@ export function assertProperty<S extends Schedule>(
   const { setup, strict, maxEvents, ...parameters } = options
   const covered: Array<Coverage> = []
   const fitsAnyMembers = setup === undefined && checks.every((check) => check.fitsAnyMembers)
-  const drawn = fitsAnyMembers ? schedules : keepMembers(fc, schedules)
+  const listed = new Set<string>()
+  const effects: Array<Effect> = []
+  const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed })
   const numRuns = askedRuns(fc, options)
   const enoughRuns = ({ target }: S): number | undefined =>
     numRuns === undefined && target === "cluster" ? clusterRuns : undefined
-  const result = searchSchedules(fc, drawn, checks, { ...parameters, enoughRuns }, (schedule) => {
+  const result = searchSchedules(fc, drawn, checks, { ...parameters, enoughRuns, shorten }, (schedule) => {
     const outcome = runSchedule(schedule, checks, { setup, strict, maxEvents })
     covered.push(outcome.run.coverage)
+    effects.push(...outcome.run.effects)
     return outcome
   })
 
   const runs = covered.length
   const coverage = covered.reduce(addCoverage)
-  const counts = { election: coverage.elections, "acknowledged write": coverage.acknowledgedWrites }
-  return { summary: describePass(checks, runs, counts), ...result, runs, coverage }
+  const counts = {
+    fault: effects.length,
+    election: coverage.elections,
+    "acknowledged write": coverage.acknowledgedWrites,
+  }
+  return { summary: reportUntested(describePass(checks, runs, counts), listed, effects), ...result, runs, coverage }
 }
 
 /** Runs one schedule, such as that of a ChaosError, and throws ChaosError if a check fails. `sometimes` checks need not be reached. */
-export function assertSchedule<S extends Schedule>(
+export function assertSchedule<S extends WrittenSchedule>(
   schedule: S,
   checks: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
@@ -91,6 +103,8 @@ interface Explainable extends Verdict {
 interface SearchOptions<S> extends Pick<PropertyOptions, "numRuns" | "seed"> {
   /** After how many runs to skip this one, if the property would pass without it. */
   readonly enoughRuns?: (schedule: S) => number | undefined
+  /** The form in which a schedule is printed. */
+  readonly shorten?: (schedule: S) => object
 }
 
 /** Runs many schedules through `play`, which applies the checks. Shrinks one that fails, and throws ChaosError. */
@@ -98,7 +112,7 @@ export function searchSchedules<S extends Steps>(
   fc: FastCheck,
   schedules: Arbitrary<S>,
   checks: ReadonlyArray<Pick<Check, "name" | "spansRuns">>,
-  { enoughRuns, ...parameters }: SearchOptions<S>,
+  { enoughRuns, shorten, ...parameters }: SearchOptions<S>,
   play: (schedule: S) => Explainable,
   usersCode = "a check or the setup",
 ): PropertyResult {
@@ -125,7 +139,7 @@ export function searchSchedules<S extends Steps>(
     const first = explain(search.failed.failure, search.failed, heading)
     throw new ChaosError(`a schedule failed once and passed when it was run again: ${cause}.\n\n${first}`, schedule)
   }
-  const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(schedule)}`
+  const repeat = `the schedule, for a regression test:\n  ${JSON.stringify(shorten?.(schedule) ?? schedule)}`
   throw new ChaosError(`${explain(again.failure, again, heading)}\n\n${repeat}`, schedule)
 }
 

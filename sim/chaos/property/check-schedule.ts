@@ -23,7 +23,7 @@ import { type Operations, tableOperations } from "../cluster/operation.ts"
 import type { StepTiming } from "./player.ts"
 import { partitionShapes } from "./progress.ts"
 import { eventWords } from "./protocol-events.ts"
-import type { ClusterSchedule, RaftSchedule, Schedule } from "./schedule.ts"
+import type { ClusterSchedule, ShortRaftSchedule, WrittenSchedule } from "./schedule.ts"
 
 const timing = {
   on: optional(recordOf({ event: oneOf(Object.keys(eventWords)), within_ms: millis })),
@@ -43,7 +43,7 @@ function checkEnding({ for_ms }: StepTiming, ending: object | undefined, where: 
 }
 
 /** Throws a TypeError that names the first wrong step. `operations`: those of a suite, beside the table's. */
-export function checkSchedule(schedule: Schedule, operations: Operations = {}): void {
+export function checkSchedule(schedule: WrittenSchedule, operations: Operations = {}): void {
   if ((schedule?.target !== "cluster" && schedule?.target !== "raft") || !Array.isArray(schedule.steps)) {
     throw new TypeError("expected a schedule of clusterSchedules or raftSchedules")
   }
@@ -91,9 +91,10 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   }
 }
 
-function checkRaftSchedule(schedule: RaftSchedule): void {
+function checkRaftSchedule(schedule: ShortRaftSchedule): void {
   const parts = ["timing", "limits", "behaviour", "network", "disk", "clientNetwork", "clients"]
-  checkOptionNames("a schedule", schedule, ["target", "seed", "size", "spares", ...parts, "steps"])
+  checkOptionNames("a schedule", schedule, ["target", "seed", "size", "spares", ...parts, "fromStart", "steps"])
+  flag.check(schedule.fromStart ?? false, "fromStart", {})
   checkOptionNames("timing", schedule.timing ?? {}, Object.keys(defaultTiming))
   checkOptionNames("limits", schedule.limits ?? {}, Object.keys(defaultLimits))
   checkOptionNames("behaviour", schedule.behaviour ?? {}, Object.keys(defaultBehaviour))

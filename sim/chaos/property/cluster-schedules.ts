@@ -36,8 +36,10 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   checkCount("workers", workers, 0, 1_000)
   const maxWait_ms = toMillis("maxWait", options.maxWait ?? (workers > 0 ? "20s" : "2s"))
   const fixed = options.faults?.includes("membership") ? options : { ...options, managers }
-  const drafts = draftArbitrary(fc, (random, keepsMembers) =>
-    drawRun(random, keepsMembers ? fixed : options, maxWait_ms),
+  const drafts = draftArbitrary(
+    fc,
+    (random, keepsMembers) => drawRun(random, keepsMembers ? fixed : options, maxWait_ms),
+    options.faults,
   )
   return drafts.map(({ settings, steps }) => ({
     ...settings,

@@ -3,7 +3,8 @@ import type { Answer } from "../../../core/errors.ts"
 import { hours, type Millis } from "../../../core/instant.ts"
 import { alreadyPart } from "../../../nodes/node/errors.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
-import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
+import type { AnyRows } from "../../actions/row.ts"
+import { clusterEnding, clusterRows, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Input } from "../../cluster/input.ts"
@@ -19,6 +20,7 @@ import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { CheckMisuse } from "./check.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
+import { type Effect, effectOf } from "./effects.ts"
 import { LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
 import { withNames } from "./operator-steps.ts"
@@ -55,6 +57,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly steps: Array<string> = []
   /** The kind of each step that was not skipped. */
   readonly performed: Array<string> = []
+  /** The faults that were neither skipped nor refused. */
+  readonly effects = new Set<Effect>()
   /** What the steps have asked of the managers. */
   readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
@@ -66,6 +70,8 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly #faults = new LastingFaults()
   #covered: Coverage | undefined
   #actions = 0
+  /** Of the step that is being carried out. */
+  #effect: Effect | undefined
   #skippedSteps = 0
   #failovers = 0
   #hasServices = false
@@ -244,11 +250,14 @@ export class ClusterTarget implements Target, ClusterRun {
       aim: (action, member) => this.#aim(action, member),
       // A step that still names "leader" was skipped.
       ending: (action) => (Object.values(action).includes("leader") ? undefined : clusterEnding(action)),
-      perform: (action) => {
+      perform: (action, isTriggered) => {
         this.#names.checkContainer(action)
         const due = this.#faults.begin(this.#aim(action, undefined))
-        if (!carryOut(action)) this.#skippedSteps++
+        this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)
+        if (this.#effect) this.effects.add(this.#effect)
+        if (!carryOut(action)) this.#skip(this.#effect)
         else this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+        this.#effect = undefined
         due.forEach(carryOut)
       },
       end: (ending) => this.#faults.end(ending).forEach(carryOut),
@@ -321,6 +330,11 @@ export class ClusterTarget implements Target, ClusterRun {
 
   #note(words: string): void {
     this.steps.push(`${offset(this.now)} ${words}`)
+  }
+
+  #skip(effect: Effect | undefined): void {
+    this.#skippedSteps++
+    if (effect) this.effects.delete(effect)
   }
 
   #awaitStops(runUntil: RunUntil): void {
@@ -399,11 +413,12 @@ export class ClusterTarget implements Target, ClusterRun {
       input.type === "request" ? { request: input.request, outcome: "unknown" } : undefined
     if (sent) this.requests.push(sent)
 
+    const effect = this.#effect
     const answer = (given: Answer<unknown>): void => {
       if (sent) sent.outcome = outcomeOf(sent.request.op, given)
       const refusal = definiteError(given) ?? (sent && releaseRefusal(sent.request.op, given))
       if (refusal === undefined) return
-      this.#skippedSteps++
+      this.#skip(effect)
       this.#note(`(${step} is refused: ${refusal})`)
     }
     this.cluster.apply(input, { answer })

@@ -28,9 +28,10 @@ export interface Stage<Action> {
   note(words: string): void
   /** The action with its hosts resolved, and aimed at this member if one is given. */
   aim(action: Action, member: MemberId | undefined): Action
-  perform(action: Action): void
-  /** Performs an ending whose time has come. Default: `perform`. */
-  end?(ending: Action): void
+  /** `isTriggered`: the event that the step waited for has come. */
+  perform(action: Action, isTriggered: boolean): void
+  /** Performs an ending whose time has come. */
+  end(ending: Action): void
   /** The action that ends this one's fault. */
   ending(action: Action): Action | undefined
 }
@@ -44,8 +45,7 @@ export function playSteps<Action>(steps: ReadonlyArray<Step<Action>>, stage: Sta
     for (let next = endings[0]; next !== undefined && next.at <= end; next = endings[0]) {
       if (runUntil(isDone, Math.max(0, next.at - stage.now()))) return true
       endings.shift()
-      if (stage.end) stage.end(next.action)
-      else stage.perform(next.action)
+      stage.end(next.action)
     }
     return runUntil(isDone, end - stage.now())
   }
@@ -59,8 +59,9 @@ export function playSteps<Action>(steps: ReadonlyArray<Step<Action>>, stage: Sta
   }
 
   for (const { action, on, for_ms, wait_ms } of steps) {
-    const aimed = on || for_ms !== undefined ? stage.aim(action, on && waitFor(on)) : action
-    stage.perform(aimed)
+    const member = on && waitFor(on)
+    const aimed = on || for_ms !== undefined ? stage.aim(action, member) : action
+    stage.perform(aimed, member !== undefined)
     const ending = stage.ending(aimed)
     if (for_ms !== undefined && ending !== undefined) {
       endings.push({ at: stage.now() + for_ms, action: ending })

@@ -9,6 +9,7 @@ import {
   type Limits,
   type Timing,
 } from "../../../raft/index.ts"
+import { flag } from "../../actions/fields.ts"
 import { faultKinds } from "../../actions/row.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { goodDisk } from "../../disk/disk.ts"
@@ -18,6 +19,7 @@ import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
 import type { RaftAction, RaftSchedule } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
+import { defaultClient } from "./short-schedule.ts"
 
 /** Each run draws what is left out. */
 export interface RaftScheduleOptions extends ScheduleOptions {
@@ -32,13 +34,16 @@ export interface RaftScheduleOptions extends ScheduleOptions {
   readonly timing?: Partial<Timing>
   readonly behaviour?: Partial<Behaviour>
   readonly limits?: Partial<Limits>
+  /** Faults and conditions begin at time zero, before the first election. Default: after 1.5 s. */
+  readonly fromStart?: boolean
 }
 
 type Settings = Omit<RaftSchedule, "steps">
 
 /** Schedules of faults for a Raft group alone, whose clients read, write and compare-and-set all the time. */
 export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}): Arbitrary<RaftSchedule> {
-  checkOptions(fc, "raftSchedules", options, ["members", "writers", "timing", "behaviour", "limits"])
+  checkOptions(fc, "raftSchedules", options, ["members", "writers", "timing", "behaviour", "limits", "fromStart"])
+  flag.check(options.fromStart ?? false, "fromStart", {})
   checkCount("members", options.members ?? 3, 1, 9)
   checkCount("writers", options.writers ?? 2, 1, 100)
   checkOptionNames("timing", options.timing ?? {}, Object.keys(defaultTiming))
@@ -47,9 +52,14 @@ export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}):
   if (options.faults?.length === 0) throw new TypeError("raftSchedules needs at least one kind of fault")
   const { members = 3, behaviour = {} } = options
   const fixed = options.faults?.includes("membership") ? options : { ...options, members, behaviour }
-  const drafts = draftArbitrary(fc, (random, keepsMembers) => drawRun(random, keepsMembers ? fixed : options))
+  const drafts = draftArbitrary(
+    fc,
+    (random, keepsMembers) => drawRun(random, keepsMembers ? fixed : options),
+    options.faults,
+  )
   return drafts.map(({ settings, steps }) => ({
     ...settings,
+    ...(options.fromStart && { fromStart: true }),
     steps: steps.map(({ action, wait_ms, ...timing }) => ({ fault: action, ...timing, run_ms: wait_ms })),
   }))
 }
@@ -141,15 +151,8 @@ function drawSettings(random: Random, options: RaftScheduleOptions, changes: boo
     disk: isSlow("disk") ? { ...goodDisk, fsync_ms_max: choose(random, [30, 150]), torn: 0.5 } : goodDisk,
     clientNetwork: goodConditions,
     clients: numbers(writers).map((id) => ({
-      id,
-      patience_ms: 600,
+      ...defaultClient(id),
       think_ms_max,
-      reads: 1,
-      writes: 1,
-      swaps: 1,
-      keys: 1,
-      persistent: id % 2 === 1,
-      asksAnyMember: id % 2 === 0,
       ...(readsOften && id === 2 && { reads: 20, think_ms_max: 150, patience_ms: 200 }),
     })),
   }

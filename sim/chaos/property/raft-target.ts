@@ -2,7 +2,7 @@ import type { Millis } from "../../../core/instant.ts"
 import { defaultTiming, type MemberId, none } from "../../../raft/index.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftMemberView, RaftView } from "../../cluster/observations.ts"
-import { describeFault, raftEnding } from "../../raft/fault.ts"
+import { describeFault, raftEnding, raftRows } from "../../raft/fault.ts"
 import { endpointOf, type SimulatedMember } from "../../raft/member.ts"
 import type { Observation } from "../../raft/observation.ts"
 import { healCore } from "../../raft/settle.ts"
@@ -11,6 +11,7 @@ import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { World, type WorldOptions } from "../raft/world.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
+import { type Effect, effectOf } from "./effects.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -29,6 +30,16 @@ import { lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 /** Time for the first election. */
 const calm_ms = 1_500
 
+const needsLeader: ReadonlyArray<RaftAction["type"]> = [
+  "change",
+  "crash-leader",
+  "isolate-leader",
+  "deafen-leader",
+  "mute-leader",
+  "late-leader",
+  "stall-leader",
+]
+
 const nameOf = (id: number): string => `member${id}`
 
 function aim(fault: RaftAction, member: MemberId | undefined): RaftAction {
@@ -41,6 +52,8 @@ function aim(fault: RaftAction, member: MemberId | undefined): RaftAction {
 export class RaftTarget implements Target {
   readonly world: World
   healedAt: Millis | undefined
+  /** The faults that took effect. */
+  readonly effects: Array<Effect> = []
   readonly #schedule: RaftSchedule
   readonly elections: Array<Election> = []
   /** Put into words only when somebody asks: seeds have hundreds of steps. */
@@ -115,7 +128,7 @@ export class RaftTarget implements Target {
   }
 
   prepare(runUntil: RunUntil): void {
-    runUntil(() => false, calm_ms)
+    if (!this.#schedule.fromStart) runUntil(() => false, calm_ms)
   }
 
   get coverage(): Coverage {
@@ -123,6 +136,11 @@ export class RaftTarget implements Target {
   }
 
   play(runUntil: RunUntil): void {
+    const carryOut = (fault: RaftAction): void => {
+      if (fault.type === "partial-partition") return void this.#partition(fault, fault.rate ?? 1, runUntil)
+      this.#note(() => describeFault(fault))
+      this.world.inject(fault)
+    }
     const stage: Stage<RaftAction> = {
       events: this.#events,
       now: () => this.now,
@@ -131,11 +149,13 @@ export class RaftTarget implements Target {
       note: (words) => this.#note(() => words),
       aim,
       ending: raftEnding,
-      perform: (fault) => {
-        if (fault.type === "partial-partition") return this.#partition(fault, fault.rate ?? 1, runUntil)
-        this.#note(() => describeFault(fault))
-        this.world.inject(fault)
+      perform: (fault, isTriggered) => {
+        const kind = fault.type === "partial-partition" ? undefined : raftRows[fault.type].kind
+        const effect = effectOf(fault.type, kind, isTriggered)
+        if (effect && this.#hasVictim(fault)) this.effects.push(effect)
+        carryOut(fault)
       },
+      end: carryOut,
     }
     const steps = this.#schedule.steps.map((step) => ({ ...step, action: step.fault, wait_ms: step.run_ms }))
     playSteps(steps, stage, runUntil)
@@ -191,6 +211,13 @@ export class RaftTarget implements Target {
   #note(words: () => string): void {
     const { now } = this
     this.#steps.push(() => `${offset(now)} ${words()}`)
+  }
+
+  #hasVictim(fault: RaftAction): boolean {
+    const { cluster } = this.world
+    if (fault.type === "crash" || fault.type === "pause") return cluster.member(fault.member).up
+    if (fault.type === "transfer") return (cluster.leader()?.status()?.configuration.voters.length ?? 0) > 1
+    return !needsLeader.includes(fault.type) || cluster.leader() !== undefined
   }
 
   #endFaults(): void {

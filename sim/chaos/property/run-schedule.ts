@@ -10,11 +10,12 @@ import { type Check, CheckMisuse, checkList } from "./check.ts"
 import { checkSchedule } from "./check-schedule.ts"
 import { ClusterTarget, type ClusterTargetOptions } from "./cluster-target.ts"
 import { RaftTarget } from "./raft-target.ts"
-import type { ClusterSchedule, Schedule } from "./schedule.ts"
+import type { ClusterSchedule, WrittenSchedule } from "./schedule.ts"
+import { withDefaults } from "./short-schedule.ts"
 import type { ChaosRun, ClusterRun, RunUntil, Target } from "./target.ts"
 
 /** What the checks of a schedule can read. */
-export type RunOf<S extends Schedule> = S extends ClusterSchedule ? ClusterRun : ChaosRun
+export type RunOf<S extends WrittenSchedule> = S extends ClusterSchedule ? ClusterRun : ChaosRun
 
 export interface RunOptions extends ClusterTargetOptions {
   /** More events in one second of virtual time fail the run. Default: 100,000, and 2,000 for each worker or client. */
@@ -23,7 +24,7 @@ export interface RunOptions extends ClusterTargetOptions {
   readonly raft?: Pick<WorldOptions, "trace" | "server" | "client">
 }
 
-export interface RunResult<S extends Schedule> {
+export interface RunResult<S extends WrittenSchedule> {
   /** The first check that did not hold. */
   readonly failure: Failure | undefined
   /** The names of the `sometimes` checks whose case was reached. */
@@ -47,7 +48,7 @@ class CheckFailed extends Error {
 }
 
 /** Runs one schedule with these checks. The same schedule always gives the same result. */
-export function runSchedule<S extends Schedule>(
+export function runSchedule<S extends WrittenSchedule>(
   schedule: S,
   checks: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
@@ -70,7 +71,7 @@ export function runSchedule<S extends Schedule>(
   }
 }
 
-export type Verdict = Pick<RunResult<Schedule>, "failure" | "reached">
+export type Verdict = Pick<RunResult<WrittenSchedule>, "failure" | "reached">
 
 /** Runs the target's schedule, and the checks after every event. */
 export function runChecks<Run extends ChaosRun>(
@@ -138,7 +139,7 @@ export function runChecks<Run extends ChaosRun>(
   }
 }
 
-function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftCheckers">>, options: RunOptions) {
+function targetOf(schedule: WrittenSchedule, checks: ReadonlyArray<Pick<Check, "raftCheckers">>, options: RunOptions) {
   // Two checks may ask for the same checker.
   const createCheckers = () =>
     checks
@@ -146,7 +147,7 @@ function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftChe
       .filter((checker, i, all) => all.findIndex(({ name }) => name === checker.name) === i)
   if (schedule.target === "cluster") return new ClusterTarget(schedule, options, createCheckers)
   if (options.setup) throw new TypeError("setup is for schedules of whole clusters")
-  return new RaftTarget(schedule, {
+  return new RaftTarget(withDefaults(schedule), {
     ...options.raft,
     checkers: createCheckers(),
     ...(options.log && { log: options.log }),

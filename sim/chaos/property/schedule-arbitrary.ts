@@ -37,16 +37,24 @@ function simplerSteps<Action>(steps: Steps<Action>): Attempts<Steps<Action>> {
   return simpler
 }
 
-/** The source of randomness is all that passes through a user's `map`, `filter` and `oneof`, so it carries the mark. */
-const keepingMembers = new WeakSet<FastCheckModule.Random>()
+/** What a property and the drafts in its arbitrary tell each other. */
+interface DrawContext {
+  /** Its code may count on the default members. */
+  readonly keepsMembers: boolean
+  /** Drafts add the kinds that their `faults` list. */
+  readonly listed: Set<string>
+}
 
-/** The same arbitrary, for code that may count on the default members: its drafts are drawn with `keepsMembers`. */
-export function keepMembers<S>(fastCheck: FastCheck, schedules: Arbitrary<S>): Arbitrary<S> {
+/** The source of randomness is all that passes through a user's `map`, `filter` and `oneof`, so it carries the context. */
+const contexts = new WeakMap<FastCheckModule.Random, DrawContext>()
+
+/** The same arbitrary, whose drafts are drawn in this context. */
+export function inContext<S>(fastCheck: FastCheck, schedules: Arbitrary<S>, drawContext: DrawContext): Arbitrary<S> {
   const fc = fastCheck as typeof FastCheckModule
 
   class Marking extends fc.Arbitrary<S> {
     generate(source: FastCheckModule.Random, bias: number | undefined): FastCheckModule.Value<S> {
-      keepingMembers.add(source)
+      contexts.set(source, drawContext)
       return schedules.generate(source, bias)
     }
 
@@ -68,13 +76,16 @@ export function keepMembers<S>(fastCheck: FastCheck, schedules: Arbitrary<S>): A
 export function draftArbitrary<Settings, Action>(
   fastCheck: FastCheck,
   draw: (random: Random, keepsMembers: boolean) => Draft<Settings, Action>,
+  listed: ReadonlyArray<string> = [],
 ): Arbitrary<Draft<Settings, Action>> {
   type Drawn = Draft<Settings, Action>
   const fc = fastCheck as typeof FastCheckModule
 
   class Drafts extends fc.Arbitrary<Drawn> {
     generate(source: FastCheckModule.Random): FastCheckModule.Value<Drawn> {
-      return new fc.Value(draw(new Random(source.nextInt(0, 2 ** 31 - 1)), keepingMembers.has(source)), 0)
+      const context = contexts.get(source)
+      for (const kind of listed) context?.listed.add(kind)
+      return new fc.Value(draw(new Random(source.nextInt(0, 2 ** 31 - 1)), context?.keepsMembers ?? false), 0)
     }
 
     canShrinkWithoutContext(_: unknown): _ is Drawn {

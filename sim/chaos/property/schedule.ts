@@ -5,6 +5,7 @@ import type { Action } from "../../actions/table.ts"
 import type { NetworkFaults } from "../../cluster/input.ts"
 import type { Fault } from "../../raft/fault.ts"
 import type { Operation } from "../cluster/operation.ts"
+import type { ClientPlan } from "../raft/client.ts"
 import type { RaftPlan } from "../raft/plan.ts"
 import type { StepTiming } from "./player.ts"
 import type { PartialPartition } from "./progress.ts"
@@ -50,7 +51,19 @@ export type RaftAction =
 /** One run on a Raft group alone, with clients that read and write registers all the time. */
 export interface RaftSchedule extends Omit<RaftPlan, "steps"> {
   readonly target: "raft"
+  /** Steps and conditions begin at time zero. Default: after 1.5 s, which is time for the first election. */
+  readonly fromStart?: boolean
   readonly steps: ReadonlyArray<StepTiming & { readonly fault: RaftAction; readonly run_ms: Millis }>
 }
 
+type Defaulted = "spares" | "timing" | "limits" | "behaviour" | "network" | "disk" | "clientNetwork"
+
+/** A Raft group's schedule as a failure prints it: what has its default value may be left out. */
+export type ShortRaftSchedule = Omit<RaftSchedule, Defaulted | "clients"> & {
+  readonly [Part in Defaulted]?: Partial<RaftSchedule[Part]>
+} & { readonly clients: ReadonlyArray<Pick<ClientPlan, "id"> & Partial<ClientPlan>> }
+
 export type Schedule = ClusterSchedule | RaftSchedule
+
+/** What `runSchedule` and `assertSchedule` accept. */
+export type WrittenSchedule = Schedule | ShortRaftSchedule

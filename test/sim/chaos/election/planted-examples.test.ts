@@ -48,3 +48,17 @@ describe("the example elections", () => {
     await expect(repeat(assertElection, fc, loadExample(name))).resolves.toMatchObject({ runs: 1 })
   })
 })
+
+describe("late replies", () => {
+  const faults = ["default", "late-replies"] as const
+
+  it.each([1, 2, 3, 4, 5])("expose a count of stale votes with seed %i", async (seed) => {
+    const election = loadExample("vote", "(term < ballot.term)", '(term < ballot.term && type !== "grant")')
+    await expect(assertElection(fc, { ...election, faults }, { seed })).rejects.toThrow(/^term: /)
+  })
+
+  it.each(["datagram", "stream"] as const)("take effect, and do not harm a correct vote by %s", async (transport) => {
+    const { summary } = await assertElection(fc, { ...loadExample("vote"), faults, transport })
+    expect(summary).not.toContain("Not tested")
+  })
+})

@@ -1,15 +1,21 @@
-import type { Socket } from "node:net"
-import type { Millis } from "../../../core/instant.ts"
-import { socketError } from "../../async/errors.ts"
+import type { AddressInfo, Socket } from "node:net"
+import type { Millis } from "../../../../core/instant.ts"
+import { socketError } from "../../../async/errors.ts"
 
-/** What the store's host sends to a client. Bytes are latin1. */
+/** What one end of a connection sends to the other. Bytes are latin1. */
 export type Segment = "accept" | "end" | "reset" | { readonly data: string }
 
 /** Where the writes of a socket go. "" ends the connection. */
 export type Transmit = (data: string) => void
 
-/** From a range that is reserved for documentation. */
-export const storeAddress = "192.0.2.1"
+/** The connection behind a socket. */
+interface Wire {
+  readonly local?: AddressInfo
+  readonly remote: AddressInfo
+  readonly transmit: Transmit
+  /** The socket is destroyed. Default: the connection ends as after `end()`. */
+  readonly close?: (isAbrupt: boolean) => void
+}
 
 const unreferenced = new WeakSet<Socket>()
 
@@ -28,18 +34,25 @@ export function setIdleTimeout(socket: Socket, timeout: Millis, listener?: () =>
 }
 
 /**
- * Makes a `net.Socket` the client's end of a simulated connection. Clients create the object themselves, so its methods
- * are replaced in place. It never gets a handle of the operating system. Returns what takes the store's segments.
+ * Makes a `net.Socket` one end of a simulated connection. Clients create the object themselves, so its methods
+ * are replaced in place. It never gets a handle of the operating system. Returns what takes the other end's segments.
  */
-export function attachSocket(socket: Socket, port: number, transmit: Transmit): (segment: Segment) => void {
+export function attachSocket(socket: Socket, { local, remote, transmit, close }: Wire): (segment: Segment) => void {
   let isClosed = false
+  let isAbrupt = false
+  let peer: "open" | "ended" | "gone" = "open"
+  const bytes = { read: 0, written: 0 }
+  let failWaitingWrite: ((error: Error) => void) | undefined
   if (socket.destroyed) Reflect.get(socket, "_undestroy").call(socket)
 
-  function write(data: string, done: () => void): void {
+  function write(data: string, done: (error?: Error) => void): void {
+    failWaitingWrite = socket.connecting ? done : undefined
     if (socket.connecting) {
-      socket.once("connect", () => write(data, done))
+      socket.once("connect", () => (isClosed && close ? undefined : write(data, done)))
       return
     }
+    if (peer === "gone" && data !== "") return void done(socketError("write", "EPIPE"))
+    bytes.written += data.length
     if (data !== "") idleTimers.get(socket)?.refresh()
     transmit(data)
     done()
@@ -67,7 +80,11 @@ export function attachSocket(socket: Socket, port: number, transmit: Transmit): 
       unreferenced.add(socket)
       return socket
     },
-    resetAndDestroy: () => socket.destroy(),
+    resetAndDestroy() {
+      isAbrupt = true
+      return socket.destroy()
+    },
+    address: () => ({ ...local }),
     _read() {},
     _writev: writeAll,
     _write: (chunk, encoding, done) => writeAll([{ chunk, encoding }], done),
@@ -76,15 +93,24 @@ export function attachSocket(socket: Socket, port: number, transmit: Transmit): 
       isClosed = true
       Object.assign(socket, { connecting: false })
       clearTimeout(idleTimers.get(socket))
-      if (!socket.writableFinished) transmit("")
+      if (close) {
+        close(isAbrupt)
+        failWaitingWrite?.(error ?? socketError("write", "ERR_SOCKET_CLOSED_BEFORE_CONNECTION"))
+      } else if (!socket.writableFinished) transmit("")
       done(error)
       process.nextTick(() => socket.emit("close", error !== null))
     },
   } satisfies Partial<Socket>)
   Object.defineProperties(socket, {
     pending: { get: () => socket.connecting || isClosed, configurable: true },
-    remoteAddress: { value: storeAddress, configurable: true },
-    remotePort: { value: port, configurable: true },
+    remoteAddress: { value: remote.address, configurable: true },
+    remoteFamily: { value: remote.family, configurable: true },
+    remotePort: { value: remote.port, configurable: true },
+    localAddress: { value: local?.address, configurable: true },
+    localFamily: { value: local?.family, configurable: true },
+    localPort: { value: local?.port, configurable: true },
+    bytesRead: { get: () => bytes.read, configurable: true },
+    bytesWritten: { get: () => bytes.written + socket.writableLength, configurable: true },
   })
 
   return (segment) => {
@@ -94,14 +120,21 @@ export function attachSocket(socket: Socket, port: number, transmit: Transmit): 
       Object.assign(socket, { connecting: false })
       socket.emit("connect")
       socket.emit("ready")
+    } else if (segment === "reset" && peer !== "open") {
+      // Nothing reads after the end, so only the next write notices.
+      peer = "gone"
     } else if (segment === "reset") {
-      const address = `${storeAddress}:${port}`
+      const address = `${remote.address}:${remote.port}`
       socket.destroy(
         socket.connecting ? socketError("connect", "ECONNREFUSED", address) : socketError("read", "ECONNRESET"),
       )
     } else if (segment === "end") {
+      peer = "ended"
       socket.push(null)
       socket.read(0)
-    } else socket.push(Buffer.from(segment.data, "latin1"))
+    } else {
+      bytes.read += segment.data.length
+      socket.push(Buffer.from(segment.data, "latin1"))
+    }
   }
 }

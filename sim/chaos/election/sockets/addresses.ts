@@ -1,0 +1,51 @@
+// Hosts share one IPv4 subnet, from a range that is reserved for documentation.
+import { type AddressInfo, isIPv6 } from "node:net"
+import type { NodeProcess } from "../process.ts"
+
+export const storeAddress = "192.0.2.1"
+
+/** "192.0.2.11" for "n1". */
+export const addressOf = (id: string): string => (id === "store" ? storeAddress : `192.0.2.${10 + Number(id.slice(1))}`)
+
+export const isWildcard = (address: string): boolean => address === "0.0.0.0" || address === "::"
+export const isLoopback = (name: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(name)
+export const isBroadcast = (address: string): boolean => address === "255.255.255.255" || address === "192.0.2.255"
+export const isMulticast = (address: string): boolean => /^2(2[4-9]|3\d)(\.\d+){3}$/.test(address)
+
+export const canBind = ({ id }: NodeProcess, address: string): boolean =>
+  isWildcard(address) || isLoopback(address) || address === addressOf(id)
+
+export const endpoint = (address: string, port: number): AddressInfo => ({
+  address,
+  family: isIPv6(address) ? "IPv6" : "IPv4",
+  port,
+})
+
+/** The way to a host. */
+export interface Route {
+  readonly id: string
+  readonly address: string
+  /** The sender's address, as that host sees it. */
+  readonly source: string
+}
+
+/** Undefined if no host of the run has this name or address. Redis and Postgres have their own connections. */
+export function routeTo({ id: own, world }: NodeProcess, given: string): Route | undefined {
+  const name = given.replace(/^::ffff:/, "")
+  if (name === "::1") return { id: own, address: name, source: name }
+  if (name === "localhost" || isWildcard(name)) return { id: own, address: "127.0.0.1", source: "127.0.0.1" }
+  if (isLoopback(name)) return { id: own, address: name, source: "127.0.0.1" }
+
+  const id = world.ids.find((id) => id === name || addressOf(id) === name)
+  if (id === undefined || (id === "store" && world.store)) return undefined
+  return { id, address: addressOf(id), source: addressOf(own) }
+}
+
+export const addressAdvice = "Other nodes are at node.addresses, and localhost is the node itself"
+
+/** A port of localhost at which the node does not listen is meant to be another program's, such as the store's. */
+export function tcpRoute(node: NodeProcess, name: string, port: number): Route | undefined {
+  const route = routeTo(node, name)
+  if (route === undefined || !isLoopback(route.address)) return route
+  return node.world.tcp.ports.at(node.id, route.address, port).length > 0 ? route : undefined
+}

@@ -1,0 +1,107 @@
+// Where a node's connections and name lookups lead: to a node, to the store, or nowhere.
+import dns from "node:dns"
+import http2 from "node:http2"
+import net from "node:net"
+import os from "node:os"
+import tls from "node:tls"
+import { socketError } from "../../../async/errors.ts"
+import { refuse } from "../../../async/sockets.ts"
+import { type Call, type NodeProcess, wrapInNodes } from "../process.ts"
+import { noteOwner } from "../real-sockets.ts"
+import { addressAdvice, addressOf, endpoint, routeTo, storeAddress, tcpRoute } from "./addresses.ts"
+import { socketAdvice } from "./servers.ts"
+import { attachSocket, keepsProcessAlive, setIdleTimeout } from "./socket.ts"
+
+function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
+  const socket = self as net.Socket
+  const { store, tcp } = node.world
+  // One that is connected to a real server stays that server's.
+  if (socket.pending && !socket.connecting) noteOwner(socket)
+
+  // `net.connect` passes its arguments as one array.
+  const args = given.flat()
+  const [first, second] = args
+  const { host, port, path } =
+    typeof first === "object" ? Object(first) : { port: first, host: second, path: undefined }
+  const listener = args.at(-1)
+  if (typeof listener === "function") socket.once("connect", () => listener.call(socket))
+
+  const name: string = path || (typeof host === "string" && host) || "localhost"
+  const number = Number(port) || 0
+  const route = tcpRoute(node, name, number)
+  if ("encrypted" in socket && (route || store)) {
+    // The run ends here. Closing this socket would take a turn of the real event loop.
+    node.world.notSimulated("TLS", route && socketAdvice)
+    return Object.assign(socket, { connecting: true })
+  }
+  if (route) {
+    tcp.connect(node, route, number).attach(socket)
+    return socket
+  }
+  if (store === undefined) {
+    const what = `opened a socket, which needs store: "redis" or "postgres", as ${name}:${number} is no node's`
+    node.report("outside", `${what}. ${addressAdvice}`)
+    return refuse(socket, socketError("connect", "ENETUNREACH"))
+  }
+
+  if (/^n\d+$/.test(name)) node.world.notSimulated(`a connection to ${name}, which this run lacks`, addressAdvice)
+  const transmit = store.connect(node, name, number, (segment) => receive(segment))
+  const receive = attachSocket(socket, { remote: endpoint(storeAddress, number), transmit })
+  node.keepAlive(() => keepsProcessAlive(socket))
+  return socket
+}
+
+/** Undefined if the real resolver may be asked. */
+function lookUp(node: NodeProcess, name: string): dns.LookupAddress | Error | undefined {
+  if (net.isIP(name)) return { address: name, family: net.isIP(name) }
+  // node-redis looks up its server's name during its handshake.
+  const address = routeTo(node, name)?.address ?? (node.world.store && storeAddress)
+  if (address) return { address, family: 4 }
+  if (node.world.timeline.allows("outside")) return undefined
+  node.report("outside", `looked up a DNS name that no node has (${name})`)
+  return socketError("getaddrinfo", "ENOTFOUND", name)
+}
+
+function wrapNames(): void {
+  wrapInNodes(dns.promises, "lookup", ({ node, original }, name: string, options?: dns.LookupOptions) => {
+    const found = lookUp(node, String(name))
+    if (found === undefined) return original()
+    return found instanceof Error ? Promise.reject(found) : Promise.resolve(options?.all ? [found] : found)
+  })
+  wrapInNodes(dns, "lookup", ({ node, original }, name: string, ...rest: Array<unknown>) => {
+    const callback = rest.at(-1)
+    const found = lookUp(node, String(name))
+    if (found === undefined || typeof callback !== "function") return original()
+    if (found instanceof Error) return process.nextTick(callback, found)
+    const answer = Object(rest[0]).all ? [[found]] : [found.address, found.family]
+    return process.nextTick(callback, null, ...answer)
+  })
+
+  wrapInNodes(os, "networkInterfaces", ({ node }): ReturnType<typeof os.networkInterfaces> => {
+    const address = addressOf(node.id)
+    const mac = `02:00:00:00:00:${address.split(".").at(-1)?.padStart(2, "0")}`
+    const loopback = { address: "127.0.0.1", netmask: "255.0.0.0", cidr: "127.0.0.1/8", mac: "00:00:00:00:00:00" }
+    return {
+      lo: [{ ...loopback, family: "IPv4", internal: true }],
+      eth0: [{ address, netmask: "255.255.255.0", cidr: `${address}/24`, mac, family: "IPv4", internal: false }],
+    }
+  })
+}
+
+export function wrapClients(): void {
+  wrapInNodes(net.Socket.prototype, "connect", connect)
+  wrapInNodes(net.Socket.prototype, "setTimeout", ({ self }, timeout: number, listener?: () => void) =>
+    setIdleTimeout(self as net.Socket, timeout, listener),
+  )
+  wrapInNodes(tls, "connect", ({ node, original }, ...args: Array<tls.ConnectionOptions | undefined>) => {
+    const isUpgrade = args.some((options) => options?.socket instanceof net.Socket && options.socket.remotePort)
+    if (isUpgrade) throw node.world.notSimulated("TLS", socketAdvice)
+    return original()
+  })
+  wrapInNodes(http2, "connect", ({ node, original }, authority: string | URL) => {
+    const { hostname, port } = typeof authority === "string" ? new URL(authority) : authority
+    if (tcpRoute(node, String(hostname), Number(port))) throw node.world.notSimulated("HTTP/2", socketAdvice)
+    return original()
+  })
+  wrapNames()
+}

@@ -1,0 +1,59 @@
+// Which faults of a search took effect, so that it can report what it has not tested.
+import type { FaultKind } from "../../actions/row.ts"
+
+/** The names under which `faults` can ask for one fault. */
+export type Effect = ReadonlyArray<string>
+
+/** Rows have a kind only if they are drawn one by one. */
+const kindsOfSteps: Readonly<Record<string, ReadonlyArray<FaultKind>>> = {
+  "partial-partition": ["partial-partition"],
+  change: ["membership"],
+  demote: ["membership"],
+  drain: ["drain", "maintenance"],
+  pause: ["pause"],
+  scale: ["scale"],
+  "force-update": ["update"],
+  rollback: ["rollback"],
+  "remove-service": ["remove"],
+  exit: ["kill"],
+  oom: ["kill"],
+  unhealthy: ["kill"],
+  "deploy-stack": ["deploy"],
+  "rollback-stack": ["rollback-stack"],
+  "create-service": ["create"],
+  "shut-down": ["maintenance"],
+  "engine-down": ["maintenance"],
+  "engine-hangs": ["maintenance"],
+  "remove-node": ["replace-node"],
+}
+
+const repairs = [
+  "start",
+  "start-all",
+  "thaw",
+  "resume",
+  "heal",
+  "heal-link",
+  "rejoin",
+  "engine-up",
+  "recover-engine",
+  "activate",
+]
+const clientSteps = ["read", "write", "load", "propose", "propose-to-leader"]
+
+/** Of a step that was carried out. Undefined if it is no fault. */
+export function effectOf(step: string, rowKind: FaultKind | undefined, isTriggered: boolean): Effect | undefined {
+  if (repairs.includes(step) || clientSteps.includes(step)) return undefined
+  return [...(rowKind ? [rowKind] : []), ...(kindsOfSteps[step] ?? []), ...(isTriggered ? ["trigger"] : [])]
+}
+
+/** Warns of listed kinds that never took effect, and returns the summary with that warning. */
+export function reportUntested(summary: string, listed: Iterable<string>, effects: ReadonlyArray<Effect>): string {
+  const tested = new Set(effects.flat())
+  const untested = [...new Set(listed)].filter((kind) => !tested.has(kind)).map((kind) => `"${kind}"`)
+  if (untested.length === 0) return summary
+
+  const warning = `Not tested: no fault of the kind ${new Intl.ListFormat("en-GB", { type: "disjunction" }).format(untested)} took effect.`
+  console.warn(`drydock: ${warning} Check that it has something to act on, or raise numRuns.`)
+  return `${summary} ${warning}`
+}
