@@ -1,21 +1,17 @@
 import { EventEmitter } from "node:events"
-import net from "node:net"
+import type { Duplex } from "node:stream"
 import { inspect, types } from "node:util"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
 import type { Timeline } from "../../async/timeline.ts"
-import { currentZone, type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
+import { currentZone, type Destination, type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
-import { addressAdvice, addressOf, tcpRoute } from "./sockets/addresses.ts"
-import type { Ports } from "./sockets/ports.ts"
 import type { Segment, Transmit } from "./sockets/socket.ts"
-import type { Tcp } from "./sockets/tcp.ts"
-import type { UdpHandle } from "./sockets/udp.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
@@ -60,8 +56,6 @@ export interface Surroundings {
   readonly traffic: Traffic
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>
-  readonly tcp: Tcp
-  readonly udp: Ports<UdpHandle>
   readonly failure: Failure | undefined
   /** The simulated Redis or Postgres. */
   readonly store:
@@ -70,6 +64,8 @@ export interface Surroundings {
   send(from: Host, to: string, envelope: Envelope, isAnswer: boolean): void
   /** Sends on behalf of a kernel. Steps that wait for a message do not see it. */
   post(from: string, to: string, envelope: Envelope): void
+  addressOf(id: string): string
+  connectHttp(node: NodeProcess, to: Destination): Duplex
   exited(host: Host, how: string): void
   notSimulated(what: string, advice?: string): Error
   countEvent(): void
@@ -120,13 +116,7 @@ export class NodeProcess implements ZoneClock {
     this.world = world
     this.#bootedAt = world.timeline.now
     this.jobs = world.timeline.jobs
-    this.zone = new Zone(this, host.random.fork("boot"), (to) => {
-      const isToNode = !to.socketPath && tcpRoute(this, to.host ?? "localhost", Number(to.port))
-      if (isToNode) return net.connect(to as net.NetConnectOpts)
-      const place = to.socketPath ?? `${to.host}:${to.port}`
-      this.report("outside", `made an HTTP request to ${place}, which is no node's. ${addressAdvice}`)
-      throw new Error("a node's HTTP requests reach only nodes")
-    })
+    this.zone = new Zone(this, host.random.fork("boot"), (to) => world.connectHttp(this, to))
   }
 
   get id(): string {
@@ -352,8 +342,10 @@ export class NodeProcess implements ZoneClock {
     return {
       id: host.id,
       peers: [...host.peers],
-      address: addressOf(host.id),
-      addresses: Object.fromEntries(this.world.ids.filter((id) => id !== "store").map((id) => [id, addressOf(id)])),
+      address: this.world.addressOf(host.id),
+      addresses: Object.fromEntries(
+        this.world.ids.filter((id) => id !== "store").map((id) => [id, this.world.addressOf(id)]),
+      ),
       send: (to, message) => this.#sendMessage(to, message),
       request: <Reply>(to: string, message: unknown) => {
         const request = ++host.requests

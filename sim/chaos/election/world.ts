@@ -11,10 +11,12 @@ import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
 import { LateReplies } from "./late-replies.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
+import { addressOf } from "./sockets/addresses.ts"
+import { connectHttp } from "./sockets/clients.ts"
+import { forgetSockets } from "./sockets/leftovers.ts"
 import { PacketNetwork } from "./sockets/packets.ts"
-import { Ports } from "./sockets/ports.ts"
-import { Tcp } from "./sockets/tcp.ts"
-import type { UdpHandle } from "./sockets/udp.ts"
+import { tcpOf } from "./sockets/tcp.ts"
+import { udpOf } from "./sockets/udp.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
 import { describeStep, type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
 import { Stops } from "./stops.ts"
@@ -36,8 +38,8 @@ export class ElectionWorld implements Surroundings {
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
   readonly ids: ReadonlyArray<string>
-  readonly tcp = new Tcp()
-  readonly udp = new Ports<UdpHandle>()
+  readonly addressOf = addressOf
+  readonly connectHttp = connectHttp
   /** The hosts without the store. */
   readonly nodes: ReadonlyArray<Host>
   readonly active = new Set<ElectionStep>()
@@ -255,6 +257,7 @@ export class ElectionWorld implements Surroundings {
 
   close(): void {
     this.timeline.stop()
+    forgetSockets(tcpOf(this).sockets)
     for (const host of this.#hosts) host.process = undefined
   }
 
@@ -318,8 +321,8 @@ export class ElectionWorld implements Surroundings {
     host.disk.crash()
     if (dead) {
       this.#stops.noteDeath(dead)
-      this.tcp.release(dead)
-      this.udp.release(dead)
+      tcpOf(this).release(dead)
+      udpOf(this).release(dead)
     }
     if (this.store && host.id === "store") {
       this.store.stop()

@@ -42,10 +42,3 @@ export function routeTo({ id: own, world }: NodeProcess, given: string): Route |
 }
 
 export const addressAdvice = "Other nodes are at node.addresses, and localhost is the node itself"
-
-/** A port of localhost at which the node does not listen is meant to be another program's, such as the store's. */
-export function tcpRoute(node: NodeProcess, name: string, port: number): Route | undefined {
-  const route = routeTo(node, name)
-  if (route === undefined || !isLoopback(route.address)) return route
-  return node.world.tcp.ports.at(node.id, route.address, port).length > 0 ? route : undefined
-}

@@ -6,15 +6,17 @@ import os from "node:os"
 import tls from "node:tls"
 import { socketError } from "../../../async/errors.ts"
 import { refuse } from "../../../async/sockets.ts"
+import type { Destination } from "../../../async/zone.ts"
 import { type Call, type NodeProcess, wrapInNodes } from "../process.ts"
 import { noteOwner } from "../real-sockets.ts"
-import { addressAdvice, addressOf, endpoint, routeTo, storeAddress, tcpRoute } from "./addresses.ts"
+import { addressAdvice, addressOf, endpoint, routeTo, storeAddress } from "./addresses.ts"
 import { socketAdvice } from "./servers.ts"
 import { attachSocket, keepsProcessAlive, setIdleTimeout } from "./socket.ts"
+import { tcpOf, tcpRoute } from "./tcp.ts"
 
 function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   const socket = self as net.Socket
-  const { store, tcp } = node.world
+  const { store } = node.world
   // One that is connected to a real server stays that server's.
   if (socket.pending && !socket.connecting) noteOwner(socket)
 
@@ -35,7 +37,7 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
     return Object.assign(socket, { connecting: true })
   }
   if (route) {
-    tcp.connect(node, route, number).attach(socket)
+    tcpOf(node.world).connect(node, route, number).attach(socket)
     return socket
   }
   if (store === undefined) {
@@ -49,6 +51,15 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   const receive = attachSocket(socket, { remote: endpoint(storeAddress, number), transmit })
   node.keepAlive(() => keepsProcessAlive(socket))
   return socket
+}
+
+/** For every `http.Agent`, and for `fetch`. */
+export function connectHttp(node: NodeProcess, to: Destination): net.Socket {
+  const isToNode = !to.socketPath && tcpRoute(node, to.host ?? "localhost", Number(to.port))
+  if (isToNode) return net.connect(to as net.NetConnectOpts)
+  const place = to.socketPath ?? `${to.host}:${to.port}`
+  node.report("outside", `made an HTTP request to ${place}, which is no node's. ${addressAdvice}`)
+  throw new Error("a node's HTTP requests reach only nodes")
 }
 
 /** Undefined if the real resolver may be asked. */

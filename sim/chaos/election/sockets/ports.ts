@@ -1,4 +1,4 @@
-import type { NodeProcess } from "../process.ts"
+import type { NodeProcess, Surroundings } from "../process.ts"
 import { isWildcard } from "./addresses.ts"
 
 export interface Binding {
@@ -33,5 +33,15 @@ export class Ports<Bound extends Binding> {
 
   release(dead: NodeProcess): void {
     for (const binding of this.bound) if (binding.node === dead) this.bound.delete(binding)
+  }
+}
+
+/** State that each run has once. */
+export function perRun<State>(create: () => State): (world: Surroundings) => State {
+  const states = new WeakMap<Surroundings, State>()
+  return (world) => {
+    const state = states.get(world) ?? create()
+    states.set(world, state)
+    return state
   }
 }

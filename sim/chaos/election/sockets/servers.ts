@@ -7,7 +7,7 @@ import { outside } from "../../../async/zone.ts"
 import { type Call, wrapInNodes } from "../process.ts"
 import { isOwnedByNode } from "../real-sockets.ts"
 import { canBind, endpoint } from "./addresses.ts"
-import type { ConnectionEnd, Listener } from "./tcp.ts"
+import { type ConnectionEnd, type Listener, tcpOf } from "./tcp.ts"
 
 /** With the fields that Node's types omit. */
 interface Server extends net.Server {
@@ -67,7 +67,7 @@ function listen({ node, self, original }: Call, host: string | null, asked: numb
     return
   }
 
-  const { ports } = world.tcp
+  const { ports } = tcpOf(world)
   const address = host ?? "::"
   const port = asked || ports.drawFree(node.id)
   function fail(code: string): void {

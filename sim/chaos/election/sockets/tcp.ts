@@ -2,9 +2,9 @@
 import type { AddressInfo, Socket } from "node:net"
 import type { NodeProcess } from "../process.ts"
 import type { Exchange } from "../traffic.ts"
-import { endpoint, type Route } from "./addresses.ts"
+import { endpoint, isLoopback, type Route, routeTo } from "./addresses.ts"
 import { describeBytes } from "./packets.ts"
-import { type Binding, Ports } from "./ports.ts"
+import { type Binding, Ports, perRun } from "./ports.ts"
 import { attachSocket, keepsProcessAlive, type Segment } from "./socket.ts"
 
 export interface Listener extends Binding {
@@ -47,6 +47,8 @@ export class ConnectionEnd {
   }
 
   attach(socket: Socket, onClose?: () => void): void {
+    const { sockets } = tcpOf(this.node.world)
+    sockets.add(socket)
     const release = this.node.keepAlive(() => keepsProcessAlive(socket))
     this.onSegment = attachSocket(socket, {
       local: this.local,
@@ -56,6 +58,7 @@ export class ConnectionEnd {
       },
       close: (isAbrupt) => {
         release()
+        sockets.delete(socket)
         this.close(isAbrupt)
         onClose?.()
       },
@@ -123,6 +126,8 @@ export class ConnectionEnd {
 /** The listeners and connections of one run. */
 export class Tcp {
   readonly ports = new Ports<Listener>()
+  /** Those that were not destroyed, also of dead processes. */
+  readonly sockets = new Set<Socket>()
   readonly #open = new Set<ConnectionEnd>()
 
   connect(node: NodeProcess, { id, address, source }: Route, port: number): ConnectionEnd {
@@ -162,4 +167,13 @@ export class Tcp {
     }
     server.send("accept")
   }
+}
+
+export const tcpOf = perRun(() => new Tcp())
+
+/** A port of localhost at which the node does not listen is meant to be another program's, such as the store's. */
+export function tcpRoute(node: NodeProcess, name: string, port: number): Route | undefined {
+  const route = routeTo(node, name)
+  if (route === undefined || !isLoopback(route.address)) return route
+  return tcpOf(node.world).ports.at(node.id, route.address, port).length > 0 ? route : undefined
 }

@@ -17,12 +17,14 @@ import {
   routeTo,
 } from "./addresses.ts"
 import { describeBytes } from "./packets.ts"
-import type { Binding } from "./ports.ts"
+import { type Binding, Ports, perRun } from "./ports.ts"
 import { socketAdvice } from "./servers.ts"
 
 const datagram_bytes_max = 65_507
 
 const errno = (code: string): number => [...getSystemErrorMap()].find(([, [name]]) => name === code)?.[0] ?? -1
+
+export const udpOf = perRun(() => new Ports<UdpHandle>())
 
 const succeed = (): number => 0
 
@@ -57,11 +59,11 @@ export class UdpHandle implements Binding {
   bind(address: string, port: number | string): number {
     const { id, world } = this.node
     if (!canBind(this.node, address) && !isMulticast(address) && !isBroadcast(address)) return errno("EADDRNOTAVAIL")
-    const others = world.udp.at(id, address, Number(port))
+    const others = udpOf(world).at(id, address, Number(port))
     if (others.some((other) => !other.#sharesPort || !this.#sharesPort)) return errno("EADDRINUSE")
     this.address = address
-    this.port = Number(port) || world.udp.drawFree(id)
-    world.udp.add(this)
+    this.port = Number(port) || udpOf(world).drawFree(id)
+    udpOf(world).add(this)
     return 0
   }
 
@@ -89,7 +91,7 @@ export class UdpHandle implements Binding {
     }
 
     const route = routeTo(node, address)
-    if (route && (!isLoopback(route.address) || node.world.udp.at(node.id, route.address, port).length > 0))
+    if (route && (!isLoopback(route.address) || udpOf(node.world).at(node.id, route.address, port).length > 0))
       return [route]
     node.report("outside", `opened a UDP socket and sent to ${address}:${port}, which is no node's. ${addressAdvice}`)
     return []
@@ -101,11 +103,13 @@ export class UdpHandle implements Binding {
     const json = `UDP :${port} ${describeBytes(data)}`
     const exchange = node.track(id, () => json)
     const arrive = (): void => {
-      const willing = node.world.udp.at(id, address, port).filter((handle) => handle.#accepts(from, address))
+      const willing = udpOf(node.world)
+        .at(id, address, port)
+        .filter((handle) => handle.#accepts(from, address))
       // Of sockets that share a port, the last one gets what is sent to the host alone.
       for (const handle of isBroadcast(address) || isMulticast(address) ? willing : willing.slice(-1)) {
         handle.node.enter(() => {
-          if (!node.world.udp.bound.has(handle)) return
+          if (!udpOf(node.world).bound.has(handle)) return
           if (exchange) handle.node.noteRead(exchange)
           handle.#socket.emit("message", Buffer.from(data, "latin1"), { ...from, size: data.length })
         })
@@ -178,7 +182,7 @@ export class UdpHandle implements Binding {
 
   close(): void {
     this.#release()
-    this.node.world.udp.bound.delete(this)
+    udpOf(this.node.world).bound.delete(this)
   }
 }
 

@@ -121,6 +121,12 @@ it("nodes use HTTP beside Redis, with their own addresses and clocks", async () 
   expect(notes).toEqual(["::ffff:192.0.2.12", "192.0.2.12", "Tue, 01 Jan 2030 00:00:00 GMT", "PONG"])
 })
 
+it("a run leaves no connection in Node's global agent", async () => {
+  const before = Object.keys(http.globalAgent.sockets)
+  await play(tcpServer, () => http.get("http://n1:7000"))
+  expect(Object.keys(http.globalAgent.sockets)).toEqual(before)
+})
+
 it.each<[string, () => unknown]>([
   ["TLS", () => https.createServer().listen(0, "127.0.0.1")],
   ["TLS", () => https.get("https://n1:7000")],
