@@ -4,20 +4,40 @@ import type { ComposeError } from "./errors.ts"
 import { withHint } from "./hints.ts"
 import type { LoadInput } from "./load.ts"
 import { loadModel, loadProject, type ProjectInput } from "./spec/load.ts"
+import { fateInSpec, isStackKey } from "./spec-support.ts"
 
 type Errors = ReadonlyArray<ComposeError>
 
 /** For the errors of `loadForDeploy`. It is apart from that, so that a valid stack does not load the other dialect. */
-export const withProjectHint = (errors: Errors, input: LoadInput): Errors =>
-  isProject(input, errors)
-    ? withHint(errors, "this is a file for docker compose: use 'drydock deploy', or deploy it with --compat spec")
-    : errors
-
-/** Whether the Compose Specification allows what `docker stack` has refused. */
-function isProject({ files, workingDir: directory, env, readFile }: LoadInput, errors: Errors): boolean {
-  if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return false
+export function withProjectHint(errors: Errors, { files, workingDir: directory, env, readFile }: LoadInput): Errors {
+  if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return errors
   const paths = files.map(({ path }) => absolutePath(directory, withSlashes(path).replace(/.*\//, "")))
   const input: ProjectInput = { files, paths, directory, env, readFile, name: "project", profiles: [], forSwarm: true }
+  if (!isProject(input, errors)) return errors
+
+  const keys = [...new Set([...refusedKeys(input), ...ignoredKeys(errors)])].join(", ")
+  const advice = keys ? `no stack supports its ${keys}` : "use 'drydock deploy', or deploy it with --compat spec"
+  return withHint(errors, `this is a file for docker compose: ${advice}`)
+}
+
+/** The keys for which the other dialect would refuse the file too. */
+function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
+  const services = Result.getOrUndefined(loadProject(input))?.project.services.values() ?? []
+  return [...services].flatMap((service) =>
+    (["network_mode", "storage_opt"] as const).filter(
+      (key) => service[key] && fateInSpec(key, service[key]) === "refused",
+    ),
+  )
+}
+
+/** The keys at which the errors point, if the other dialect would ignore all of them. */
+function ignoredKeys(errors: Errors): ReadonlyArray<string> {
+  const keys = errors.map(({ location }) => /^\w+(?=:)/.exec(location.source.slice(location.column - 1))?.[0] ?? "")
+  return keys.every((key) => fateInSpec(key) === "ignored" && !isStackKey(key)) ? keys : []
+}
+
+/** Whether the Compose Specification allows what `docker stack` has refused. */
+function isProject(input: ProjectInput, errors: Errors): boolean {
   if (Result.isSuccess(loadModel(input))) return !isValueInvalidInBoth(input, errors)
   // A project is still one while a variable that it requires is unset.
   const isAboutKeys = errors.some(({ kind }) => kind === "schema" || kind === "forbidden" || kind === "version")

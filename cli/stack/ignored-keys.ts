@@ -2,6 +2,7 @@ import type { DroppedKey } from "../../compose/convert/project/target.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { LoadedStack } from "../../compose/load.ts"
 import { silentKeys } from "../../compose/properties.ts"
+import { describeRemedy } from "../../compose/spec-support.ts"
 import { descope } from "../../core/model/stack.ts"
 
 const accessKeys = ["devices", "ipc", "network_mode", "pid", "privileged", "shm_size", "userns_mode"] as const
@@ -31,7 +32,7 @@ export function describeIgnoredKeys(loaded: LoadedStack, specs: StackSpecs, name
   const config = loaded.config.services.get(service)
   const ignored = accessKeys
     .filter((key) => config?.[key] && loaded.ignored.unsupported.includes(key))
-    .map((key) => ({ key, reason: "it needs --compat spec" }))
+    .map((key) => ({ key, reason: `it ${describeRemedy(key, config?.[key])}` }))
   const dropped = specs.dropped?.filter((entry) => entry.service === service) ?? []
 
   return [...ignored, ...dropped].map(({ key, reason }) => `  Its key ${key} was ignored: ${reason}`)

@@ -2,6 +2,7 @@ import { absolutePath } from "../../core/client-path.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { ServiceConfig, StackConfig } from "../config.ts"
 import type { Project, Service } from "../spec/types.ts"
+import { describeRemedy } from "../spec-support.ts"
 import { addressOfPort } from "../stack/ports.ts"
 import { type ConvertContext, descope } from "./context.ts"
 import { withContainerKeys } from "./project/container-keys.ts"
@@ -73,7 +74,9 @@ export function withStackRestrictions(
     for (const [key, part] of partsOf(service)) {
       // The list of ignored keys does not name these. Without its tmpfs, a folder is on the disk, and has no size limit.
       const needsWarning = restricting.has(key) || part.tmpfs?.length
-      if (needsWarning && !restricts(part)) keys.drop(key, `${Object.values(part)} needs --compat spec`)
+      if (!needsWarning || restricts(part)) continue
+      for (const [inProject, value] of Object.entries(part))
+        keys.drop(key, `${value} ${describeRemedy(inProject, value)}`)
     }
     checkNetworks(keys, context)
     if (keys.service.ports?.length) keys.note("publishes ports that have an address only there, on its task's node")

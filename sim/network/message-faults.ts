@@ -51,6 +51,14 @@ export class MessageFaults<Message> {
     return this.#faults.length === 0
   }
 
+  /** Runs `act`. If that adds a fault, the result tells from then on whether it has hit a message. */
+  watchAdded(act: () => void): (() => boolean) | undefined {
+    const before = this.#faults.at(-1)
+    act()
+    const added = this.#faults.at(-1)
+    return added === undefined || added === before ? undefined : () => added.left < added.count
+  }
+
   add(fault: MessageFault): void {
     this.#faults.push({ ...fault, left: fault.count, earlier: new Map() })
   }

@@ -4,7 +4,10 @@ import { checkCount, type FastCheck } from "../chaos/property/arbitraries.ts"
 import { type PropertyResult, requirePassed, searchSchedules } from "../chaos/property/assert.ts"
 import type { Check } from "../chaos/property/check.ts"
 import { linearizable } from "../chaos/property/checks.ts"
+import { type Effect, reportUntested } from "../chaos/property/effects.ts"
 import { runChecks } from "../chaos/property/run-schedule.ts"
+import { inContext } from "../chaos/property/schedule-arbitrary.ts"
+import { describePass } from "../chaos/property/search.ts"
 import type { Failure } from "../chaos/suite.ts"
 import { checkOptionNames, shown } from "../cluster/arguments.ts"
 import type { GroupOptions } from "./group.ts"
@@ -55,14 +58,27 @@ export function assertMachine<M extends AnyMachine>(
     throw new TypeError("assertMachine takes the result of machineSchedules")
   checkChecks("assertMachine", checks)
   checkOptionNames("assertMachine", options, ["numRuns", "seed"])
-  return searchSchedules(
+
+  const listed = new Set<string>()
+  const effects: Array<Effect> = []
+  let writes = 0
+  const play = (schedule: MachineSchedule<MachineCall<M>>): MachineRunResult<M> => {
+    const outcome = runMachine(machine, schedule, checks)
+    if (outcome.run instanceof MachineTarget) effects.push(...outcome.run.effects)
+    writes += outcome.run.acknowledgedWrites
+    return outcome
+  }
+  const result = searchSchedules(
     fc,
-    schedules,
+    inContext(fc, schedules, { keepsMembers: true, listed }),
     checks,
     options,
-    (schedule) => runMachine(machine, schedule, checks),
+    play,
     "a command or query of the machine, or else a check,",
   )
+  const counts = { fault: effects.length, "acknowledged write": writes }
+  const summary = describePass([linearizable(), ...checks], result.runs, counts)
+  return { summary: reportUntested(summary, listed, effects), ...result }
 }
 
 /** Runs one schedule as a regression test, and throws ChaosError if a check fails. */

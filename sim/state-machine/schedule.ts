@@ -5,6 +5,7 @@ import { flag, millis, optional, text } from "../actions/fields.ts"
 import { type MemberFault, memberRows } from "../actions/members.ts"
 import { type AnyRows, checkAction } from "../actions/row.ts"
 import { checkCount, checkOptions, type FastCheck, seeds, timed } from "../chaos/property/arbitraries.ts"
+import { listing } from "../chaos/property/schedule-arbitrary.ts"
 import { shown } from "../cluster/arguments.ts"
 
 const faultKinds = ["crash", "partition", "freeze", "link", "disk", "clock", "answer"] as const
@@ -82,13 +83,14 @@ export function machineSchedules<M extends AnyMachine>(
     fault.filter((one) => members === 1 || !isOnOwnLink(one)),
   )
   const action = drawn.length === 0 ? call : fc.oneof({ arbitrary: call, weight: 3 }, fc.oneof(...drawn))
-  return fc
+  const schedules = fc
     .record({ timed: timed<MachineAction<MachineCall<M>>>(fc, action, maxSteps), seed: seeds(fc) })
     .map(({ timed, seed }) => ({
       seed,
       members,
       steps: timed.map(({ action, wait_ms }) => ({ ...action, wait_ms })),
     }))
+  return listing(fc, schedules, options.faults)
 }
 
 /** The longest jump of a clock expires every session. */

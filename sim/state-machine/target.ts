@@ -8,7 +8,9 @@ import {
 } from "../../raft/machine/definition.ts"
 import { type Call, type CallResult, copyCall } from "../../raft/machine/perform.ts"
 import type { Change } from "../../raft/machine/replica.ts"
+import { memberRows } from "../actions/members.ts"
 import { CheckMisuse } from "../chaos/property/check.ts"
+import { Effects, effectOf, needsLeader } from "../chaos/property/effects.ts"
 import { lastRead_ms, offset, type RunUntil, type Target } from "../chaos/property/target.ts"
 import type { HistoryVerdict } from "../chaos/raft/check-history.ts"
 import { shown } from "../cluster/arguments.ts"
@@ -19,7 +21,7 @@ import type { EventQueue } from "../time/event-queue.ts"
 import { Group, type GroupOptions, type SimulatedClient } from "./group.ts"
 import { CallHistory, describeCall, describeResult, wholeState } from "./history.ts"
 import type { AppliedCommand, MachineRun } from "./run.ts"
-import type { MachineSchedule } from "./schedule.ts"
+import type { MachineSchedule, MemberFault } from "./schedule.ts"
 
 /** The deadline of a schedule's calls: long enough for an election, and short enough that some outcomes are unknown. */
 const timeout_ms = 3_000
@@ -34,6 +36,7 @@ interface Caller {
 export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M> {
   state: M["initial"]
   readonly applied: Array<AppliedCommand<M>> = []
+  readonly effects = new Effects()
   acknowledgedWrites = 0
   unknownOutcomes = 0
   healedAt: number | undefined
@@ -98,6 +101,7 @@ export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M
         this.#enqueue(step.client, this.#checkedCall(step.call), step.losesAnswer === true)
       } else {
         this.#steps.push(() => `${offset(now)} ${describeFault(step)}`)
+        if (this.#hasVictim(step)) this.effects.add(effectOf(step.type, memberRows[step.type].kind, false))
         this.#group.inject(step)
       }
       runUntil(() => false, step.wait_ms)
@@ -141,6 +145,11 @@ export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M
     return this.#history.check()
   }
 
+  #hasVictim(fault: MemberFault): boolean {
+    if (fault.type === "crash" || fault.type === "pause") return this.#group.host(fault.member).driver !== undefined
+    return !needsLeader(fault.type) || this.#group.leader() !== undefined
+  }
+
   #isIdle(): boolean {
     return [...this.#callers.values()].every(({ next }) => next.length === 0)
   }
@@ -177,6 +186,7 @@ export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M
     link.losses = losesAnswer ? 1 : 0
     link.client.call(call, timeout_ms, (outcome) => {
       end(outcome)
+      if (losesAnswer && link.losses === 0) this.effects.add(["answer"])
       ending = outcome.type === "result" ? ` -> ${describeResult(outcome.result)}` : ` -> ${outcome.type}`
       if (outcome.type === "unknown") this.unknownOutcomes++
       if (outcome.type === "result") this.#noteDefect(outcome.result)

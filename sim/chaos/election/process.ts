@@ -53,6 +53,8 @@ export interface Surroundings {
   readonly timeline: Timeline
   readonly now: Millis
   readonly isStream: boolean
+  /** Listeners, UDP sockets and interfaces are those of the real host. */
+  readonly hasRealSockets: boolean
   readonly traffic: Traffic
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>

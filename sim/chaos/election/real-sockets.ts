@@ -5,7 +5,9 @@ import http2 from "node:http2"
 import net from "node:net"
 import { Duplex, Readable } from "node:stream"
 import tls from "node:tls"
+import { warnOnce } from "../../cluster/warnings.ts"
 import { type NodeProcess, wrapInNodes } from "./process.ts"
+import { addressOf } from "./sockets/addresses.ts"
 
 const ownedByNodes = new WeakSet<object>()
 
@@ -23,6 +25,18 @@ export const isOwnedByNode = (resource: unknown): boolean => ownedByNodes.has(Ob
 export function refuseUse({ world, id }: NodeProcess, what: string): Error {
   const advice = `${id} sent nothing. Create the client in start, so that each node has its own, and reaches no real server`
   return world.notSimulated(what, advice)
+}
+
+const simulationAdvice = "Set simulateSockets: true, so that nodes reach each other"
+
+export const warnOfRealSockets = (): void =>
+  warnOnce(`with allow: ["outside"], listeners and UDP sockets are real, and no fault hits them. ${simulationAdvice}`)
+
+/** Outside the simulation, a node's name and address are somebody else's. */
+function refuseNodeAddress({ world }: NodeProcess, socket: unknown, args: ReadonlyArray<unknown>): void {
+  if (simulated.has(Object(socket)) || !world.hasRealSockets) return
+  if (world.ids.some((id) => args.includes(id) || args.includes(addressOf(id))))
+    throw world.notSimulated("a real UDP socket that sends to a node", simulationAdvice)
 }
 
 function describePeer(socket: unknown): string {
@@ -102,14 +116,19 @@ function guardProtocols(): void {
 
 function guardDatagrams(): void {
   wrapInNodes(dgram.Socket.prototype, "bind", ({ node, self, original }) => {
-    if (simulated.has(Object(self)) || node.world.timeline.allows("outside")) return original()
+    if (simulated.has(Object(self)) || node.world.hasRealSockets) return original()
     throw refuseUse(node, "a UDP socket that does not come from dgram.createSocket() in start")
   })
-  wrapInNodes(dgram.Socket.prototype, "send", ({ node, self, original }) => {
+  wrapInNodes(dgram.Socket.prototype, "connect", ({ node, self, original }, ...args: Array<unknown>) => {
+    refuseNodeAddress(node, self, args)
+    return original()
+  })
+  wrapInNodes(dgram.Socket.prototype, "send", ({ node, self, original }, _data: unknown, ...args: Array<unknown>) => {
+    refuseNodeAddress(node, self, args)
     if (simulated.has(Object(self))) original()
     else if (!isOwnedByNode(self)) refuseWrite(node, self)
     // Otherwise the node's own socket was reported when it was created.
-    else if (node.world.timeline.allows("outside")) original()
+    else if (node.world.hasRealSockets) original()
   })
 }
 

@@ -10,7 +10,7 @@ import { isolateNodes } from "./globals.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
 import { currentNode } from "./process.ts"
 import type { ElectionSpec } from "./spec.ts"
-import type { ElectionSchedule, ElectionStep } from "./steps.ts"
+import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
 import { ElectionWorld } from "./world.ts"
@@ -121,7 +121,7 @@ class Runner {
       wins,
       reached: [...this.#checks.reached],
       skipped: this.#skipped,
-      effective: [...this.#effective, ...Array.from({ length: world.lateDeliveries }, () => "late-replies" as const)],
+      effective: [...this.#effective, ...Array.from(world.metMessages, (step) => step.do)],
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
@@ -204,7 +204,7 @@ class Runner {
     this.#world.timeline.after(step.after_ms ?? 0, () => {
       this.#starting--
       this.#hasMetLeader ||= this.#observer.leaders.length > 0
-      if (step.do !== "late-replies") this.#effective.push(step.do)
+      if (!needsMessage(step)) this.#effective.push(step.do)
       this.#world.begin(step)
     })
   }

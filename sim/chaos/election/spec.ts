@@ -3,6 +3,7 @@ import {
   checkFields,
   type Fields,
   field,
+  flag,
   integer,
   isRecord,
   listOf,
@@ -90,6 +91,8 @@ export interface ElectionSpec<Message = unknown> {
   store?: "redis" | "postgres" | { main(node: ElectionNode<Message>): unknown }["main"]
   /** Datagrams (the default without Redis or Postgres) are lost, duplicated and reordered. A stream keeps its order, and a cut stalls it. */
   readonly transport?: "datagram" | "stream"
+  /** Keeps listeners, UDP sockets and interfaces simulated although `allow` has "outside", which makes them real. */
+  readonly simulateSockets?: boolean
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
   /** Default: all but "late-replies" and "stop", which sends SIGTERM. `["default", "stop"]` adds that. */
@@ -134,6 +137,7 @@ export function checkSpec(spec: ElectionSpec): void {
     start: callback,
     store: optional(store),
     transport: optional(oneOf(setup.hasServer ? ["stream"] : ["datagram", "stream"])),
+    simulateSockets: optional(flag),
     sizes: optional(listOf(integer(1, nodes_max))),
     faults: optional(listOf(fault)),
     drift: optional(drift),

@@ -180,6 +180,16 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
   },
 }
 
+/** Whether the step does nothing unless a message is sent. */
+export const needsMessage = ({ do: name }: ElectionStep): boolean =>
+  name !== "slow" && ["partition", "link", "late-replies"].includes(stepTable[name].kind)
+
+/** Whether an active fault of links applies to a message. TCP discards duplicates. */
+export function meetsMessage(step: ElectionStep, from: string, to: string, isReliable: boolean): boolean {
+  if (from === to || !needsMessage(step) || (step.do === "duplicate" && isReliable)) return false
+  return stepTable[step.do].cuts?.(step, from, to) ?? Boolean(step.share)
+}
+
 /** The entries of `faults` that ask for a step. */
 export function faultNamesOf(name: StepName): ReadonlyArray<ElectionFault> {
   const { kind } = stepTable[name]

@@ -18,7 +18,7 @@ import { PacketNetwork } from "./sockets/packets.ts"
 import { tcpOf } from "./sockets/tcp.ts"
 import { udpOf } from "./sockets/udp.ts"
 import { type ElectionSpec, setupOf } from "./spec.ts"
-import { describeStep, type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
+import { describeStep, type ElectionSchedule, type ElectionStep, meetsMessage, nodeIds, stepTable } from "./steps.ts"
 import { Stops } from "./stops.ts"
 import { StoreHost } from "./store.ts"
 import { Traffic } from "./traffic.ts"
@@ -35,6 +35,7 @@ const firstPid = 5_000_000
 export class ElectionWorld implements Surroundings {
   readonly timeline: Timeline
   readonly isStream: boolean
+  readonly hasRealSockets: boolean
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
   readonly ids: ReadonlyArray<string>
@@ -52,8 +53,8 @@ export class ElectionWorld implements Surroundings {
   isDirty = true
   /** Whether any fault has begun. */
   hasHadFault = false
-  /** How many steps have delivered replies in a later term. */
-  lateDeliveries = 0
+  /** The faults of messages that have met one. Late replies count once they arrive in a later term. */
+  readonly metMessages = new Set<ElectionStep>()
   onSend: (from: Host) => void = () => {}
   readonly #spec: ElectionSpec
   readonly #latency_ms: Millis
@@ -101,6 +102,7 @@ export class ElectionWorld implements Surroundings {
       extra_ms_max: 2 * spec.timeout_ms,
       reorder: !this.isStream,
     })
+    this.hasRealSockets = !spec.simulateSockets && (spec.allow?.includes("outside") ?? false)
     const ids = nodeIds(size)
     this.ids = [...ids, ...(spec.store ? ["store"] : [])]
     this.#packets = new PacketNetwork(queue, new Random(`packets ${seed}`), {
@@ -270,6 +272,7 @@ export class ElectionWorld implements Surroundings {
     const isCut = from !== to && [...this.active].some((step) => stepTable[step.do].cuts?.(step, from, to))
     const { protocol, isControl } = envelope
     const isReliable = protocol ? protocol === "tcp" : this.isStream
+    for (const step of this.active) if (meetsMessage(step, from, to, isReliable)) this.metMessages.add(step)
     if (isCut && !isReliable) return
 
     const waits = isCut || (from !== to && !isControl && this.#lateReplies.holds(from, to))
@@ -284,7 +287,7 @@ export class ElectionWorld implements Surroundings {
       this.timeline.after(2 * this.#network.conditions.latency_ms_max, () => {
         if (!this.#lateReplies.holding(id).includes(step)) return
         this.note(`${id} is in a new term, and gets the messages that were held`)
-        this.lateDeliveries++
+        this.metMessages.add(step)
         this.#lateReplies.release(step)
         this.#reconcile()
       })

@@ -28,7 +28,7 @@ export interface PropertyResult {
   readonly reached: Readonly<Record<string, number>>
   /** What the runs reached. `assertProperty` always reports it. */
   readonly coverage?: Coverage
-  /** What has passed, in one sentence. `assertProperty` always reports it. */
+  /** What has passed, in one sentence. `assertProperty` and `assertMachine` always report it. */
   readonly summary?: string
 }
 

@@ -47,6 +47,7 @@ export function checkSchedule(schedule: WrittenSchedule, operations: Operations 
   if ((schedule?.target !== "cluster" && schedule?.target !== "raft") || !Array.isArray(schedule.steps)) {
     throw new TypeError("expected a schedule of clusterSchedules or raftSchedules")
   }
+  flag.check(schedule.fromStart ?? false, "fromStart", {})
   if (schedule.target === "cluster") checkClusterSchedule(schedule, operations)
   else checkRaftSchedule(schedule)
 }
@@ -64,6 +65,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     "network",
     "failover",
     "atRest",
+    "fromStart",
     "steps",
   ]
   checkOptionNames("a schedule", schedule, known)
@@ -94,7 +96,6 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
 function checkRaftSchedule(schedule: ShortRaftSchedule): void {
   const parts = ["timing", "limits", "behaviour", "network", "disk", "clientNetwork", "clients"]
   checkOptionNames("a schedule", schedule, ["target", "seed", "size", "spares", ...parts, "fromStart", "steps"])
-  flag.check(schedule.fromStart ?? false, "fromStart", {})
   checkOptionNames("timing", schedule.timing ?? {}, Object.keys(defaultTiming))
   checkOptionNames("limits", schedule.limits ?? {}, Object.keys(defaultLimits))
   checkOptionNames("behaviour", schedule.behaviour ?? {}, Object.keys(defaultBehaviour))

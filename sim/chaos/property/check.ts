@@ -74,7 +74,7 @@ export function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () 
   runUntil(isDecided, Math.max(0, (target.healedAt ?? target.now) + recovery_ms - target.now))
 }
 
-/** The condition holds after every event, until at least 5 s after all faults have ended. */
+/** The condition holds after every event from the first step (see `fromStart`) until at least 5 s after all faults have ended. */
 export function always<Run extends TimedRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
   checkArguments(name, condition)
   return {

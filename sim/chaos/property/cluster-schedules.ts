@@ -2,6 +2,7 @@ import type { Arbitrary } from "fast-check"
 import type { Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { defaultTiming } from "../../../raft/index.ts"
+import { flag } from "../../actions/fields.ts"
 import { faultKinds, operatorKinds, routineKinds } from "../../actions/row.ts"
 import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
@@ -24,13 +25,17 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
   readonly workers?: number
   /** The longest wait that is drawn. Default: "2s", or with workers "20s", which is long enough for a node to be down. */
   readonly maxWait?: Duration
+  /** Steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed. */
+  readonly fromStart?: boolean
 }
 
 type Settings = Omit<ClusterSchedule, "steps">
 
 /** Schedules of faults and concurrent writers for a whole cluster. They shrink to fewer and simpler steps. */
 export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions = {}): Arbitrary<ClusterSchedule> {
-  checkOptions(fc, "clusterSchedules", options, ["managers", "workers", "maxWait"], [...faultKinds, ...operatorKinds])
+  const names = ["managers", "workers", "maxWait", "fromStart"]
+  checkOptions(fc, "clusterSchedules", options, names, [...faultKinds, ...operatorKinds])
+  flag.check(options.fromStart ?? false, "fromStart", {})
   const { managers = 3, workers = 0 } = options
   checkCount("managers", managers, 1, 7)
   checkCount("workers", workers, 0, 1_000)
@@ -43,6 +48,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   )
   return drafts.map(({ settings, steps }) => ({
     ...settings,
+    ...(options.fromStart && { fromStart: true }),
     steps: withoutOrphans(steps).map(({ action, ...timing }): ClusterStep => {
       // An `activate` has to reach the host that was drained, so no event chooses the host of these.
       if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }

@@ -20,7 +20,7 @@ import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { CheckMisuse } from "./check.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
-import { type Effect, effectOf } from "./effects.ts"
+import { type Effect, Effects, effectOf } from "./effects.ts"
 import { LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
 import { withNames } from "./operator-steps.ts"
@@ -58,7 +58,7 @@ export class ClusterTarget implements Target, ClusterRun {
   /** The kind of each step that was not skipped. */
   readonly performed: Array<string> = []
   /** The faults that were neither skipped nor refused. */
-  readonly effects = new Set<Effect>()
+  readonly effects = new Effects()
   /** What the steps have asked of the managers. */
   readonly requests: Array<OperatorRequest> = []
   healedAt: Millis | undefined
@@ -156,11 +156,16 @@ export class ClusterTarget implements Target, ClusterRun {
 
   readonly raft = (): RaftView => this.cluster.raft()
 
-  /** Until the cluster has formed and is set up. Users' checks begin after that. */
+  /** Until the cluster has formed and is set up, except with `fromStart`. Users' checks begin after that. */
   prepare(runUntil: RunUntil): void {
-    if (!runUntil(() => this.cluster.hasFormed(), 30_000)) throw new Error("the cluster did not form")
-    if (this.#hasClients) this.#list.create()
-    this.#setUp()
+    if (this.#schedule.fromStart) {
+      if (this.#options.setup) throw new CheckMisuse("a setup needs a leader, so it cannot be used with fromStart")
+      if (this.#hasClients) this.#list.createLater()
+    } else {
+      if (!runUntil(() => this.cluster.hasFormed(), 30_000)) throw new Error("the cluster did not form")
+      if (this.#hasClients) this.#list.create()
+      this.#setUp()
+    }
     this.#names.checkAfterSetup()
   }
 
@@ -218,15 +223,15 @@ export class ClusterTarget implements Target, ClusterRun {
   }
 
   play(runUntil: RunUntil): void {
-    const { network, steps, writeEvery_ms } = this.#schedule
+    const { network, steps, writeEvery_ms, fromStart } = this.#schedule
     if (network) this.cluster.apply({ type: "conditions", ...network })
-    if (writeEvery_ms !== undefined) {
+    if (writeEvery_ms !== undefined && !fromStart) {
       // The first fault then has a write to lose.
       this.#perform({ do: "write", host: "leader" })
       this.afterEvent()
       runUntil(() => this.acknowledgedWrites > 0, writeEvery_ms)
-      this.#writeAt = this.now + writeEvery_ms / 2
     }
+    if (writeEvery_ms !== undefined) this.#writeAt = this.now + writeEvery_ms / 2
 
     /** Returns false if the action was skipped. */
     const carryOut = (action: ClusterAction): boolean => {
@@ -254,9 +259,11 @@ export class ClusterTarget implements Target, ClusterRun {
         this.#names.checkContainer(action)
         const due = this.#faults.begin(this.#aim(action, undefined))
         this.#effect = effectOf(action.do, (clusterRows as AnyRows)[action.do]?.kind, isTriggered)
-        if (this.#effect) this.effects.add(this.#effect)
-        if (!carryOut(action)) this.#skip(this.#effect)
-        else this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+        const hasHit = this.cluster.world.network.messageFaults.watchAdded(() => {
+          if (!carryOut(action)) this.#skip(this.#effect)
+          else this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+        })
+        this.effects.add(this.#effect, hasHit)
         this.#effect = undefined
         due.forEach(carryOut)
       },
@@ -334,7 +341,7 @@ export class ClusterTarget implements Target, ClusterRun {
 
   #skip(effect: Effect | undefined): void {
     this.#skippedSteps++
-    if (effect) this.effects.delete(effect)
+    this.effects.skip(effect)
   }
 
   #awaitStops(runUntil: RunUntil): void {

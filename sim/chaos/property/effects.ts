@@ -39,12 +39,35 @@ const repairs = [
   "recover-engine",
   "activate",
 ]
+
+/** Steps of a Raft group that do nothing while no member leads. */
+export const needsLeader = (step: string): boolean => step === "change" || step.endsWith("-leader")
+
 const clientSteps = ["read", "write", "load", "propose", "propose-to-leader"]
 
 /** Of a step that was carried out. Undefined if it is no fault. */
 export function effectOf(step: string, rowKind: FaultKind | undefined, isTriggered: boolean): Effect | undefined {
   if (repairs.includes(step) || clientSteps.includes(step)) return undefined
   return [...(rowKind ? [rowKind] : []), ...(kindsOfSteps[step] ?? []), ...(isTriggered ? ["trigger"] : [])]
+}
+
+/** The faults of one run. It iterates over those that have taken effect. */
+export class Effects implements Iterable<Effect> {
+  readonly #begun: Array<{ readonly effect: Effect; readonly hasHit: (() => boolean) | undefined }> = []
+  readonly #skipped = new Set<Effect>()
+
+  /** `hasHit`: for a fault that waits for a message. */
+  add(effect: Effect | undefined, hasHit?: () => boolean): void {
+    if (effect) this.#begun.push({ effect, hasHit })
+  }
+
+  skip(effect: Effect | undefined): void {
+    if (effect) this.#skipped.add(effect)
+  }
+
+  *[Symbol.iterator](): Iterator<Effect> {
+    for (const { effect, hasHit } of this.#begun) if (!this.#skipped.has(effect) && (hasHit?.() ?? true)) yield effect
+  }
 }
 
 /** Warns of listed kinds that never took effect, and returns the summary with that warning. */

@@ -11,7 +11,7 @@ import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { World, type WorldOptions } from "../raft/world.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
-import { type Effect, effectOf } from "./effects.ts"
+import { Effects, effectOf, needsLeader } from "./effects.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -30,16 +30,6 @@ import { lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 /** Time for the first election. */
 const calm_ms = 1_500
 
-const needsLeader: ReadonlyArray<RaftAction["type"]> = [
-  "change",
-  "crash-leader",
-  "isolate-leader",
-  "deafen-leader",
-  "mute-leader",
-  "late-leader",
-  "stall-leader",
-]
-
 const nameOf = (id: number): string => `member${id}`
 
 function aim(fault: RaftAction, member: MemberId | undefined): RaftAction {
@@ -53,7 +43,7 @@ export class RaftTarget implements Target {
   readonly world: World
   healedAt: Millis | undefined
   /** The faults that took effect. */
-  readonly effects: Array<Effect> = []
+  readonly effects = new Effects()
   readonly #schedule: RaftSchedule
   readonly elections: Array<Election> = []
   /** Put into words only when somebody asks: seeds have hundreds of steps. */
@@ -151,9 +141,9 @@ export class RaftTarget implements Target {
       ending: raftEnding,
       perform: (fault, isTriggered) => {
         const kind = fault.type === "partial-partition" ? undefined : raftRows[fault.type].kind
-        const effect = effectOf(fault.type, kind, isTriggered)
-        if (effect && this.#hasVictim(fault)) this.effects.push(effect)
-        carryOut(fault)
+        const effect = this.#hasVictim(fault) ? effectOf(fault.type, kind, isTriggered) : undefined
+        const hasHit = this.world.cluster.network.messageFaults.watchAdded(() => carryOut(fault))
+        this.effects.add(effect, hasHit)
       },
       end: carryOut,
     }
@@ -217,7 +207,7 @@ export class RaftTarget implements Target {
     const { cluster } = this.world
     if (fault.type === "crash" || fault.type === "pause") return cluster.member(fault.member).up
     if (fault.type === "transfer") return (cluster.leader()?.status()?.configuration.voters.length ?? 0) > 1
-    return !needsLeader.includes(fault.type) || cluster.leader() !== undefined
+    return !needsLeader(fault.type) || cluster.leader() !== undefined
   }
 
   #endFaults(): void {

@@ -50,11 +50,30 @@ const contexts = new WeakMap<FastCheckModule.Random, DrawContext>()
 
 /** The same arbitrary, whose drafts are drawn in this context. */
 export function inContext<S>(fastCheck: FastCheck, schedules: Arbitrary<S>, drawContext: DrawContext): Arbitrary<S> {
+  return beforeEachDraw(fastCheck, schedules, (source) => contexts.set(source, drawContext))
+}
+
+/** The same arbitrary, which tells its property the kinds that its `faults` list. */
+export function listing<S>(
+  fastCheck: FastCheck,
+  schedules: Arbitrary<S>,
+  kinds: ReadonlyArray<string> = [],
+): Arbitrary<S> {
+  return beforeEachDraw(fastCheck, schedules, (source) => {
+    for (const kind of kinds) contexts.get(source)?.listed.add(kind)
+  })
+}
+
+function beforeEachDraw<S>(
+  fastCheck: FastCheck,
+  schedules: Arbitrary<S>,
+  mark: (source: FastCheckModule.Random) => void,
+): Arbitrary<S> {
   const fc = fastCheck as typeof FastCheckModule
 
   class Marking extends fc.Arbitrary<S> {
     generate(source: FastCheckModule.Random, bias: number | undefined): FastCheckModule.Value<S> {
-      contexts.set(source, drawContext)
+      mark(source)
       return schedules.generate(source, bias)
     }
 
@@ -84,7 +103,6 @@ export function draftArbitrary<Settings, Action>(
   class Drafts extends fc.Arbitrary<Drawn> {
     generate(source: FastCheckModule.Random): FastCheckModule.Value<Drawn> {
       const context = contexts.get(source)
-      for (const kind of listed) context?.listed.add(kind)
       return new fc.Value(draw(new Random(source.nextInt(0, 2 ** 31 - 1)), context?.keepsMembers ?? false), 0)
     }
 
@@ -98,5 +116,5 @@ export function draftArbitrary<Settings, Action>(
       return fc.stream(attempts).map(([steps, position]) => new fc.Value({ settings, steps }, position))
     }
   }
-  return new Drafts()
+  return listing(fc, new Drafts(), listed)
 }

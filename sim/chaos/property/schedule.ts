@@ -40,6 +40,8 @@ export interface ClusterSchedule {
   readonly failover?: boolean
   /** Whether `invariants()` watches the recovered cluster for another minute. Default: true. */
   readonly atRest?: boolean
+  /** Steps and conditions begin at time zero, so there can be no `setup`. Default: once the cluster has formed. */
+  readonly fromStart?: boolean
   readonly steps: ReadonlyArray<ClusterStep>
 }
 

@@ -6,6 +6,7 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import { ClientHistory } from "../raft/history.ts"
 
 const name = "chaos-writes"
+const retry_ms = 1_000
 
 const valuesOf = ({ Spec }: Config): ReadonlyArray<number> => JSON.parse(Spec.Labels?.values ?? "[]")
 
@@ -21,6 +22,7 @@ export class SharedList {
   /** Requests that follow an answer. An answer comes in the middle of an event, where no request can be recorded. */
   readonly #followUps: Array<() => void> = []
   #clients = 0
+  #createAt = Number.POSITIVE_INFINITY
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
@@ -30,7 +32,22 @@ export class SharedList {
     this.#cluster.createConfig(name, "x")
   }
 
+  /** Lets no time pass: each leader is asked, until the object exists. */
+  createLater(): void {
+    this.#createAt = this.#cluster.now
+  }
+
+  #tryToCreate(): void {
+    const leader = this.#cluster.leader()
+    if (leader === undefined) return
+    this.#createAt = this.#cluster.now + retry_ms
+    this.#send(leader, { op: "config.create", spec: { Name: name, Labels: {}, Data: btoa("x") } }, (answer) => {
+      if (Result.isSuccess(answer) || answer.failure.status === 409) this.#createAt = Number.POSITIVE_INFINITY
+    })
+  }
+
   afterEvent(): void {
+    if (this.#cluster.now >= this.#createAt) this.#tryToCreate()
     while (this.#followUps.length > 0) this.#followUps.shift()?.()
   }
 

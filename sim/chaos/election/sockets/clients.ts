@@ -64,6 +64,7 @@ export function connectHttp(node: NodeProcess, to: Destination): net.Socket {
 
 /** Undefined if the real resolver may be asked. */
 function lookUp(node: NodeProcess, name: string): dns.LookupAddress | Error | undefined {
+  if (node.world.hasRealSockets) return node.world.store && { address: storeAddress, family: 4 }
   if (net.isIP(name)) return { address: name, family: net.isIP(name) }
   // node-redis looks up its server's name during its handshake.
   const address = routeTo(node, name)?.address ?? (node.world.store && storeAddress)
@@ -88,7 +89,8 @@ function wrapNames(): void {
     return process.nextTick(callback, null, ...answer)
   })
 
-  wrapInNodes(os, "networkInterfaces", ({ node }): ReturnType<typeof os.networkInterfaces> => {
+  wrapInNodes(os, "networkInterfaces", ({ node, original }) => {
+    if (node.world.hasRealSockets) return original()
     const address = addressOf(node.id)
     const mac = `02:00:00:00:00:${address.split(".").at(-1)?.padStart(2, "0")}`
     const loopback = { address: "127.0.0.1", netmask: "255.0.0.0", cidr: "127.0.0.1/8", mac: "00:00:00:00:00:00" }

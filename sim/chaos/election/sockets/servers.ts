@@ -5,7 +5,7 @@ import tls from "node:tls"
 import { socketError } from "../../../async/errors.ts"
 import { outside } from "../../../async/zone.ts"
 import { type Call, wrapInNodes } from "../process.ts"
-import { isOwnedByNode } from "../real-sockets.ts"
+import { isOwnedByNode, warnOfRealSockets } from "../real-sockets.ts"
 import { canBind, endpoint } from "./addresses.ts"
 import { type ConnectionEnd, type Listener, tcpOf } from "./tcp.ts"
 
@@ -60,12 +60,12 @@ function unsupported(server: Server, port: number): string | undefined {
 function listen({ node, self, original }: Call, host: string | null, asked: number | null): void {
   const server = self as Server
   const { world } = node
-  const missing = unsupported(server, asked ?? -1)
-  if (missing !== undefined) {
-    if (world.timeline.allows("outside")) original()
-    else world.notSimulated(missing, socketAdvice)
-    return
+  if (world.hasRealSockets) {
+    warnOfRealSockets()
+    return void original()
   }
+  const missing = unsupported(server, asked ?? -1)
+  if (missing !== undefined) return void world.notSimulated(missing, socketAdvice)
 
   const { ports } = tcpOf(world)
   const address = host ?? "::"

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net"
 import { getSystemErrorMap } from "node:util"
 import { outside } from "../../../async/zone.ts"
 import { type Call, currentNode, type NodeProcess, wrapInNodes } from "../process.ts"
-import { noteSimulated, refuseUse } from "../real-sockets.ts"
+import { noteSimulated, refuseUse, warnOfRealSockets } from "../real-sockets.ts"
 import {
   addressAdvice,
   addressOf,
@@ -193,8 +193,11 @@ interface SocketState {
 }
 
 function createSocket({ node, original }: Call, options: string | dgram.SocketOptions): unknown {
+  if (node.world.hasRealSockets) {
+    warnOfRealSockets()
+    return original()
+  }
   if ((typeof options === "string" ? options : options?.type) === "udp6") {
-    if (node.world.timeline.allows("outside")) return original()
     throw node.world.notSimulated("UDP over IPv6", socketAdvice)
   }
 

@@ -1,4 +1,5 @@
 import dgram from "node:dgram"
+import { once } from "node:events"
 import http from "node:http"
 import http2 from "node:http2"
 import https from "node:https"
@@ -7,7 +8,7 @@ import os from "node:os"
 import tls from "node:tls"
 import fc from "fast-check"
 import { Redis } from "ioredis"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { runElection } from "../../../../sim/chaos/election/run.ts"
 import type { ElectionNode, ElectionSpec, ElectionStep } from "../../../../sim/chaos/index.ts"
 
@@ -137,4 +138,38 @@ it.each<[string, () => unknown]>([
   ["listening on a Unix socket", () => net.createServer().listen("missing/socket")],
 ])("the test ends at %s", async (what, main) => {
   await expect(play(tcpServer, main)).rejects.toThrow(`not simulated: ${what}`)
+})
+
+describe('with allow: ["outside"]', () => {
+  const allow = ["outside"] as const
+  const idle: Main = () => {}
+
+  it("listeners, UDP sockets and interfaces are real", async () => {
+    const metrics = dgram.createSocket("udp4")
+    onTestFinished(() => void metrics.close())
+    await once(metrics.bind(0, "127.0.0.1"), "listening")
+    const received = once(metrics, "message")
+    let port = 0
+    const main: Main = (note) => {
+      const socket = dgram.createSocket("udp4")
+      const server: net.Server = net.createServer().listen(0, "127.0.0.1", () => {
+        port = Object(server.address()).port
+      })
+      onTestFinished(() => void [socket.close(), server.close()])
+      socket.send("up", metrics.address().port, "127.0.0.1")
+      note(os.networkInterfaces().eth0?.[0]?.address)
+    }
+    expect((await play(main, idle, [], { allow })).notes).not.toContain("192.0.2.11")
+    expect(String((await received)[0])).toBe("up")
+    await once(net.connect(port, "127.0.0.1").end(), "connect")
+  })
+
+  it("a real socket sends nothing to a node's name", async () => {
+    const main: Main = () => dgram.createSocket({ type: "udp4", lookup() {} }).send("x", 7000, "n2")
+    await expect(play(main, idle, [], { allow })).rejects.toThrow("Set simulateSockets")
+  })
+
+  it("simulateSockets lets nodes reach each other", async () => {
+    expect((await play(tcpServer, tcpClient, [], { allow, simulateSockets: true })).notes.join("")).toBe("0123")
+  })
 })
