@@ -23,6 +23,10 @@ const testPage = "answers every request with a test page"
 /** A stock web server shows a test page on a real engine too. */
 export const isTestPage = ({ reason }: Placeholder): boolean => reason.endsWith(testPage)
 
+/** Whether it replaces the task's own program, and so never exits. */
+export const standsForProgram = ({ reason }: Placeholder): boolean =>
+  /^the program of |runs until it is stopped$/.test(reason)
+
 export const serviceNameOf = ({ Request }: SimulatedContainer): string =>
   Request.labels["com.docker.swarm.service.name"] ?? ""
 

@@ -107,3 +107,22 @@ it("removeStack warns of a name that no stack has", () => {
   cluster.removeStack("quite")
   expect(warnings()).toMatch(/quite is unknown.*quiet/)
 })
+
+describe("a job in an unknown image", () => {
+  const converge = (more: object) => () =>
+    start({}, { job: { image: "acme/backup:1", deploy: { mode: "replicated-job" }, ...more } }).cluster.converge({
+      within: "20s",
+    })
+
+  it.each([{}, { entrypoint: ["/usr/local/bin/backup.sh"] }, { entrypoint: ["sh", "backup.sh"] }])(
+    "is not blamed for its placeholder: %j",
+    (more) => {
+      expect(converge(more)).toThrow("the simulation cannot judge this job")
+    },
+  )
+
+  it("completes with the advised entrypoint, and is blamed for its own sleep", () => {
+    expect(converge({ entrypoint: "true" })).not.toThrow()
+    expect(converge({ entrypoint: "sleep 1d" })).toThrow(/tasks complete\n/)
+  })
+})

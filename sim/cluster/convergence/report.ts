@@ -6,7 +6,9 @@ import { stateOf } from "../../../nodes/manager/history/why-task.ts"
 import { sentence } from "../../../nodes/protocol/history.ts"
 import { evidenceOf } from "../../../nodes/protocol/problem.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
+import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
 import { isDesiredRunning, latestOf } from "../../../scheduler/tasks.ts"
+import { placeholdersOf, serviceNameOf, standsForProgram } from "../placeholders.ts"
 import { problemsOf } from "../problems.ts"
 import type { World } from "../world.ts"
 import type { Problem } from "./problem.ts"
@@ -29,10 +31,19 @@ export function reportOf(world: World, missed: ReadonlyArray<Problem>): Readonly
       service ? Services.includes(service.Spec.Name) : Cause === text,
     )
     if (problem) return entry(service ? `${text}; ${problem.Cause}` : text, problem)
-    const task = service && store && awaitedTask(world, store, service)
+    const task = service && store && (endlessJob(world, store, service) ?? awaitedTask(world, store, service))
     return task ? `${text}; ${shownLine(task)}` : text
   })
   return [...entries, ...[...untold].map((problem) => entry(problem.Cause, problem))]
+}
+
+/** A placeholder never exits, although the real program may. */
+function endlessJob(world: World, store: Reader, service: Service): string | undefined {
+  if (!service.JobStatus && !runsOnce(store, service)) return undefined
+  const found = placeholdersOf(world, (container) => serviceNameOf(container) === service.Spec.Name).find(
+    standsForProgram,
+  )
+  return found && `the simulation cannot judge this job (${found.reason}). In the test, give it the entrypoint "true"`
 }
 
 /** For a service that has no problem yet: the task that is not up, or the last one that has ended. */

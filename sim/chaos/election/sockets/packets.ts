@@ -45,6 +45,9 @@ export class PacketNetwork {
   }
 }
 
+/** ws draws it without the seed, so it would make the reports of one schedule differ. */
+const handshakeKey = /^(Sec-WebSocket-(?:Key|Accept): ).*/gim
+
 /** For reports: text is quoted, and other bytes are counted. */
 export const describeBytes = (latin1: string): string =>
-  /^[ -~\t\r\n]*$/.test(latin1) ? JSON.stringify(latin1) : `(${latin1.length} bytes)`
+  /^[ -~\t\r\n]*$/.test(latin1) ? JSON.stringify(latin1.replace(handshakeKey, "$1...")) : `(${latin1.length} bytes)`

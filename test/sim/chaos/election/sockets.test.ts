@@ -9,6 +9,7 @@ import tls from "node:tls"
 import fc from "fast-check"
 import { Redis } from "ioredis"
 import { describe, expect, it, onTestFinished } from "vitest"
+import { WebSocket, WebSocketServer } from "ws"
 import { runElection } from "../../../../sim/chaos/election/run.ts"
 import type { ElectionNode, ElectionSpec, ElectionStep } from "../../../../sim/chaos/index.ts"
 
@@ -85,6 +86,12 @@ it("TCP delivers all data once and in order on faulty links, and the run replays
     expect(await play(tcpServer, tcpClient, steps, {}, seed)).toEqual(first)
   })
   await fc.assert(property, { numRuns: 20 })
+})
+
+it("a run over ws has the same trace each time", async () => {
+  const server: Main = () => new WebSocketServer({ port: 7000 })
+  const client: Main = (note) => new WebSocket("ws://n1:7000").on("open", () => note("open"))
+  expect(await play(server, client)).toEqual({ ...(await play(server, client)), notes: ["open"] })
 })
 
 it("the kernel of a frozen process accepts connections", async () => {
