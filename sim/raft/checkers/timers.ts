@@ -15,7 +15,10 @@ export class ElectionTimer implements Checker {
     if (before.role !== "follower" || status.role !== "follower") return undefined
     // New timeouts restart the timer, and so does a timeout at which the member cannot save its vote.
     if (before.timer_ms_max !== status.timer_ms_max || before.diskRefuses || status.diskRefuses) return undefined
-    const answersPreVote = event.outputs.some((one) => one.type === "send" && one.message.type === "pre-vote-reply")
+    const sent = event.outputs.flatMap((one) => (one.type === "send" ? [one.message] : []))
+    // A vote that a slow disk has saved restarts the timer, and releases the replies that waited behind it.
+    if (sent.some((message) => message.type === "vote-reply" && message.granted)) return undefined
+    const answersPreVote = sent.some(({ type }) => type === "pre-vote-reply")
     if (!answersPreVote && (status.leader !== none || status.vote !== none)) return undefined
     return `member ${status.id} restarts its election timer, although it neither heard a leader nor voted`
   }

@@ -163,6 +163,24 @@ describe("a schedule of a cluster with fromStart", () => {
     expect(coverage.acknowledgedWrites).toBeGreaterThan(0)
   })
 
+  it("lets a first vote that is saved late restart the election timer", () => {
+    const steps = [
+      { do: "messages", message: "any", effect: "delay", count: 500, share: 0.5, late_ms: 300, wait_ms: 0 },
+      { do: "disk", host: "manager2", fault: "slow", wait_ms: 730 },
+    ] as const
+    const cluster = {
+      target: "cluster",
+      seed: 498148,
+      managers: 5,
+      workers: 0,
+      raftTiming: { election_ms_max: 700 },
+    } as const
+    const raftLimits = { snapshotInterval_entries: 5, tail_entries: 0 }
+    assertSchedule({ ...cluster, raftLimits, atRest: false, writeEvery_ms: 1000, fromStart: true, steps }, [
+      invariants(),
+    ])
+  })
+
   it("refuses a setup", () => {
     expect(() => assertProperty(fc, early, [invariants()], { setup() {} })).toThrow("a setup needs a leader")
   })
