@@ -13,10 +13,18 @@ export const containersFile = "containers.json"
 export const defaultStateFolder = (env: Readonly<Record<string, string | undefined>>): string =>
   join(env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "drydock", "up")
 
+export const hasCluster = (folder: string): boolean =>
+  [daemonsFile, containersFile].some((file) => existsSync(join(folder, file)))
+
+/** The folder, if `host` is a socket in one. */
+export function upFolderOf(host: string): string | undefined {
+  const folder = dirname(host.slice("unix://".length))
+  return host.startsWith("unix:///") && hasCluster(folder) ? folder : undefined
+}
+
 /** If `host` is a socket in such a folder: the command that starts its cluster again. */
 export function upCommandFor(host: string): string | undefined {
-  if (!host.startsWith("unix:///")) return undefined
-  const folder = dirname(host.slice("unix://".length))
-  if (![daemonsFile, containersFile].some((file) => existsSync(join(folder, file)))) return undefined
+  const folder = upFolderOf(host)
+  if (folder === undefined) return undefined
   return folder === defaultStateFolder(process.env) ? "drydock up" : `drydock up --state-dir ${shellWord(folder)}`
 }

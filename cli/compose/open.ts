@@ -98,6 +98,6 @@ export async function openOnEngine(
   const opened = await openNamed(cli, flags, services)
   if ((await findDeployed(cli, opened)) === undefined) return opened
   throw new CliError(
-    `project ${opened.project.name} is deployed on the cluster, where this command does not work. These do: ps, logs, exec, run, cp, restart, stop, start and down. See also 'drydock stack --help'`,
+    `project ${opened.project.name} is deployed on the cluster, where this command does not work. These do: ps, logs, exec, run, cp, port, restart, stop, start and down. See also 'drydock stack --help'`,
   )
 }

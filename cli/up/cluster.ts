@@ -72,7 +72,7 @@ export class Cluster {
       "--advertise-addr",
       address.host,
       "--publish-addr",
-      opensPorts ? address.host : "none",
+      opensPorts && !this.#state.isTemporary ? address.host : "none",
       "--node-name",
       name,
     ]

@@ -2,11 +2,14 @@ import { CliError } from "../../client/errors.ts"
 import { defaultStateFolder } from "../../client/up-folder.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, text, uint } from "../args/flag.ts"
-import { command as declare, noArgs } from "../command.ts"
+import type { Cli } from "../cli.ts"
+import { command as declare } from "../command.ts"
+import type { UpOptions } from "./up.ts"
 
 export const command = declare({
-  usage: "[OPTIONS]",
-  arity: noArgs,
+  usage: "[OPTIONS] [-- COMMAND [ARG...]]",
+  arity: { min: 0 },
+  interspersed: false,
   flags: {
     containers: bool("Run each node in a privileged container with its own Docker engine"),
     "base-image": text("With --containers: the image on which the nodes are built (default: Debian 13)"),
@@ -21,9 +24,10 @@ export const command = declare({
     ["drydock up --engine sim:", "Start three managers and two workers without Docker"],
     ["drydock up --managers 1 --workers 1", "Start two nodes on the local Docker engine"],
     ["drydock up --containers --workers 0", "Start three nodes that you can crash and cut off"],
+    ["drydock up --containers -- pytest", "Give one command a cluster of its own, and remove that afterwards"],
     ["drydock down", "Stop and remove the cluster"],
   ],
-  async run(cli, { flags, changed }) {
+  async run(cli, { flags, changed, args }) {
     const managers = flags.managers ?? 3
     if (managers < 1 || managers > 7) throw new CliError("--managers must be from 1 to 7", 125)
     const workers = flags.workers ?? 2
@@ -39,11 +43,29 @@ export const command = declare({
       // Without a word of its size, what is there is what is wanted.
       sized: changed.has("managers") || changed.has("workers") || changed.has("engine"),
     }
-    const { readContainerState } = await import("./containers/state.ts")
-    if (!flags.containers && !readContainerState(options.folder)) return (await import("./up.ts")).up(cli, options)
+    async function start(caller: Cli, chosen: UpOptions): Promise<void> {
+      const { readContainerState } = await import("./containers/state.ts")
+      if (!flags.containers && !readContainerState(chosen.folder)) return (await import("./up.ts")).up(caller, chosen)
 
-    const { upInContainers } = await import("./containers/up.ts")
-    const engine = changed.has("engine") ? flags.engine : ""
-    await upInContainers(cli, { ...options, engine, baseImage: flags["base-image"] })
+      const { upInContainers } = await import("./containers/up.ts")
+      const engine = changed.has("engine") ? flags.engine : ""
+      await upInContainers(caller, { ...chosen, engine, baseImage: flags["base-image"] })
+    }
+    if (args.length === 0) return start(cli, options)
+
+    if (!flags.containers && !flags.engine.startsWith("sim:"))
+      throw new CliError(
+        "a command needs --containers or --engine sim:, so that its cluster cannot share your volumes",
+        125,
+      )
+    if (flags["state-dir"]) throw new CliError("a command gets a temporary cluster, which has no --state-dir", 125)
+    const { runWithCluster } = await import("./temporary/run.ts")
+    const exitCode = await runWithCluster(cli, {
+      command: args,
+      names: (await import("./up.ts")).machinesOf(options).map(({ name }) => name),
+      start: (caller, folder) =>
+        start(caller, { ...options, folder, where: ` --state-dir ${folder.path}`, isTemporary: true }),
+    })
+    if (exitCode !== 0) throw new CliError("", exitCode)
   },
 })

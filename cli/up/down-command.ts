@@ -1,6 +1,11 @@
-import { defaultStateFolder } from "../../client/up-folder.ts"
+import { realpathSync } from "node:fs"
+import { CliError } from "../../client/errors.ts"
+import { defaultStateFolder, hasCluster, upFolderOf } from "../../client/up-folder.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { bool, text } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { command as declare, noArgs } from "../command.ts"
+import { confirmed } from "../confirm.ts"
 
 export const command = declare({
   usage: "[OPTIONS]",
@@ -14,6 +19,17 @@ export const command = declare({
     const { down } = await import("./down.ts")
     const { StateFolder } = await import("./state.ts")
     const folder = new StateFolder(flags["state-dir"] || defaultStateFolder(cli.env))
+    if (!flags["state-dir"]) await checkChoice(cli, folder.path)
     await down(cli, folder, { volumes: flags.volumes })
   },
 })
+
+/** `down` does not follow DOCKER_HOST, although the commands before it did. */
+async function checkChoice(cli: Cli, folder: string): Promise<void> {
+  const named = upFolderOf((cli.hostOption || cli.env.DOCKER_HOST)?.split(",")[0] ?? "")
+  const exists = hasCluster(folder)
+  if (named === undefined || (exists && realpathSync(named) === realpathSync(folder))) return
+  const warning = `Warning: this is about the default cluster, but DOCKER_HOST names another. To remove that one: drydock down --state-dir ${shellWord(named)}`
+  if (!exists || !cli.console?.isTerminal || !cli.isTerminal) cli.err(`${warning}\n`)
+  else if (!(await confirmed(cli, warning))) throw new CliError("nothing was removed")
+}

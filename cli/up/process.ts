@@ -3,10 +3,10 @@ import { closeSync, openSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 
 /** The drydock command itself. */
-const main = fileURLToPath(new URL("../main.js", import.meta.url))
+export const drydockProgram = fileURLToPath(new URL("../main.js", import.meta.url))
 
 export const startDaemon = (args: ReadonlyArray<string>, logFile: string): number =>
-  startInBackground([main, "daemon", ...args], logFile)
+  startInBackground([drydockProgram, "daemon", ...args], logFile)
 
 export const lastLinesOf = (logFile: string): string =>
   readFileSync(logFile, "utf8").trimEnd().split("\n").slice(-3).join("\n  ")

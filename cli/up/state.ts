@@ -26,6 +26,8 @@ export const State = Schema.Struct({
   format: Schema.Literal(1),
   release: Schema.optionalKey(Schema.String),
   engine: Schema.String,
+  /** It belongs to one command, and its published ports get free numbers on this host. */
+  isTemporary: Schema.optionalKey(Schema.Literal(true)),
   machines: Schema.Array(Machine),
 })
 export interface State extends Schema.Schema.Type<typeof State> {}

@@ -14,6 +14,7 @@ export interface UpOptions {
   readonly engine: string
   /** Somebody said how large the cluster is to be. */
   readonly sized: boolean
+  readonly isTemporary?: true
   /** The option that other commands need for this cluster: " --state-dir X", or "". */
   readonly where: string
 }
@@ -23,9 +24,10 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
   const { folder } = options
   const before = folder.read()
   if (before && options.sized) checkSame(before, options)
-  const state = before ?? {
+  const state: State = before ?? {
     format: 1,
     engine: options.engine,
+    ...(options.isTemporary && { isTemporary: true }),
     machines: await withPortsIfNeeded(folder, machinesOf(options)),
   }
 

@@ -110,6 +110,11 @@ export const getOutages = (relay: Engine): Promise<HostOutages> => getObject(rel
 /** Only that relay: the published ports that are open on this host. */
 export const listOpenPorts = (relay: Engine): Promise<List<number>> => getList(relay, "/drydock/relay/ports")
 
+/** By published TCP port: the port of 127.0.0.1 that leads there. */
+export type LocalPorts = Readonly<Record<number, number>>
+
+export const getLocalPorts = (relay: Engine): Promise<LocalPorts> => getObject(relay, "/drydock/relay/local-ports")
+
 /** Simulated clusters, and that relay. */
 export const listMachines = (engine: Engine, options?: RequestOptions): Promise<List<Machine>> =>
   getList(engine, "/drydock/machines", options)

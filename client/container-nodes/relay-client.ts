@@ -1,8 +1,10 @@
 import { existsSync } from "node:fs"
 import { dirname, join } from "node:path"
+import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
+import { ifAnswered } from "../errors.ts"
 import { httpEngine } from "../http.ts"
-import { containersFile } from "../up-folder.ts"
+import { containersFile, upFolderOf } from "../up-folder.ts"
 
 export const relaySocket = (folder: string): string => join(folder, "machines.sock")
 
@@ -13,4 +15,14 @@ export function relayOf(host: string): Engine | undefined {
   if (!host.startsWith("unix://")) return undefined
   const folder = dirname(host.slice("unix://".length))
   return existsSync(join(folder, containersFile)) ? relayIn(folder) : undefined
+}
+
+/** Undefined unless the ports of `host`'s cluster are reached through a relay. */
+export async function localPortsOf(host: string): Promise<api.LocalPorts | undefined> {
+  const folder = upFolderOf(host)
+  if (folder === undefined || !existsSync(relaySocket(folder))) return undefined
+  const relay = relayIn(folder)
+  const ports = await ifAnswered(api.getLocalPorts(relay))
+  // A relay of 0.8.0 opens each port under its own number.
+  return ports ?? Object.fromEntries((await ifAnswered(api.listOpenPorts(relay)))?.map((port) => [port, port]) ?? [])
 }

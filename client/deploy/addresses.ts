@@ -3,8 +3,9 @@ import type { PortConfig } from "../../core/model/endpoint.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { descope } from "../../core/model/stack.ts"
 import * as api from "../api/index.ts"
-import { relayOf } from "../container-nodes/relay-client.ts"
+import { localPortsOf } from "../container-nodes/relay-client.ts"
 import { ifAnswered } from "../errors.ts"
+import type { ReleaseCaller } from "../release/deadline.ts"
 import { stackFilter } from "../release/namespace.ts"
 import { closedPortsOf } from "../release/simulation-notes.ts"
 import type { Node, Service, Task } from "../types.ts"
@@ -13,65 +14,88 @@ import type { Address, Deployer } from "./events.ts"
 /** Ports of well-known servers that no browser can open. */
 const notHttp = new Set([22, 25, 53, 1433, 1883, 3306, 5432, 5672, 6379, 9092, 11211, 27017])
 
-/** Where a stack's published ports are reached. */
-export async function findAddresses(caller: Deployer, stack: string): Promise<ReadonlyArray<Address>> {
+/** One published port of a service. */
+export interface PublishedPort {
+  /** Without the stack's name. */
+  readonly service: string
+  readonly port: PortConfig
+  /** HOST:PORT as the user reaches it. Undefined if it could not be opened on the user's machine. */
+  readonly address: string | undefined
+  /** In host mode. */
+  readonly task?: { readonly slot: number | undefined; readonly node: string }
+}
+
+type Asker = ReleaseCaller & Pick<Deployer, "host">
+type Locator = (host: string, port: PortConfig) => string | undefined
+
+/** Where a stack's published ports are reached, as URLs. */
+export async function findAddresses(caller: Asker, stack: string): Promise<ReadonlyArray<Address>> {
+  return ((await ifAnswered(findPorts(caller, stack))) ?? []).map(({ service, port, address, task }) => {
+    const text = address ? `${schemeOf(port)}://${address}` : describeUnopened(port)
+    return { service, text: task ? `${text} (on ${task.node})` : text }
+  })
+}
+
+export const describeUnopened = ({ PublishedPort }: PortConfig): string =>
+  `port ${PublishedPort} could not be opened on this machine`
+
+export async function findPorts(caller: Asker, stack: string): Promise<ReadonlyArray<PublishedPort>> {
   const { engine, host } = caller
   const filters = [stackFilter(stack)]
-  const [nodes = [], services = [], tasks = []] =
-    (await ifAnswered(
-      Promise.all([
-        api.listNodes(engine),
-        api.listServices(engine, { filters }),
-        api.listTasks(engine, { filters: [...filters, ["desired-state", "running"]] }),
-      ]),
-    )) ?? []
+  const [nodes, services, tasks] = await Promise.all([
+    api.listNodes(engine),
+    api.listServices(engine, { filters }),
+    api.listTasks(engine, { filters: [...filters, ["desired-state", "running"]] }),
+  ])
   // The name by which the user reaches the manager is more likely to be public than the address that nodes use.
   const named = /^(?:ssh|tcp):\/\/(?:.*@)?([^:/[]*\.[^:/]+)/.exec(engine.host ?? host)?.[1]
   const entry = named ?? nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.Status.Addr ?? ""
   const hasPorts = services.some(({ Endpoint }) => Endpoint?.Ports?.length)
-  const describe = hasPorts ? await describerFor(caller, stack) : urlOf
+  const locate = hasPorts ? await locatorFor(caller, stack) : addressOf
   return services.flatMap((service) => {
     const ingress = (service.Endpoint?.Ports ?? []).filter(({ PublishMode }) => PublishMode !== "host")
-    const all = [...ingress.map((port) => describe(entry, port)), ...hostUrls(service, tasks, nodes, describe)]
-    return all.map((text) => ({ service: descope(stack, service.Spec.Name), text }))
+    const all = [
+      ...ingress.map((port) => ({ port, address: locate(entry, port) })),
+      ...hostPorts(service, tasks, nodes, locate),
+    ]
+    return all.map((found) => ({ service: descope(stack, service.Spec.Name), ...found }))
   })
 }
 
-function hostUrls(
+function hostPorts(
   { ID, Spec }: Service,
   tasks: ReadonlyArray<Task>,
   nodes: ReadonlyArray<Node>,
-  describe: typeof urlOf,
-): ReadonlyArray<string> {
+  locate: Locator,
+): ReadonlyArray<Omit<PublishedPort, "service">> {
   const { HostAddresses = [] } = containerKeysOf(Spec.TaskTemplate)
-  return tasks.flatMap(({ ServiceID, NodeID, Status }) => {
+  return tasks.flatMap(({ ServiceID, NodeID, Slot, Status }) => {
     const node = nodes.find((one) => one.ID === NodeID)
     if (ServiceID !== ID || node === undefined) return []
     return (Status.PortStatus?.Ports ?? []).map((port) => {
       const bound = HostAddresses.find(({ TargetPort }) => TargetPort === port.TargetPort)?.HostIp
-      return `${describe(bound ?? node.Status.Addr ?? "", port)} (on ${nodeName(node)})`
+      return {
+        port,
+        address: locate(bound ?? node.Status.Addr ?? "", port),
+        task: { slot: Slot, node: nodeName(node) },
+      }
     })
   })
 }
 
 /** A simulation and nodes in containers open their ports on the user's machine, where another program may have them. */
-async function describerFor(caller: Deployer, stack: string): Promise<typeof urlOf> {
-  const isAmong = (ports: ReadonlyArray<number>, { Protocol = "tcp", PublishedPort = 0 }: PortConfig): boolean =>
-    Protocol === "tcp" && ports.includes(PublishedPort)
-  const unopened = ({ PublishedPort }: PortConfig): string =>
-    `port ${PublishedPort} could not be opened on this machine`
-
-  const relay = relayOf(caller.host)
-  if (relay) {
-    const open = (await ifAnswered(api.listOpenPorts(relay))) ?? []
-    return (_, port) => (isAmong(open, port) ? urlOf("127.0.0.1", port) : unopened(port))
-  }
+async function locatorFor(caller: Asker, stack: string): Promise<Locator> {
+  const tcpPort = ({ Protocol = "tcp", PublishedPort = 0 }: PortConfig): number =>
+    Protocol === "tcp" ? PublishedPort : 0
+  const local = await localPortsOf(caller.host)
+  if (local) return (_, port) => (local[tcpPort(port)] ? `127.0.0.1:${local[tcpPort(port)]}` : undefined)
   const closed = (await ifAnswered(closedPortsOf(caller, stack))) ?? []
-  return (host, port) => (isAmong(closed, port) ? unopened(port) : urlOf(host, port))
+  return (host, port) => (closed.includes(tcpPort(port)) ? undefined : addressOf(host, port))
 }
 
-function urlOf(host: string, { Protocol = "tcp", TargetPort = 0, PublishedPort }: PortConfig): string {
+const addressOf: Locator = (host, { PublishedPort }) => `${host.includes(":") ? `[${host}]` : host}:${PublishedPort}`
+
+function schemeOf({ Protocol = "tcp", TargetPort = 0 }: PortConfig): string {
   const web = TargetPort === 443 || TargetPort === 8443 ? "https" : "http"
-  const scheme = Protocol !== "tcp" || notHttp.has(TargetPort) ? Protocol : web
-  return `${scheme}://${host.includes(":") ? `[${host}]` : host}:${PublishedPort}`
+  return Protocol !== "tcp" || notHttp.has(TargetPort) ? Protocol : web
 }

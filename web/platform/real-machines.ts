@@ -14,3 +14,5 @@ export const relayOf = (): undefined => undefined
 export function rehearseReal(): never {
   throw new CliError("to rehearse real programs, you need Drydock and Docker on your machine")
 }
+
+export const localPortsOf = async (): Promise<undefined> => undefined

@@ -10,6 +10,7 @@ import {
   projectContainers,
   serviceOf,
 } from "../../../client/compose/state.ts"
+import { localPortsOf } from "../../../client/container-nodes/relay-client.ts"
 import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
@@ -27,6 +28,7 @@ import { alignColumns } from "../../format/tabwriter.ts"
 import { drawn } from "../../written.ts"
 import { composeCommand } from "../command.ts"
 import { findDeployed } from "../deployed/find.ts"
+import { deployedAddress } from "../deployed/port.ts"
 import { deployedContainers, type PlacedContainer } from "../deployed/tasks.ts"
 import { openNamed, openOnEngine } from "../open.ts"
 
@@ -201,11 +203,17 @@ export const port = composeCommand({
   examples: [["drydock compose port web 80", "Show where a service's port is published"]],
   async run(cli, { flags, args: [service = "", port = ""] }) {
     if (!/^\d+$/.test(port)) throw new CliError(`strconv.ParseUint: parsing ${JSON.stringify(port)}: invalid syntax`)
-    const { project } = await openOnEngine(cli, flags)
-    const container = await containerOf(cli, project.name, service, flags.index)
+    const opened = await openNamed(cli, flags)
     const protocol = flags.protocol.toLowerCase()
+    const deployed = await findDeployed(cli, opened)
+    if (deployed)
+      return cli.out(`${await deployedAddress(cli, deployed, service, `${Number(port)}/${protocol}`, flags.index)}\n`)
+
+    const container = await containerOf(cli, opened.project.name, service, flags.index)
     const ports = (container.Ports ?? []).toSorted((a, b) => (a.PublicPort ?? 0) - (b.PublicPort ?? 0))
     const found = ports.find(({ PrivatePort, Type }) => PrivatePort === Number(port) && Type === protocol)
+    const local = protocol === "tcp" && (await localPortsOf(cli.host))?.[found?.PublicPort ?? 0]
+    if (local && local !== found?.PublicPort) return cli.out(`127.0.0.1:${local}\n`)
     if (found !== undefined) return cli.out(`${found.IP ?? ""}:${found.PublicPort ?? 0}\n`)
     const known = [...new Set(ports.map(({ PrivatePort, Type }) => `${PrivatePort}/${Type}`))].join(", ")
     throw new CliError(`no port ${port}/${protocol} for container ${nameOf(container)}: ${known}`)

@@ -19,14 +19,9 @@ export function checkPlatform(): void {
 export const passedOn = ({ env }: Cli, names: ReadonlyArray<string>): ReadonlyArray<string> =>
   names.flatMap((name) => (env[name] ? `${name}=${env[name]}` : []))
 
-/** Waits for nodes that have been started, and makes them a swarm. */
-export async function formCluster(
-  cli: Cli,
-  folder: StateFolder,
-  containers: ContainerMachines,
-  machines: ReadonlyArray<Machine>,
-): Promise<void> {
-  const waitUntil: Daemons["waitUntil"] = async (name, what, attempt) => {
+export const waitingFor =
+  (cli: Pick<Cli, "now" | "sleep">, folder: StateFolder, containers: ContainerMachines): Daemons["waitUntil"] =>
+  async (name, what, attempt) => {
     for (const end = cli.now() + timeout_ms; ; await cli.sleep(200)) {
       try {
         return void (await attempt(folder.engine(name)))
@@ -38,6 +33,15 @@ export async function formCluster(
       }
     }
   }
+
+/** Waits for nodes that have been started, and makes them a swarm. */
+export async function formCluster(
+  cli: Cli,
+  folder: StateFolder,
+  containers: ContainerMachines,
+  machines: ReadonlyArray<Machine>,
+): Promise<void> {
+  const waitUntil = waitingFor(cli, folder, containers)
   const addresses = new Map((await containers.list()).map(({ name, address }) => [name, address]))
   await Promise.all(machines.map(({ name }) => waitUntil(name, "start", (engine) => api.listVolumes(engine))))
   const ids = new Map<string, string>()

@@ -32,6 +32,8 @@ export class LoopbackPorts {
   readonly #folder: StateFolder
   readonly #machines: ContainerMachines
   readonly #tunnels: Tunnels
+  /** Such a port stays open, so that it keeps its number. */
+  readonly #takesFreePorts: boolean
   readonly #servers = new Map<number, Server>()
   #nodes: ReadonlyArray<NodeContainer> = []
   /** These are open on every node. Without a quorum, the last known ones stay. */
@@ -39,25 +41,26 @@ export class LoopbackPorts {
   /** By node: the ports that its engine has published. */
   readonly #local = new Map<string, ReadonlyArray<number>>()
 
-  constructor(folder: StateFolder, machines: ContainerMachines, tunnels: Tunnels) {
+  constructor(folder: StateFolder, machines: ContainerMachines, tunnels: Tunnels, takesFreePorts = false) {
+    this.#takesFreePorts = takesFreePorts
     this.#folder = folder
     this.#machines = machines
     this.#tunnels = tunnels
   }
 
   /** Opens and closes ports to match the cluster, and returns those that are open. */
-  async update(): Promise<ReadonlyArray<number>> {
+  async update(): Promise<api.LocalPorts> {
     this.#nodes = await this.#machines.list()
     await Promise.all([this.#readIngress(), ...this.#nodes.map((node) => this.#readLocal(node))])
 
     const wanted = new Set([this.#ingress, ...this.#local.values()].flat())
     for (const [port, server] of this.#servers) {
-      if (wanted.has(port)) continue
+      if (wanted.has(port) || this.#takesFreePorts) continue
       server.close()
       this.#servers.delete(port)
     }
     for (const port of wanted) if (!this.#servers.has(port)) await this.#open(port)
-    return [...this.#servers.keys()]
+    return Object.fromEntries([...this.#servers].map(([port, server]) => [port, Object(server.address()).port]))
   }
 
   async #readIngress(): Promise<void> {
@@ -82,8 +85,9 @@ export class LoopbackPorts {
   /** A port that another program has is tried again at the next update. */
   async #open(port: number): Promise<void> {
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void this.#forward(client, port))
-    await once(server.listen(port, "127.0.0.1"), "listening").then(
-      () => this.#servers.set(port, server),
+    await once(server.listen(this.#takesFreePorts ? 0 : port, "127.0.0.1"), "listening").then(
+      // Two updates may overlap.
+      () => (this.#servers.has(port) ? server.close() : this.#servers.set(port, server)),
       reporting(`cannot open port ${port}`, "EADDRINUSE", "EACCES"),
     )
   }

@@ -19,7 +19,7 @@ async function relay(folder: StateFolder): Promise<void> {
   if (state === undefined) return
   const machines = new ContainerMachines(connectTo(state.engine, process.env), clusterOf(state))
   const tunnels = new Tunnels(machines)
-  const ports = new LoopbackPorts(folder, machines, tunnels)
+  const ports = new LoopbackPorts(folder, machines, tunnels, state.isTemporary)
 
   process.umask(0o077)
   for (const { name } of state.machines) await tunnels.serveApi(name, folder.socketPath(name))

@@ -1,6 +1,7 @@
 // The relay's own API. Its routes for machines are those of a simulation, so that the same commands and keys use both.
 
 import type { RequestListener } from "node:http"
+import { setTimeout as sleep } from "node:timers/promises"
 import * as api from "../../../client/api/index.ts"
 import { type ContainerMachines, UnknownMachine } from "../../../client/container-nodes/machines.ts"
 import { CliError, messageOf } from "../../../client/errors.ts"
@@ -12,6 +13,7 @@ import { readBody } from "../../../nodes/daemon/api/proxy/read-body.ts"
 import { writeError } from "../../../nodes/daemon/api/proxy/write-error.ts"
 import type { HostOutages } from "../../../nodes/protocol/status.ts"
 import type { StateFolder } from "../state.ts"
+import { waitingFor } from "./boot.ts"
 import { askAnyManager, type LoopbackPorts } from "./ports.ts"
 import type { ContainerState } from "./state.ts"
 
@@ -38,9 +40,14 @@ export const relayRoutes =
       )
     })
 
-async function answer(relay: Relay, route: string, { A, B }: Readonly<Record<string, unknown>>): Promise<unknown> {
+async function answer(
+  relay: Relay,
+  route: string,
+  { A, B, Detach }: Readonly<Record<string, unknown>>,
+): Promise<unknown> {
   const { machines, ports } = relay
   const [, name = "", verb] = /^POST \/drydock\/machines\/([^/]+)\/(\w+)$/.exec(route) ?? []
+  if (verb === "start" && !Detach) return startAndWait(relay, decodeURIComponent(name))
   if (verb === "crash" || verb === "stop" || verb === "start") return machines[verb](decodeURIComponent(name))
   switch (route) {
     case "GET /_ping":
@@ -50,6 +57,8 @@ async function answer(relay: Relay, route: string, { A, B }: Readonly<Record<str
     case "GET /drydock/relay/outages":
       return outagesOf(machines)
     case "GET /drydock/relay/ports":
+      return Object.keys(await ports.update()).map(Number)
+    case "GET /drydock/relay/local-ports":
       return ports.update()
     case "POST /drydock/network/cut":
       return machines.cut(String(A), B === undefined ? undefined : String(B))
@@ -58,6 +67,11 @@ async function answer(relay: Relay, route: string, { A, B }: Readonly<Record<str
     default:
       throw new CliError("nodes in containers can only be listed, crashed, stopped, started, cut off and healed")
   }
+}
+
+async function startAndWait({ folder, machines }: Relay, name: string): Promise<void> {
+  await machines.start(name)
+  await waitingFor({ now: Date.now, sleep }, folder, machines)(name, "start", api.listVolumes)
 }
 
 async function outagesOf(machines: ContainerMachines): Promise<HostOutages> {

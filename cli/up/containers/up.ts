@@ -46,6 +46,7 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
     id: cluster.id,
     engine: outer.name,
     machines: machinesOf(options),
+    ...(options.isTemporary && { isTemporary: true }),
     ...(baseImage && { baseImage }),
   }
   const names = state.machines.map(({ name }) => name)
@@ -105,7 +106,7 @@ async function start(
   // A node that is cut off would never be ready.
   await relay.post("/drydock/network/heal")
   const stopped = (await containers.list()).flatMap(({ name, isRunning }) => (isRunning ? [] : name))
-  for (const name of stopped) await relay.post(at("drydock/machines", name, "/start"))
+  for (const name of stopped) await relay.post(at("drydock/machines", name, "/start"), { body: { Detach: true } })
   await formCluster(cli, folder, containers, machines)
   return stopped
 }
