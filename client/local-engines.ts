@@ -16,7 +16,7 @@ export function localEngines(env: Env, cluster: ReadonlyArray<string>): Readonly
   return [...new Set([...chosen, ...installedEngines(env)])]
 }
 
-/** The usual sockets of Docker, rootless Docker, Docker Desktop and Colima. */
+/** The usual sockets of Docker, rootless Docker, Docker Desktop, Colima, OrbStack and Rancher Desktop. */
 export function installedEngines(env: Env): ReadonlyArray<string> {
   const home = env.HOME || homedir()
   const rootless = env.XDG_RUNTIME_DIR || `/run/user/${process.getuid?.()}`
@@ -25,7 +25,8 @@ export function installedEngines(env: Env): ReadonlyArray<string> {
     env.COLIMA_HOME || join(home, ".colima"),
     join(env.XDG_CONFIG_HOME || join(home, ".config"), "colima"),
   ]
-  const installed = [rootless, ...desktop, ...colima.map((folder) => join(folder, "default"))]
+  const others = [join(home, ".orbstack/run"), join(home, ".rd")]
+  const installed = [rootless, ...desktop, ...colima.map((folder) => join(folder, "default")), ...others]
     .map((folder) => join(folder, "docker.sock"))
     .filter((path) => existsSync(path))
   return [dockerSocket, ...installed.map((path) => `unix://${path}`)]

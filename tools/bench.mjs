@@ -42,6 +42,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   planted: { file: "bench/planted/main.js", about: "how many planted bugs the properties find" },
   quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens", through: inRounds },
   raft: { file: "bench/raft.js", about: "Raft's throughput" },
+  "real-rehearsal": {
+    file: "bench/live/real-rehearsal.js",
+    about: "a real rehearsal of the guestbook, and what it waits for",
+    requires: [...engines, realImages],
+  },
   reboot: { file: "bench/reboot.js", about: "how tasks exit when a real host reboots", requires: engines },
   rehearsal: { file: "bench/rehearsal.js", about: "rehearsals, beside real clusters" },
   "shipping-memory": {

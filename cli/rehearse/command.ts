@@ -58,7 +58,9 @@ const rehearseFlags = {
   registry: list("Allow lookups in this registry of images whose names contain environment variables"),
   offline: bool("Contact no registry and no swarm"),
   baseline: text("Rehearse the change from this git revision, file or JSON report, and fail only on new problems"),
-  "fail-on": text(`Exit with 1 only for problems at least this serious: ${severities.join(", ")} (default)`),
+  "fail-on": text(
+    `Exit with 1 only for problems at least this serious: ${severities.join(", ")} (default; with --real, stays-down)`,
+  ),
   "no-tests": bool("Run the built-in scenarios, even if the file has tests"),
   explain: text("Explain the finding with this ID"),
   seed: text("Seed for all random choices (default 1)"),
@@ -100,7 +102,8 @@ export const command = declare({
     if (flags.fix && paths.includes("-")) throw new CliError("--fix cannot write to standard input")
     if (flags.seeds === 0) throw new CliError("--seeds must be at least 1")
     checkLimit("seeds", flags.seeds ?? 1)
-    const least = severities.find((one) => one === (flags["fail-on"] || "hardening").replace(" ", "-"))
+    const usual = flags.real ? "stays-down" : "hardening"
+    const least = severities.find((one) => one === (flags["fail-on"] || usual).replace(" ", "-"))
     if (least === undefined) throw new CliError(`--fail-on takes ${listed(severities, "or")}, not ${flags["fail-on"]}`)
     const piped = paths.includes("-") ? await cli.stdin(textLengthMax) : undefined
     const own = new OwnFiles(cli.cwd, paths)
@@ -111,7 +114,7 @@ export const command = declare({
       const sources = (): Sources => (paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read))
       const terminal = wantsSummary(cli, flags) ? { columns: cli.columns || 80, hide } : undefined
       const played = flags.real
-        ? await (await import("./real/rehearse.ts")).rehearseReal(shown, flags, paths, terminal)
+        ? await (await import("./real/rehearse.ts")).rehearseReal(shown, { ...flags, least }, paths, terminal)
         : await play({ cli: shown, flags, paths, own }, sources())
       if (played === undefined) return
       const { document, json, text: words } = played

@@ -23,7 +23,7 @@ export const lastReleaseOf = ({ releases = [] }: ClusterStatus, stack: string): 
   releases.filter(({ Stack }) => Stack === stack).sort((a, b) => b.Number - a.Number)[0]
 
 /** Its node's clock may be ahead of the managers'. */
-const runningSince = ({ Status, UpdatedAt }: Task): number =>
+export const runningSince = ({ Status, UpdatedAt }: Task): number =>
   Math.min(fromRfc3339(Status.Timestamp), fromRfc3339(UpdatedAt))
 
 function isUnrunCheck(service: Service, condition: ServiceCondition<Task>): boolean {

@@ -12,6 +12,7 @@ export interface InspectedContainer {
   readonly State: {
     readonly Status: string
     readonly Running: boolean
+    readonly Pid?: number
     readonly ExitCode: number
     readonly StartedAt: string
     readonly FinishedAt: string

@@ -36,6 +36,9 @@ export interface Info {
   readonly OperatingSystem?: string
   readonly OSType?: string
   readonly Architecture?: string
+  readonly HttpProxy?: string
+  readonly HttpsProxy?: string
+  readonly NoProxy?: string
   readonly NCPU?: number
   readonly MemTotal?: number
   readonly DockerRootDir?: string

@@ -25,7 +25,11 @@ export async function openDockerEnvironment({ host, tls }: Endpoint, env: Env): 
   // docker finds a context's certificates itself.
   const relay = await relayTo({ host, tls: context ? undefined : tls })
   const close = (): void => relay?.close()
-  if (context && !relay) return { env: { ...plain, DOCKER_CONTEXT: context }, builder: selected ?? context, close }
+  if (context && !relay) {
+    // In a context, the engine's own builder has that context's name, and buildx refuses "default".
+    const builder = selected === undefined || selected === "default" ? context : selected
+    return { env: { ...plain, DOCKER_CONTEXT: context }, builder, close }
+  }
   return {
     env: { ...(tls && !relay ? env : plain), DOCKER_HOST: relay?.host ?? host },
     builder: selected === undefined || selected === context ? "default" : selected,

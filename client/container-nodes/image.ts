@@ -11,7 +11,6 @@ import { imageReferenceError } from "../../nodes/manager/controlapi/image-refere
 import { architecture } from "../../scheduler/placement/filters.ts"
 import * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
-import { proxyVariables } from "../compose/environment.ts"
 import { CliError, ifAnswered, interrupted, messageOf } from "../errors.ts"
 import { packFiles } from "../files/archive.ts"
 import { interruptible } from "../interruptible.ts"
@@ -20,6 +19,7 @@ import { pullImage } from "../pull.ts"
 import { progressOf } from "../stream.ts"
 import type { OuterEngine } from "./outer-engine.ts"
 import { bootScript, chooseNodeScript, dockerfile, installScript } from "./scripts.ts"
+import { proxyOf } from "./surroundings.ts"
 
 const root = fileURLToPath(new URL("../../..", import.meta.url))
 
@@ -38,7 +38,7 @@ export async function ensureNodeImage(caller: Builder, outer: OuterEngine, named
   if (invalid) throw new CliError(`invalid --base-image: ${invalid}`, 125)
 
   const { Id } = await ensureImage(caller, outer, base)
-  const files = [...packageFiles(), ...(bringsNode ? sqliteFiles() : [])]
+  const files = [...packageFiles(), ...(bringsNode ? [...sqliteFiles(), ...libraryFiles()] : [])]
   const texts = Object.entries({
     Dockerfile: dockerfile(Id),
     "install.sh": installScript,
@@ -78,25 +78,35 @@ const explained =
     throw new CliError(`${context()}\n${messageOf(error)}`)
   }
 
-async function build(caller: Builder, { engine, name }: OuterEngine, tag: string, body: unknown): Promise<void> {
+async function build(caller: Builder, outer: OuterEngine, tag: string, body: unknown): Promise<void> {
   const lines: Array<string> = []
   const log = lineWriter((line) => {
     if (/^(Step \d|Need to get |Fetched )/.test(line)) caller.err(`  ${line.slice(0, 70)}\n`)
     else if (!line.startsWith(" --->")) lines.push(`  ${line.trim()}`)
   })
-  const buildargs = JSON.stringify(Object.fromEntries(proxyVariables({ env: caller.env, host: name })))
+  const buildargs = JSON.stringify(Object.fromEntries(proxyOf(outer, caller.env)))
   const request = { method: "POST", query: { t: tag, forcerm: true, buildargs }, body } as const
   await interruptible(caller, async (signal) => {
-    for await (const { stream = "" } of progressOf(engine.stream("/build", { ...request, signal }))) log.write(stream)
+    for await (const { stream = "" } of progressOf(outer.engine.stream("/build", { ...request, signal })))
+      log.write(stream)
   }).catch(explained(() => ["cannot build the image of the nodes:", ...lines.slice(-10)].join("\n")))
 }
 
-/** Node's own builds for Linux need only glibc. Those of distributions need their other libraries too. */
+/** Node's own builds for Linux need only glibc and GCC's libraries. Those of distributions need their other libraries too. */
 function canCopyNode({ Architecture = "" }: api.Info): boolean {
   if (process.platform !== "linux" || process.arch.replace("x64", "amd64") !== architecture({ Architecture }))
     return false
   const isLinked = Object.entries(process.config.variables).some(([key, is]) => key.startsWith("node_shared") && is)
   return !isLinked && !/ld-musl|\/nix\/store/.test(readFileSync("/proc/self/maps", "utf8"))
+}
+
+/** Those of GCC's libraries that this Node has loaded. It needs libatomic since version 25, and slim images lack that. */
+function libraryFiles(): ReadonlyArray<Packed> {
+  const loaded = readFileSync("/proc/self/maps", "utf8").matchAll(
+    /\/.*\/(lib(?:atomic|stdc\+\+|gcc_s)\.so\.\d+)[.\d]*$/gm,
+  )
+  const paths = new Map([...loaded].map(([path, name]) => [name, path]))
+  return [...paths].sort().flatMap(([name, path]) => filesAt(path, `runtime/libraries/${name}`))
 }
 
 function filesAt(path: string, name: string): ReadonlyArray<Packed> {

@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { release } from "node:os"
+import { basename, dirname, join } from "node:path"
 import { gunzipSync } from "node:zlib"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
+import type { Info } from "../api/index.ts"
 
 /** The modules that a node needs, each with the option of the kernel that builds it. */
 const needed = {
@@ -22,16 +24,29 @@ export interface Kernel {
   readonly modules?: string | undefined
 }
 
+function read(path: string): Buffer | undefined {
+  try {
+    return readFileSync(path)
+  } catch (error) {
+    return reportUnless(`cannot read ${path}`, error, ...unreadable)
+  }
+}
+
+const isOwnKernel = (version: string): boolean => process.platform === "linux" && version === release()
+
+export const mysqlProfile = "/etc/apparmor.d/usr.sbin.mysqld"
+
+/** AppArmor attaches a profile by a program's path, also in a privileged container. GitHub's runners have this one. */
+export function hasMysqlProfile({ KernelVersion = "", SecurityOptions }: Info, profile = mysqlProfile): boolean {
+  if (!isOwnKernel(KernelVersion) || !SecurityOptions?.includes("name=apparmor")) return false
+  if (existsSync(join(dirname(profile), "disable", basename(profile)))) return false
+  // MariaDB installs one that has only comments.
+  return /^[^#\n]*\{/m.test(read(profile)?.toString() ?? "")
+}
+
 /** Nothing is known of a kernel other than this host's. Its nodes say what they lack once they run. */
 export function readKernel(version: string): Kernel {
-  if (process.platform !== "linux" || version !== release()) return {}
-  const read = (path: string): Buffer | undefined => {
-    try {
-      return readFileSync(path)
-    } catch (error) {
-      return reportUnless(`cannot read ${path}`, error, ...unreadable)
-    }
-  }
+  if (!isOwnKernel(version)) return {}
   const packed = read("/proc/config.gz")
   const installed = read(`/lib/modules/${version}/modules.dep`)
   const builtIn = read(`/lib/modules/${version}/modules.builtin`)

@@ -1,9 +1,10 @@
 // Creates and removes what a cluster has on the outer engine. All of it carries the cluster's ID in a label.
 
 import ipaddr from "ipaddr.js"
+import { mtuOption } from "../../core/model/network-mtu.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine, type RequestOptions } from "../engine-client.ts"
-import { CliError, ResponseError, unlessGone } from "../errors.ts"
+import { CliError, ifAnswered, ResponseError, unlessGone } from "../errors.ts"
 
 /** The commands have different labels, so that a rehearsal can never take a node of `up` for a leftover. */
 export const ownerLabels = { up: "drydock.up", rehearsal: "drydock.rehearsal" } as const
@@ -44,7 +45,7 @@ export interface NodeOptions {
 /** Creates the network and the containers, and starts none. */
 export async function createNodes(engine: Engine, cluster: ClusterId, options: NodeOptions): Promise<void> {
   const network = prefixOf(cluster)
-  const subnet = await createNetwork(engine, cluster, options.isClosed)
+  const { subnet, outerMtu } = await createNetwork(engine, cluster, options.isClosed)
   const [a, b, c, first = 0] = ipaddr.IPv4.networkAddressFromCIDR(subnet).octets
   const Labels = labelsOf(cluster)
   const volume = (Source: string, Target: string) => ({ Type: "volume", Source, Target, VolumeOptions: { Labels } })
@@ -72,7 +73,7 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
       Hostname: node,
       Entrypoint: ["sh", "/opt/drydock/boot.sh"],
       Cmd: [subnet, "--advertise-addr", address],
-      Env: options.env,
+      Env: [...options.env, ...(outerMtu < usualMtu && !options.isClosed ? [`OUTER_MTU=${outerMtu}`] : [])],
       Labels: { ...Labels, [nodeLabel]: node, [addressLabel]: address },
       StopSignal: "SIGTERM",
       StopTimeout: 60,
@@ -85,11 +86,18 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
 
 const attempts_max = 10
 
+/** Overlay networks count on this between the nodes. */
+const usualMtu = 1_500
+
 /**
- * Returns its subnet. A node must keep its address through a restart, and engines allow fixed addresses only in a subnet
+ * A node must keep its address through a restart, and engines allow fixed addresses only in a subnet
  * that the user has named. So the engine first chooses one, and the network is then created again with it.
  */
-async function createNetwork(engine: Engine, cluster: ClusterId, isClosed: boolean): Promise<string> {
+async function createNetwork(
+  engine: Engine,
+  cluster: ClusterId,
+  isClosed: boolean,
+): Promise<{ subnet: string; outerMtu: number }> {
   const body = {
     Name: prefixOf(cluster),
     Labels: labelsOf(cluster),
@@ -98,14 +106,19 @@ async function createNetwork(engine: Engine, cluster: ClusterId, isClosed: boole
     // An internal network still reaches its host, unless the host has no address on it.
     Options: isClosed ? { "com.docker.network.bridge.inhibit_ipv4": "true" } : {},
   }
+  const bridge = await ifAnswered(api.inspectNetwork(engine, "bridge"))
   for (let attempt = 1; ; attempt++) {
     const { Id } = await api.createNetwork(engine, { body })
-    const Subnet = (await api.inspectNetwork(engine, Id)).IPAM.Config?.[0]?.Subnet
+    const chosen = await api.inspectNetwork(engine, Id)
+    // An engine has one setting for its default bridge, and one for new networks.
+    const outerMtu = Math.min(...[bridge, chosen].map((network) => Number(network?.Options?.[mtuOption]) || usualMtu))
+    const Subnet = chosen.IPAM.Config?.[0]?.Subnet
     await engine.delete(at("networks", Id))
     if (Subnet === undefined) throw new CliError("the engine has given the nodes' network no subnet")
     try {
-      await api.createNetwork(engine, { body: { ...body, IPAM: { Config: [{ Subnet }] } } })
-      return Subnet
+      const Options = { ...body.Options, [mtuOption]: String(usualMtu) }
+      await api.createNetwork(engine, { body: { ...body, Options, IPAM: { Config: [{ Subnet }] } } })
+      return { subnet: Subnet, outerMtu }
     } catch (error) {
       // Another network may have taken the subnet meanwhile.
       if (!(error instanceof ResponseError) || attempt === attempts_max) throw error

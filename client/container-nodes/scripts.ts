@@ -30,6 +30,9 @@ major=$(dockerd --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/')
 /** The copy of the user's Node is tried first, and then the base image's own. */
 export const chooseNodeScript = `set -eu
 cd /opt/drydock
+for library in $(ldd ./copied-node 2>/dev/null | sed -n 's/ => not found//p'); do
+  [ ! -f "libraries/$library" ] || cp "libraries/$library" /usr/lib/
+done
 test='import("./dist/library/sqlite.js").then((sqlite) => new sqlite.SqliteLogStorage("/tmp/test.db").close())'
 for node in $(command -v /opt/drydock/copied-node) $(command -v node); do
   "$node" --eval "$test" || continue
@@ -38,6 +41,31 @@ for node in $(command -v /opt/drydock/copied-node) $(command -v node); do
 done
 echo "This image has no Node with SQLite. Name a base image with Node 22.13 or later: --base-image node:24-trixie-slim"
 exit 1
+`
+
+/** For Node. Its arguments are a container's process and paths in it. Mount points, links and devices are left out. */
+export const describeFilesScript = String.raw`
+const [pid, ...paths] = process.argv.slice(1)
+const unescaped = (text = "") => text.replace(/\\(\d{3})/g, (_, code) => String.fromCharCode(parseInt(code, 8)))
+const mounts = fs.readFileSync("/proc/" + pid + "/mounts", "utf8").split("\n").map((line) => unescaped(line.split(" ")[1]))
+function describe(path) {
+  if (mounts.some((mount) => mount && (path + "/").startsWith(mount + "/"))) return []
+  const place = "/proc/" + pid + "/root" + path
+  try {
+    const stats = fs.lstatSync(place)
+    const found = { path, size_bytes: stats.size, modifiedAt: stats.mtimeMs, head: "" }
+    if (stats.isDirectory()) return { ...found, entries: fs.readdirSync(place).filter((name) => name[0] !== ".").length }
+    if (!stats.isFile()) return []
+    const [file, head] = [fs.openSync(place), Buffer.alloc(32)]
+    const length = fs.readSync(file, head)
+    fs.closeSync(file)
+    return { ...found, head: head.toString("latin1", 0, length) }
+  } catch (error) {
+    if (error.code === "ENOENT") return []
+    throw error
+  }
+}
+console.log(JSON.stringify(paths.flatMap(describe)))
 `
 
 /** A node's first process. Its arguments are the subnet of the nodes, and then those of the daemon. */
@@ -67,6 +95,21 @@ table inet drydock-node {
   }
 }
 END
+
+# The nodes share a bridge, so only what leaves it has to fit the engine's MTU.
+if mtu=$(printenv OUTER_MTU); then
+  ip route change $(ip route show default) mtu "$mtu"
+  nft -f - <<END
+table inet drydock-node {
+  chain outwards {
+    type filter hook forward priority -150
+    oifname eth0 ip daddr != $subnet tcp flags syn tcp option maxseg size set rt mtu
+  }
+}
+END
+fi
+NO_PROXY=$(printenv NO_PROXY || echo localhost),$subnet
+export NO_PROXY no_proxy="$NO_PROXY"
 
 dockerd --host unix:///var/run/docker.sock --log-level warn &
 engine=$!

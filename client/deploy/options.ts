@@ -30,6 +30,8 @@ export interface DeployOptions {
   readonly paths?: ReadonlyArray<readonly [path: string, answer: Answer]>
   /** "manager", a docker context or an address. Default: the local engine, if it has the nodes' platform. */
   readonly buildOn?: string
+  /** The nodes run images of any platform, as those in containers do if their engine can. */
+  readonly nodesEmulate?: boolean
   /** Pulls the image of each service that has both `image` and `build`. */
   readonly noBuild?: boolean
   /** Gets the present version of every tag, also for services with data. */

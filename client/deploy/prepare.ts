@@ -74,7 +74,7 @@ export async function prepareDeployment(
 async function prepare(
   deadline: Deadline<Deployer>,
   given: DeployableProject,
-  { services = [], buildOn = "", noBuild = false, prune = false, pull = false }: DeployOptions,
+  { services = [], buildOn = "", nodesEmulate = false, noBuild = false, prune = false, pull = false }: DeployOptions,
   flagged: Answers,
 ): Promise<Deployment> {
   const { caller } = deadline
@@ -113,7 +113,7 @@ async function prepare(
   const umasks = umasksOf(loaded.directory, deployed)
   const facts = { loaded, namespace, nodes, present, deployed, selected, builds, umasks }
   const planned = await planPaths(caller, { ...facts, volumes, flagged, lastAnswers }, refusals)
-  const images = await planImages(caller, { ...facts, buildOn }, refusals)
+  const images = await planImages(caller, { ...facts, buildOn, nodesEmulate }, refusals)
 
   const target = stackTarget(nodes, deployed)
   const options = {
@@ -121,7 +121,7 @@ async function prepare(
     ...planned,
     readFile,
     target,
-    platforms: images.platforms,
+    ...(!nodesEmulate && { platforms: images.platforms }),
     labels: { ...umaskLabels(facts.umasks), ...ownerLabels(loaded.directory, deployed) },
   }
   const uploads = planned.paths.filter(({ name }) => planned.contents.has(name))

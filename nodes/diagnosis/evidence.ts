@@ -39,7 +39,7 @@ export function quoteEntries(entries: ReadonlyArray<LogEntry>, secrets: Secrets,
 }
 
 /** A line without its times, counts and IDs. The status of a failed request stays: it is all that an access log shows. */
-function shapeOf(line: string): string {
+export function shapeOf(line: string): string {
   const status = /(?:" |\| |status\w{0,5}"?[:=] ?|response:| \/\S{0,200} )([45]\d\d)\b/i.exec(line)?.[1] ?? ""
   return status + line.replace(/[\w-]+/g, (word) => (/\d/.test(word) ? "0" : word)).replace(/\s+/g, " ")
 }

@@ -128,7 +128,8 @@ const forced = ({ TaskTemplate, ...spec }: ServiceSpec): ServiceSpec => ({
   TaskTemplate: { ...TaskTemplate, ForceUpdate: (TaskTemplate.ForceUpdate ?? 0) + 1 },
 })
 
-export const restartService = (cli: Cli, service: Service): Promise<void> => startService(cli, service, forced)
+export const restartService = (cli: Cli, service: Service, timeout_s?: number): Promise<void> =>
+  startService(cli, service, forced, timeout_s)
 
 /** Those whose tasks have all exited for good, such as a script. */
 export async function finishedAmong(cli: Cli, services: ReadonlyArray<Service>): Promise<ReadonlyArray<Service>> {

@@ -10,6 +10,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isTerminal } from "../../../core/model/task-state.ts"
 import { oneOffSpec } from "../../compose/deployed/one-off.ts"
 import type { RealCluster } from "./cluster.ts"
+import { type Mode, modeVariable } from "./memory.ts"
 import { nodeNames } from "./project.ts"
 
 export interface RunResult {
@@ -51,12 +52,18 @@ export async function runHealthCheck({ folder }: RealCluster, { Name }: ServiceS
 }
 
 /** Runs a script as `compose run` would. */
-export async function runScript({ cli }: RealCluster, spec: ServiceSpec, timeout_ms: Millis): Promise<RunResult> {
+export async function runScript(
+  { cli }: RealCluster,
+  spec: ServiceSpec,
+  timeout_ms: Millis,
+  mode?: Mode,
+): Promise<RunResult> {
   const { engine } = cli
   for (const { ID } of await api.listServices(engine, { filters: [["label", `${oneOffLabel}=${spec.Name}`]] }))
     await unlessGone(engine.delete(at("services", ID)))
 
-  const { ID } = await api.createService(engine, { body: oneOffSpec(spec, unchanged, undefined) })
+  const environment = new Map(mode ? [[modeVariable, mode]] : [])
+  const { ID } = await api.createService(engine, { body: oneOffSpec(spec, { ...unchanged, environment }, undefined) })
   let hasStarted = false
   for (const end = cli.now() + timeout_ms; cli.now() < end; ) {
     await cli.sleep(250)
@@ -79,7 +86,6 @@ const unchanged = {
   name: "",
   entrypoint: undefined,
   command: [],
-  environment: new Map(),
   labels: {},
   user: "",
   workdir: "",

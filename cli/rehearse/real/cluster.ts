@@ -4,6 +4,7 @@ import { ContainerMachines } from "../../../client/container-nodes/machines.ts"
 import { type ClusterId, createNodes, newClusterId } from "../../../client/container-nodes/objects.ts"
 import type { OuterEngine } from "../../../client/container-nodes/outer-engine.ts"
 import { removeLeftovers, removeRehearsal, startOwner } from "../../../client/container-nodes/owner.ts"
+import { inheritFrom } from "../../../client/container-nodes/surroundings.ts"
 import { Tunnels } from "../../../client/container-nodes/tunnels.ts"
 import { CliError } from "../../../client/errors.ts"
 import { httpEngine } from "../../../client/http.ts"
@@ -41,6 +42,7 @@ export async function withRealCluster<A>(
   const { engine } = outer
   const removed = await removeLeftovers(engine)
   if (removed > 0) caller.err(`Removed the nodes of ${counted(removed, "rehearsal")} that did not finish\n`)
+  const inherited = inheritFrom(outer, caller)
   const image = await ensureNodeImage(caller, outer, baseImage)
 
   return withInterrupts(caller, async (interruptible) => {
@@ -54,7 +56,11 @@ export async function withRealCluster<A>(
     try {
       cli.err(`Starting ${nodeNames.length} nodes in privileged containers on ${outer.name}\n`)
       await startOwner(engine, id, image)
-      const env = ["DRYDOCK_ALLOW=host-namespaces", ...passedOn(cli, ["DRYDOCK_ELECTION_TIMEOUT"])]
+      const env = [
+        "DRYDOCK_ALLOW=host-namespaces",
+        ...(isClosed ? [] : inherited),
+        ...passedOn(cli, ["DRYDOCK_ELECTION_TIMEOUT"]),
+      ]
       await createNodes(engine, id, { names: nodeNames, image, isClosed, env })
       for (const name of nodeNames) {
         await tunnels.serveApi(name, folder.socketPath(name))

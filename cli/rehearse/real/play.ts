@@ -2,16 +2,21 @@
 
 import * as api from "../../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../../client/errors.ts"
-import { mountSources, topologicalOrder } from "../../../compose/engine/project.ts"
+import { mountSources } from "../../../compose/engine/project.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { isRunnableCheck } from "../../../nodes/manager/stacks/check-runs.ts"
 import { writesData } from "../../../scheduler/data/holdings.ts"
 import { NotStarted } from "../../compose/deployed/lifecycle.ts"
-import { awaitRecovery, gatherEvidence } from "./recovery.ts"
-import { type RealOutcome, summaryOf } from "./report.ts"
+import { gatherEvidence } from "./evidence.ts"
+import { explained } from "./explain.ts"
+import type { FileSurvey } from "./file-survey.ts"
+import type { Recall } from "./memory.ts"
+import { awaitRecovery } from "./recovery.ts"
+import { repair } from "./repair.ts"
+import { isDown, type RealOutcome, summaryOf } from "./report.ts"
 import { RunningCheck } from "./running-check.ts"
-import { type RealScenario, restart, runningOn, type Stage, servicesOf, startTitle, until } from "./scenarios.ts"
+import { type RealScenario, runningOn, type Stage, servicesOf, startTitle, until } from "./scenarios.ts"
 import { outageBetween } from "./timeline.ts"
 
 const untouched = { services: [], lasted_ms: 0, failed_ms: 0, unchecked_ms: 0 }
@@ -22,11 +27,12 @@ export async function playScenarios(
   empty: Omit<Stage, "checks">,
   project: Project,
   scenarios: ReadonlyArray<RealScenario>,
+  survey: FileSurvey,
 ): Promise<ReadonlyArray<RealOutcome>> {
-  const { cli, stack } = empty
-  cli.err(`Deploying ${stack}\n`)
+  const { stack, progress } = empty
+  progress.begin(startTitle, 1, scenarios.length + 1)
   try {
-    await empty.deploy([])
+    await explained({ ...empty, checks: [] }, empty.deploy([]))
   } catch (error) {
     // With 1, the project was refused or could not be built.
     if (!(error instanceof CliError) || error.exitCode === 1) throw error
@@ -37,11 +43,13 @@ export async function playScenarios(
   const checks = (await servicesOf(empty))
     .filter(({ Spec }) => isRunnableCheck(Spec))
     .map((service) => {
-      const isTied = writesData(service.Spec) || isTiedToNode(project.services.get(descope(stack, service.Spec.Name)))
-      return new RunningCheck(empty, service, !isTied)
+      const key = descope(stack, service.Spec.Name)
+      const isTied = writesData(service.Spec) || isTiedToNode(project.services.get(key))
+      return new RunningCheck(empty, key, service, !isTied)
     })
   try {
-    const playing = playAll({ ...empty, checks }, project, scenarios)
+    const stage = { ...empty, checks }
+    const playing = explained(stage, playAll(stage, scenarios, survey))
     // The checks end early only with an error.
     await Promise.race([playing, ...checks.map((check) => check.repeat())])
     return await playing
@@ -51,6 +59,7 @@ export async function playScenarios(
 }
 
 const stillBroken = "the project did not work"
+const noTask = "it has no running task"
 
 /** The output of a failed release offers commands, which would reach the user's own cluster. So the leader is asked. */
 async function reasonOf({ cli, stack }: Pick<Stage, "cli" | "stack">, error: CliError): Promise<string> {
@@ -68,22 +77,56 @@ function isTiedToNode(service: Service = {}): boolean {
 
 async function playAll(
   stage: Stage,
-  project: Project,
   scenarios: ReadonlyArray<RealScenario>,
+  survey: FileSurvey,
 ): Promise<ReadonlyArray<RealOutcome>> {
-  const outcomes = [await play(stage, { title: startTitle, steps: [async () => {}] }, [])]
-  let works = outcomes[0]?.failure === undefined
+  const { progress, checks } = stage
+  const start = await play(stage, { title: startTitle, steps: [async () => {}] }, [])
+  const outcomes = [start]
+  let works = !isDown(start)
+  // A failure may keep the scenario of a service from running.
+  if (works) await survey.look(stage, await runningOn(stage))
+
   for (const scenario of scenarios) {
-    if (works && outcomes.at(-1)?.failure) works = await repair(stage, project)
     if (!works) {
       outcomes.push(skip(scenario, stillBroken))
       continue
     }
+    progress.begin(scenario.title, outcomes.length + 1, scenarios.length + 1)
     const running = await runningOn(stage, scenario.node)
-    if (scenario.applies?.(running) === false) outcomes.push(skip(scenario, "it has no running task"))
-    else outcomes.push(await play(stage, scenario, scenario.node ? running : []))
+    if (scenario.applies?.(running) === false) {
+      progress.say(`not run, because ${noTask}`)
+      outcomes.push(skip(scenario, noTask))
+      continue
+    }
+
+    await survey.look(stage, scenario.service ? [scenario.service] : running)
+    let outcome = await play(stage, scenario, scenario.node ? running : [])
+    // Only a project that works can show whether it still has its data.
+    if (isDown(outcome) && (scenario !== scenarios.at(-1) || checks.some(({ canRemember }) => canRemember))) {
+      outcome = await withRepair(stage, outcome)
+      works = outcome.repairedBy !== undefined
+    }
+    outcomes.push(outcome)
   }
   return outcomes
+}
+
+/** The worst that the checks say about their data. */
+async function recallAll({ checks, progress }: Stage, earlier?: Recall): Promise<Recall | undefined> {
+  if (checks.some(({ canRemember }) => canRemember)) progress.waitFor("the checks to verify their data")
+  const all = [earlier, ...(await Promise.all(checks.map((check) => check.recall())))]
+  return ["lost", "broken", "unknown"].flatMap((state) => all.find((recall) => recall?.state === state) ?? [])[0]
+}
+
+async function withRepair(stage: Stage, outcome: RealOutcome): Promise<RealOutcome> {
+  const repairedBy = await repair(stage, outcome.failure?.blamed)
+  stage.progress.say(repairedBy ? "the project works again" : "that did not help")
+  if (repairedBy === undefined) return outcome
+
+  const data = await recallAll(stage, outcome.data)
+  if (data) stage.progress.sayCause(data.reason)
+  return { ...outcome, repairedBy, ...(data && { data }) }
 }
 
 async function play(
@@ -91,21 +134,22 @@ async function play(
   { title, node, steps }: RealScenario,
   services: ReadonlyArray<string>,
 ): Promise<RealOutcome> {
-  const { cli, checks } = stage
-  cli.err(`Scenario: ${title}\n`)
+  const { cli, checks, progress } = stage
   let reason: string | undefined
   if (node) {
     for (const check of checks) await until(stage, "a leader", () => check.avoid(node))
-    reason = await awaitRecovery(stage, true)
+    reason = await awaitRecovery(stage, { isBrief: true })
   }
 
   const begun = cli.now()
   let note: unknown
+  let data: Recall | undefined
   for (const step of steps) {
     if (reason !== undefined) break
     try {
       note = await step(stage)
       reason = await awaitRecovery(stage)
+      if (reason === undefined) data = await recallAll(stage, data)
     } catch (error) {
       if (!(error instanceof CliError)) throw error
       // Throws if that error was an interrupt.
@@ -115,6 +159,7 @@ async function play(
   }
 
   const ended = cli.now()
+  const failure = reason === undefined ? failureOf(data) : { reason, ...(await gatherEvidence(stage, begun)) }
   const outcome = {
     title,
     services,
@@ -125,17 +170,15 @@ async function play(
       ended,
     ),
     ...(typeof note === "string" && { note }),
-    ...(reason !== undefined && { failure: { reason, ...(await gatherEvidence(stage, begun)) } }),
+    ...(data && { data }),
+    ...(failure && { failure }),
   }
-  cli.err(`  ${summaryOf(outcome)}\n`)
+  progress.say(summaryOf(outcome))
+  if (failure) progress.sayCause(failure.cause ?? failure.reason)
   return outcome
 }
 
-/** Restarts all services, as an operator would, so that the next scenario is not blamed for this one. */
-async function repair(stage: Stage, { services }: Project): Promise<boolean> {
-  stage.cli.err("Restarting all services\n")
-  const running = await runningOn(stage)
-  for (const key of topologicalOrder(services.keys(), (key) => services.get(key)?.depends_on?.keys() ?? []))
-    if (running.includes(key) && !(await ifAnswered(restart(stage, key).then(() => true)))) return false
-  return (await awaitRecovery(stage)) === undefined
+function failureOf(data: Recall | undefined): RealOutcome["failure"] {
+  if (data === undefined || data.state === "unknown") return undefined
+  return { reason: data.reason, cause: data.reason, diagnosis: [], logs: {}, hasRecovered: true }
 }

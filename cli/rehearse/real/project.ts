@@ -31,6 +31,12 @@ export function builderOf(project: Project, key: string): string | undefined {
 export const stepsOf = (service: Service): NonNullable<Service["pre_start"]> =>
   (service.pre_start ?? []).map(({ image, ...step }) => (image && image !== service.image ? { ...step, image } : step))
 
+/** The name of a step's image on the nodes. A copy has no digest, so it gets a tag instead. */
+export function copiedName(cluster: ClusterId, image: string): string {
+  const [, digest] = image.split("@")
+  return digest ? builtImageOf(cluster, digest.replace(":", "-").slice(0, 128)) : image
+}
+
 export function fitProject(loaded: DeployableProject, { cluster, pulled, released }: Fitting): DeployableProject {
   const adapt = (project: Project): Project => {
     const fitted = mapServices(project, ({ build, ...service }, key) => {
@@ -43,7 +49,11 @@ export function fitProject(loaded: DeployableProject, { cluster, pulled, release
         pull_policy: "never",
         ...(isBuilt && { image: builtImageOf(cluster, builder) }),
         ...(isBuilt && build && { build: { ...build, tags: [], cache_to: [] } }),
-        ...(service.pre_start && { pre_start: stepsOf(service) }),
+        ...(service.pre_start && {
+          pre_start: stepsOf(service).map((step) =>
+            step.image ? { ...step, image: copiedName(cluster, step.image) } : step,
+          ),
+        }),
         ...(deploy?.placement && {
           deploy: {
             ...deploy,

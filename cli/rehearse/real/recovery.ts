@@ -1,22 +1,21 @@
 // Waits until a project works again, and says why if it does not.
 
-import * as api from "../../../client/api/index.ts"
 import { ifAnswered } from "../../../client/errors.ts"
-import { stackFilter } from "../../../client/release/namespace.ts"
-import { type Instant, type Millis, minutes, seconds } from "../../../core/instant.ts"
+import { type Millis, minutes, seconds } from "../../../core/instant.ts"
 import { checkKindOf, checkTimeoutLabel, parseCheckTimeout } from "../../../core/model/check.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { descope, namespaceLabel } from "../../../core/model/stack.ts"
 import { isOnNode } from "../../../core/model/task-state.ts"
-import { evidenceOf } from "../../../nodes/protocol/problem.ts"
 import { quorumOf } from "../../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { duration } from "../../../rehearsal/words.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
+import { unrestOf } from "../../../scheduler/condition/rest.ts"
 import type { Cli } from "../../cli.ts"
-import { askWhy } from "../../history/ask-why.ts"
+import { runningSince } from "../../stack/unrest.ts"
 import { fetchStatus } from "../../watch/fetch.ts"
 import { conditionsOf } from "../../watch/task-counts.ts"
+import type { Progress } from "./progress.ts"
 import type { RunningCheck } from "./running-check.ts"
 import { passesSince } from "./timeline.ts"
 
@@ -24,6 +23,9 @@ export interface Watched {
   readonly cli: Cli
   readonly stack: string
   readonly checks: ReadonlyArray<RunningCheck>
+  /** The services, each before those that depend on it. */
+  readonly order: ReadonlyArray<string>
+  readonly progress: Progress
 }
 
 /** The time in which nodes and tasks start does not count against the project, up to this much. */
@@ -32,7 +34,7 @@ const starting_ms_max = minutes(5)
 /** A program may crash a little after its start. */
 const steady_ms = seconds(5)
 
-const timeoutOf = ({ checks }: Watched): Millis =>
+export const timeoutOf = ({ checks }: Watched): Millis =>
   Math.max(
     ...checks.map(({ service }) => parseCheckTimeout(service.Spec.Labels?.[checkTimeoutLabel] ?? "") ?? minutes(2)),
   )
@@ -44,6 +46,8 @@ interface Look {
   readonly isStarting: boolean
   /** Of the largest service. */
   readonly replicas: number
+  /** A task has only just started. */
+  readonly isYoung?: boolean
 }
 
 function lookAt(status: ClusterStatus | undefined, stack: string): Look {
@@ -56,7 +60,9 @@ function lookAt(status: ClusterStatus | undefined, stack: string): Look {
   const own = [...conditionsOf(status, new Set())].filter(
     ([{ Spec }]) => Spec.Labels?.[namespaceLabel] === stack && checkKindOf(Spec) !== "script",
   )
-  const unwell = own.flatMap(([{ ID, Spec }, { state, running, desired }]) => {
+  const unwell = own.flatMap(([service, condition]) => {
+    const { ID, Spec } = service
+    const { state, running, desired } = condition
     const name = descope(stack, Spec.Name)
     if (outlooks[state] !== "well") {
       const isOnProbation = state === "degraded" && running >= desired
@@ -65,6 +71,10 @@ function lookAt(status: ClusterStatus | undefined, stack: string): Look {
         isStarting: outlooks[state] === "changing" || isOnProbation,
       }
     }
+    // The rehearsal's own runs of a check are newer than its state.
+    const unrest = checkKindOf(Spec) ? undefined : unrestOf(service, condition, status.nodes)
+    if (unrest) return { text: descope(stack, unrest.text), isStarting: false }
+
     // A proxy that keeps an old address works for as long as the old task does.
     const isStopping = status.tasks.some(
       ({ ServiceID, DesiredState, Status }) =>
@@ -76,6 +86,9 @@ function lookAt(status: ClusterStatus | undefined, stack: string): Look {
     missing: unwell.map(({ text }) => text),
     isStarting: unwell.length > 0 && unwell.every(({ isStarting }) => isStarting),
     replicas: Math.max(...own.map(([, { desired }]) => desired)),
+    isYoung: own.some(([, { slots }]) =>
+      slots.some(({ state, task }) => state === "running" && status.now - runningSince(task) < steady_ms),
+    ),
   }
 }
 
@@ -83,15 +96,21 @@ function lookAt(status: ClusterStatus | undefined, stack: string): Look {
  * Returns undefined once all services run and every check keeps passing, and otherwise what is still wrong at the timeout.
  * `isBrief`: nothing has happened to the project, so one pass is enough.
  */
-export async function awaitRecovery(watched: Watched, isBrief = false): Promise<string | undefined> {
-  const { cli, stack, checks } = watched
+export async function awaitRecovery(
+  watched: Watched,
+  { isBrief = false, timeout_ms = timeoutOf(watched) } = {},
+): Promise<string | undefined> {
+  const { cli, stack, checks, progress } = watched
   const begun = cli.now()
   let wholeSince = begun
   let starting_ms = 0
   for (;;) {
     const before = cli.now()
     await cli.sleep(500)
-    const { missing, isStarting, replicas } = lookAt(await ifAnswered(fetchStatus(cli.engine, cli.host)), stack)
+    const { missing, isStarting, replicas, isYoung } = lookAt(
+      await ifAnswered(fetchStatus(cli.engine, cli.host)),
+      stack,
+    )
     const now = cli.now()
     if (missing.length > 0) wholeSince = now
     if (isStarting) starting_ms = Math.min(starting_ms_max, starting_ms + now - before)
@@ -99,61 +118,18 @@ export async function awaitRecovery(watched: Watched, isBrief = false): Promise<
     // Requests take turns among the replicas, of which only one may be broken.
     const needed = isBrief ? 1 : 2 * replicas + 1
     const isPassing = checks.every(({ runs }) => passesSince(runs, wholeSince) >= needed)
-    if (missing.length === 0 && isPassing && (isBrief || now - wholeSince >= steady_ms)) return undefined
+    if (missing.length === 0 && isPassing && (isBrief || !isYoung)) return undefined
 
-    const wrong = [...checks.flatMap((check) => describeCheck(check, stack) ?? []), ...missing]
-    if (wrong.length > 0 && now - begun > timeoutOf(watched) + starting_ms)
+    const wrong = [...checks.flatMap((check) => describeCheck(check) ?? []), ...missing]
+    if (missing.length > 0) progress.waitFor("nodes and tasks", missing.join("; "))
+    else progress.waitFor(isPassing ? "new tasks to keep running" : "the checks", wrong.join("; "))
+    if (wrong.length > 0 && now - begun > timeout_ms + starting_ms)
       return `After ${duration(now - begun)}, ${wrong.join("; ")}`
   }
 }
 
-function describeCheck({ service, runs }: RunningCheck, stack: string): string | undefined {
+function describeCheck({ name, runs }: RunningCheck): string | undefined {
   const { verdict = "passed", reason } = runs.at(-1) ?? {}
   if (verdict === "passed") return undefined
-  return `${descope(stack, service.Spec.Name)} ${verdict === "failed" ? "still fails" : "cannot run"}: ${reason}`
-}
-
-export interface Evidence {
-  /** What `drydock why` says, without its commands: the cluster is gone when the report is read. */
-  readonly diagnosis: ReadonlyArray<string>
-  /** By service: the last lines since the scenario began, without secrets. */
-  readonly logs: Readonly<Record<string, ReadonlyArray<string>>>
-}
-
-const logLines_max = 3
-
-/** An engine gives this exit code to the containers that it has lost with its host. */
-const lostCode = 255
-
-export async function gatherEvidence({ cli: { engine }, stack, checks }: Watched, since: Instant): Promise<Evidence> {
-  const { Problems = [] } = (await ifAnswered(askWhy(engine, stack))) ?? {}
-  const diagnosis = Problems.flatMap((problem) => [problem.Cause, ...evidenceOf(problem).map((line) => `  ${line}`)])
-
-  const filters = [stackFilter(stack)]
-  const tasks = (await ifAnswered(api.listTasks(engine, { filters }))) ?? []
-  const query = { since: new Date(since + (engine.clockOffset_ms ?? 0)).toISOString() }
-  const logOf = async (serviceId: string): Promise<ReadonlyArray<string>> => {
-    const check = checks.find(({ service }) => service.ID === serviceId && service.JobStatus)
-    if (check) return check.runs.findLast(({ output, endedAt }) => output && endedAt > since)?.output ?? []
-    const newestFirst = tasks
-      .filter(({ ServiceID, Status }) => ServiceID === serviceId && Status.ContainerStatus?.ContainerID)
-      .sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
-    // After a rollback or in a crash loop, the newest task has nothing to say.
-    const crashed = newestFirst.filter(
-      ({ Status }) => Status.State === "failed" && Status.ContainerStatus?.ExitCode !== lostCode,
-    )
-    for (const { ID } of [...crashed, ...newestFirst]) {
-      const { Lines = [], Line = "", IsError } = (await ifAnswered(api.getLastLines(engine, ID, { query }))) ?? {}
-      const last = Lines.slice(-logLines_max)
-      if (last.length > 0) return IsError && !last.some((line) => line.includes(Line)) ? [Line, ...last] : last
-    }
-    return []
-  }
-
-  const logs = new Map<string, ReadonlyArray<string>>()
-  for (const { ID, Spec } of (await ifAnswered(api.listServices(engine, { filters }))) ?? []) {
-    const lines = [...new Set(await logOf(ID))]
-    if (lines.length > 0) logs.set(descope(stack, Spec.Name), lines)
-  }
-  return { diagnosis, logs: Object.fromEntries([...logs].sort()) }
+  return `${name} ${verdict === "failed" ? "still fails" : "cannot run"}: ${reason}`
 }

@@ -1,13 +1,18 @@
 // `drydock rehearse --real`
 
+import * as api from "../../../client/api/index.ts"
 import { ensureImage } from "../../../client/container-nodes/image.ts"
 import { checkOuterEngine, findOuterEngine, type OuterEngine } from "../../../client/container-nodes/outer-engine.ts"
 import { deploy } from "../../../client/deploy/deploy.ts"
 import { BuildFailure } from "../../../client/deploy/images/build.ts"
+import { parsePlatform, platformName } from "../../../client/deploy/images/platforms.ts"
 import { asksForPull } from "../../../client/deploy/images/published.ts"
+import type { ProjectToDeploy } from "../../../client/deploy/options.ts"
 import { CliError, interrupted } from "../../../client/errors.ts"
 import { pullImage } from "../../../client/pull.ts"
+import { topologicalOrder } from "../../../compose/engine/project.ts"
 import type { Project } from "../../../compose/spec/types.ts"
+import { type Severity, severities } from "../../../rehearsal/findings/rule.ts"
 import type { Played } from "../../../rehearsal/report/document.ts"
 import { duration } from "../../../rehearsal/words.ts"
 import type { Cli } from "../../cli.ts"
@@ -19,8 +24,10 @@ import type { Output } from "../../stack/live-lines.ts"
 import { checkPlatform } from "../../up/containers/boot.ts"
 import { withParts } from "../../written.ts"
 import { withRealCluster } from "./cluster.ts"
+import { FileSurvey } from "./file-survey.ts"
 import type { RealFlags } from "./flags.ts"
 import { playScenarios } from "./play.ts"
+import { Progress } from "./progress.ts"
 import { assumptionsOf, builderOf, fitProject, nodeNames } from "./project.ts"
 import { checkProject } from "./refusals.ts"
 import { reportOf } from "./report.ts"
@@ -28,10 +35,10 @@ import { type RealScenario, scenariosOf, startTitle } from "./scenarios.ts"
 import { copyToNodes, stepImagesOf } from "./step-images.ts"
 import { summarize, type Terminal } from "./summary.ts"
 
-/** With a `terminal`, the text of the report fits its screen. */
+/** With a `terminal`, a long report is shortened. `least`: the mildest problem that fails the command. */
 export async function rehearseReal(
   caller: Cli,
-  flags: RealFlags & { readonly only: string },
+  flags: RealFlags & { readonly only: string; readonly least: Severity },
   files: ReadonlyArray<string>,
   terminal: Terminal | undefined,
 ): Promise<Played> {
@@ -46,7 +53,10 @@ export async function rehearseReal(
   const outer = await findOuterEngine(flags.engine, caller.env)
   await checkOuterEngine(outer, nodeNames.length, caller.env)
   const pulled = await pullImages(caller, outer, project)
+  await warnOfEmulation(caller, outer, loaded)
 
+  const progress = new Progress(caller)
+  const survey = new FileSurvey()
   const isClosed = !flags["allow-network"]
   const nodes = { outer, baseImage: flags["base-image"], isClosed }
   const outcomes = await withRealCluster(caller, nodes, async (cluster) => {
@@ -54,20 +64,38 @@ export async function rehearseReal(
 
     const deployFitted = (released: ReadonlyArray<string>): Promise<void> =>
       quietly(cluster.cli, (log) => {
+        progress.waitFor("the deploy")
         const fitted = fitProject(loaded, { cluster: cluster.id, pulled, released })
         const { listener } = new DeployPrinter(log)
-        return deploy(cluster.cli, fitted, { buildOn: outer.name, paths: parsePaths(flags.path), ...listener })
+        return deploy(cluster.cli, fitted, {
+          buildOn: outer.name,
+          nodesEmulate: true,
+          paths: parsePaths(flags.path),
+          ...listener,
+        })
       })
     const command = (which: Command, ...args: ReadonlyArray<string>): Promise<void> =>
       quietly(cluster.cli, ({ out, err }) => {
         const cli = withParts(cluster.cli, { out, err, isTerminal: false, isErrorTerminal: false })
         return which.run(cli, parseCommand(which, ["drydock"], args))
       })
-    return playScenarios({ ...cluster, stack: project.name, deploy: deployFitted, command }, project, scenarios)
+    const { services } = project
+    const order = topologicalOrder(services.keys(), (key) => services.get(key)?.depends_on?.keys() ?? [])
+    const stage = { ...cluster, stack: project.name, order, progress, deploy: deployFitted, command }
+    return playScenarios(stage, project, scenarios, survey)
   })
   const name = files.join(", ") || project.name
   const took_ms = caller.now() - begun
-  const report = reportOf(outcomes, { name, assumed: assumptionsOf(project), isClosed, took_ms })
+  const report = reportOf(outcomes, {
+    name,
+    assumed: assumptionsOf(project),
+    isClosed,
+    took_ms,
+    unsaved: survey.unsaved,
+    unread: survey.unread,
+    waits_ms: progress.waits_ms,
+    countsOutages: severities.indexOf(flags.least) >= severities.indexOf("short-outage"),
+  })
   return terminal ? { ...report, text: summarize(report, duration(took_ms), terminal) } : report
 }
 
@@ -97,6 +125,24 @@ async function pullImages(cli: Cli, outer: OuterEngine, project: Project): Promi
     }
   }
   return pulled
+}
+
+/** The nodes share the emulators of their engine's kernel. No engine says which it has. */
+async function warnOfEmulation(
+  cli: Cli,
+  { engine, info }: OuterEngine,
+  { project, env }: ProjectToDeploy,
+): Promise<void> {
+  const nameOf = (platform: string): string => platformName(parsePlatform(platform))
+  for (const [key, { image = "", platform }] of project.services) {
+    const wanted =
+      platform ||
+      (builderOf(project, key) ? env.DOCKER_DEFAULT_PLATFORM : (await api.inspectImage(engine, image)).Architecture)
+    if (wanted && nameOf(wanted) !== nameOf(info.Architecture ?? wanted))
+      cli.err(
+        `Warning: the engine has to emulate ${nameOf(wanted)} for ${key}. If that fails with "exec format error", install qemu-user-static on the engine's host\n`,
+      )
+  }
 }
 
 /** Progress is dropped. If `act` fails, the error has what it has written to standard error. */

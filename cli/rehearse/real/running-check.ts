@@ -2,11 +2,12 @@ import * as api from "../../../client/api/index.ts"
 import { CliError } from "../../../client/errors.ts"
 import type { Service } from "../../../client/types.ts"
 import { type Millis, seconds } from "../../../core/instant.ts"
-import { checkKindOf, checkTimeoutOf } from "../../../core/model/check.ts"
+import { type CheckKind, checkKindOf, checkTimeoutOf } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { changeService } from "../../compose/deployed/lifecycle.ts"
 import { type RunResult, runHealthCheck, runScript } from "./check-runs.ts"
 import type { RealCluster } from "./cluster.ts"
+import { Memory, type Mode, type Recall } from "./memory.ts"
 import type { Run } from "./timeline.ts"
 
 /** A script's next container takes a while to start anyway. */
@@ -14,36 +15,78 @@ const pause_ms = { watching: seconds(1), script: 250 }
 
 /** Runs one of the project's checks again and again. */
 export class RunningCheck {
+  readonly name: string
   readonly service: Service
+  /** The plain ones. */
   readonly runs: Array<Run> = []
   readonly #cluster: RealCluster
   readonly #canMove: boolean
+  readonly #kind: CheckKind
+  readonly #memory: Memory | undefined
   #avoided: string | undefined
   #isStopped = false
+  #isRecalling = false
+  /** The run that was asked for last. */
+  #queue: Promise<unknown> = Promise.resolve()
 
   /** `canMove`: no volume, network or constraint ties it to a node. */
-  constructor(cluster: RealCluster, service: Service, canMove: boolean) {
+  constructor(cluster: RealCluster, name: string, service: Service, canMove: boolean) {
     this.#cluster = cluster
+    this.name = name
     this.service = service
     this.#canMove = canMove
+    this.#kind = checkKindOf(service.Spec) ?? "script"
+    this.#memory = this.#kind === "script" ? new Memory(name, (mode) => this.#enqueue(mode)) : undefined
+  }
+
+  /** Among its last few runs, since only some requests may fail. */
+  get lastFailure(): Run | undefined {
+    return this.runs.slice(-3).findLast(({ verdict }) => verdict === "failed")
+  }
+
+  get canRemember(): boolean {
+    return this.#memory !== undefined
   }
 
   /** Returns after `stop`. */
   async repeat(): Promise<void> {
-    const { cli } = this.#cluster
-    const kind = checkKindOf(this.service.Spec) ?? "script"
     while (!this.#isStopped) {
-      const startedAt = cli.now()
-      const spec = this.#placed(this.service.Spec)
-      const running =
-        kind === "script" ? runScript(this.#cluster, spec, this.#timeout()) : runHealthCheck(this.#cluster, spec)
-      const result = await running.catch((error: unknown): RunResult => {
-        if (error instanceof CliError) return { verdict: "not run", reason: error.message }
-        throw error
-      })
-      this.runs.push({ ...result, startedAt, endedAt: cli.now() })
-      await cli.sleep(pause_ms[kind])
+      if (!this.#isRecalling) await this.#enqueue()
+      await this.#cluster.cli.sleep(pause_ms[this.#kind])
     }
+  }
+
+  /** Whether what it has written is still there. Undefined for a watching check. */
+  async recall(): Promise<Recall | undefined> {
+    this.#isRecalling = true
+    try {
+      return await this.#memory?.recall()
+    } finally {
+      this.#isRecalling = false
+    }
+  }
+
+  /** Runs take turns, because each removes the job of the one before. */
+  #enqueue(mode?: Mode): Promise<RunResult> {
+    const result = this.#queue.then(() => this.#run(mode))
+    this.#queue = result
+    return result
+  }
+
+  async #run(mode: Mode | undefined): Promise<RunResult> {
+    const { cli } = this.#cluster
+    const startedAt = cli.now()
+    const spec = this.#placed(this.service.Spec)
+    // The time of a plain run says nothing about the others.
+    const timeout_ms = mode ? checkTimeoutOf(spec) : this.#timeout()
+    const running =
+      this.#kind === "script" ? runScript(this.#cluster, spec, timeout_ms, mode) : runHealthCheck(this.#cluster, spec)
+    const result = await running.catch((error: unknown): RunResult => {
+      if (error instanceof CliError) return { verdict: "not run", reason: error.message }
+      throw error
+    })
+    if (mode === undefined) this.runs.push({ ...result, startedAt, endedAt: cli.now() })
+    return result
   }
 
   stop(): void {

@@ -28,6 +28,8 @@ export interface RealScenario {
   readonly title: string
   /** The one node that it takes away. */
   readonly node?: string
+  /** The one service that it restarts. */
+  readonly service?: string
   /** `running`: the services that run on that node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
   /** The project has to recover after each. One may return a note for the report. */
@@ -42,6 +44,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
     .map(
       ([key]): RealScenario => ({
         title: `${key} is restarted`,
+        service: key,
         applies: (running) => running.includes(key),
         steps: [(stage) => restart(stage, key)],
       }),
@@ -63,7 +66,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
   )
   const release: RealScenario = {
     title: "a release is deployed and rolled back",
-    steps: [({ deploy }) => deploy(releasedServices(project)), ({ command, stack }) => command(rollbackCommand, stack)],
+    steps: [({ deploy }) => deploy(releasedServices(project)), rollBack],
   }
   return [...restarts, ...drains, ...kills, { title: "all nodes are killed and restarted", steps: [killAll] }, release]
 }
@@ -99,15 +102,22 @@ export async function runningOn(stage: Stage, node?: string): Promise<ReadonlyAr
     .sort()
 }
 
-export async function restart(stage: Stage, key: string): Promise<void> {
-  const { cli, stack } = stage
+function rollBack({ command, stack, progress }: Stage): Promise<void> {
+  progress.waitFor("the rollback")
+  return command(rollbackCommand, stack)
+}
+
+export async function restart(stage: Stage, key: string, timeout_s?: number): Promise<void> {
+  const { cli, stack, progress } = stage
+  progress.waitFor("the restart", key)
   await until(stage, "a leader", async () =>
-    restartService(cli, await api.inspectService(cli.engine, scope(stack, key))),
+    restartService(cli, await api.inspectService(cli.engine, scope(stack, key)), timeout_s),
   )
 }
 
 /** A service may be meant to wait for its node, so a drain that cannot finish is only noted. */
 async function drain(stage: Stage, node: string): Promise<string | undefined> {
+  stage.progress.waitFor("the drain")
   try {
     await stage.command(drainCommand, "--force", "--timeout", "5m", node)
     return undefined
@@ -127,6 +137,7 @@ async function drain(stage: Stage, node: string): Promise<string | undefined> {
 /** It stays down until the managers have noticed, so that its tasks are replaced. */
 async function kill(stage: Stage, node: string): Promise<void> {
   const isDown = async () => (await api.inspectNode(stage.cli.engine, node)).Status.State === "down"
+  stage.progress.waitFor("the managers to notice")
   await stage.machines.crash(node)
   await until(stage, `${node} to be marked as down`, isDown)
   await stage.machines.start(node)
@@ -138,6 +149,7 @@ async function killAll(stage: Stage): Promise<void> {
     (await api.listTasks(cli.engine, { filters: [stackFilter(stack), ["desired-state", "running"]] })).flatMap(
       ({ ID, Status }) => (Status.State === "running" ? ID : []),
     )
+  stage.progress.waitFor("the nodes to start")
   const killed = await until(stage, "a leader", runningTasks)
   await Promise.all(nodeNames.map((node) => machines.crash(node)))
   await Promise.all(nodeNames.map((node) => machines.start(node)))

@@ -2,8 +2,9 @@ import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { shellWord } from "../../../core/shell-word.ts"
-import type { Played } from "../../../rehearsal/report/document.ts"
-import { asSummary, fitsScreen } from "../../../rehearsal/report/summary.ts"
+import { asText } from "../../../rehearsal/report/document.ts"
+import { fitsScreen } from "../../../rehearsal/report/summary.ts"
+import type { RealReport } from "./report.ts"
 
 export interface Terminal {
   readonly columns: number
@@ -11,8 +12,8 @@ export interface Terminal {
   readonly hide: (text: string) => string
 }
 
-/** The report on one screen. A second run takes minutes and may end differently, so the whole report goes into a private file. */
-export function summarize({ document, text }: Played, took: string, { columns, hide }: Terminal): string {
+/** Shortens a report that does not fit the screen. A second run takes minutes and may end differently, so the whole report goes into a private file. */
+export function summarize({ essentials, text }: RealReport, took: string, { columns, hide }: Terminal): string {
   if (fitsScreen(text, columns)) return text
 
   let file: string
@@ -23,9 +24,5 @@ export function summarize({ document, text }: Played, took: string, { columns, h
     // A long report is better than a lost one.
     return text
   }
-  return asSummary(document, took, {
-    columns,
-    command: `cat ${shellWord(file)}`,
-    rest: "the whole report and its advice",
-  })
+  return `${asText(essentials, took)}\nTo see the whole report and its advice:\n  cat ${shellWord(file)}\n`
 }

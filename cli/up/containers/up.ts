@@ -5,6 +5,7 @@ import { ContainerMachines } from "../../../client/container-nodes/machines.ts"
 import { createNodes, newClusterId } from "../../../client/container-nodes/objects.ts"
 import { checkOuterEngine, findOuterEngine } from "../../../client/container-nodes/outer-engine.ts"
 import { relayIn } from "../../../client/container-nodes/relay-client.ts"
+import { inheritFrom } from "../../../client/container-nodes/surroundings.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, messageOf } from "../../../client/errors.ts"
 import type { Cli } from "../../cli.ts"
@@ -51,6 +52,7 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
   const names = state.machines.map(({ name }) => name)
   checkFolder(folder, state)
   await checkOuterEngine(outer, names.length, caller.env)
+  const inherited = inheritFrom(outer, caller)
   const image = await ensureNodeImage(caller, outer, baseImage)
 
   // Another command may have taken the folder during the build.
@@ -61,7 +63,7 @@ async function create(caller: Cli, options: Options): Promise<ContainerState> {
     try {
       cli.err(`Starting ${names.join(", ")}\n`)
       const env = passedOn(cli, ["DRYDOCK_ALLOW", "DRYDOCK_ELECTION_TIMEOUT", "DRYDOCK_LOG_LEVEL"])
-      await createNodes(outer.engine, cluster, { names, image, isClosed: false, env })
+      await createNodes(outer.engine, cluster, { names, image, isClosed: false, env: [...inherited, ...env] })
       await start(cli, folder, state, new ContainerMachines(outer.engine, cluster))
       // Throws if the user has interrupted the last step.
       await cli.sleep(0)

@@ -30,6 +30,7 @@ interface Facts extends PlatformFacts {
   readonly present: ReadonlyArray<PresentService>
   readonly selected: ReadonlyArray<string>
   readonly buildOn: string
+  readonly nodesEmulate?: boolean
 }
 
 export async function planImages(caller: Deployer, facts: Facts, refusals: Array<ComposeError>): Promise<ImageSources> {
@@ -54,7 +55,7 @@ export async function planImages(caller: Deployer, facts: Facts, refusals: Array
     platforms.set(key, platform)
     if (!built) unpublished.push(key)
     const offered = platformsFor(key, facts)
-    if (offered.includes(platformName(platform))) continue
+    if (facts.nodesEmulate || offered.includes(platformName(platform))) continue
     const message = `service ${key}: its image is for ${platformName(platform)}, and its nodes have ${offered.join(", ")}`
     const hint = built
       ? "remove the key platform, or unset DOCKER_DEFAULT_PLATFORM"

@@ -1,0 +1,56 @@
+// Picks the one line that explains a failure best, and the service to restart first.
+
+import { descope } from "../../../core/model/stack.ts"
+import type { Quote } from "../../../nodes/diagnosis/log-lines.ts"
+import { type Problem, quotedLines } from "../../../nodes/protocol/problem.ts"
+
+/** What a running task has logged. */
+export interface Testimony {
+  readonly service: string
+  /** It ran before the scenario, so it may hold an old connection or address. */
+  readonly isSurvivor: boolean
+  /** Since the scenario began. */
+  readonly whole: Quote | undefined
+  /** During the last runs of the checks. */
+  readonly recent: Quote | undefined
+}
+
+export interface Cause {
+  readonly cause?: string
+  readonly blamed?: string
+}
+
+export interface Clues {
+  readonly stack: string
+  readonly problems: ReadonlyArray<Problem>
+  /** Services come before those that depend on them. */
+  readonly testimonies: ReadonlyArray<Testimony>
+  /** What a failing script has printed. The managers know only its run in the release. */
+  readonly script: string | undefined
+}
+
+const describe = (problem: Problem): string => [problem.Cause, ...quotedLines(problem).slice(0, 1)].join("; ")
+
+/** The strongest kind of line comes first. An error that has ceased may only have been part of the restart. */
+const errorKinds: ReadonlyArray<(testimony: Testimony) => string | false | undefined> = [
+  ({ whole, recent }) => whole?.IsNew && whole.IsError && recent?.IsError && recent.Line,
+  ({ recent }) => (recent?.IsError ? recent.Line : recent?.RepeatedError),
+  ({ whole, isSurvivor }) => isSurvivor && whole?.IsNew && whole.IsError && whole.Line,
+  ({ whole, isSurvivor }) => isSurvivor && whole?.IsNew && whole.Line,
+]
+
+export function causeOf({ stack, problems, testimonies, script }: Clues): Cause {
+  const failures = problems.filter(({ Level }) => Level === "failure")
+  const root = failures.find(({ Kind }) => Kind !== "check" && Kind !== "release")
+  if (root) {
+    const { Kind, Name } = root.Subject
+    return { cause: describe(root), ...(Kind === "service" && { blamed: descope(stack, Name) }) }
+  }
+
+  for (const lineOf of errorKinds) {
+    const witness = testimonies.find(lineOf)
+    if (witness) return { cause: `${witness.service} logs: ${lineOf(witness)}`, blamed: witness.service }
+  }
+  const cause = script ?? (failures[0] && describe({ ...failures[0], LoggedErrors: [] }))
+  return cause ? { cause } : {}
+}

@@ -1,0 +1,83 @@
+/*
+ * A script check can remember: it stores something when DRYDOCK_REHEARSAL is "write", and looks for it when that is
+ * "verify". A failure of such a run counts only if it repeats while plain runs pass, so a check that ignores the
+ * variable reports no loss.
+ */
+
+import { errorLineOf } from "../../../core/error-line.ts"
+import type { RunResult } from "./check-runs.ts"
+
+export const modeVariable = "DRYDOCK_REHEARSAL"
+export type Mode = "write" | "verify"
+
+/** Without a mode, it is a plain run. */
+type RunCheck = (mode?: Mode) => Promise<RunResult>
+
+export interface Recall {
+  /** "broken": it fails although nothing has happened. "unknown": the data could not be checked. */
+  readonly state: "kept" | "lost" | "broken" | "unknown"
+  readonly reason: string
+}
+
+const failuresNeeded = 3
+const attempts_max = 9
+
+/** "not run" if there is no telling, because the plain runs fail too. */
+async function confirm(run: RunCheck, mode: Mode): Promise<RunResult> {
+  let failures = 0
+  for (let attempt = 0; attempt < attempts_max; attempt++) {
+    const result = await run(mode)
+    if (result.verdict === "passed") return result
+    if (result.verdict === "not run") continue
+
+    // The gaps grow, or a broken replica that gets every second request would get all runs of one kind.
+    failures++
+    for (let plain = 0; plain < failures; plain++) if ((await run()).verdict !== "passed") failures = 0
+    if (failures === failuresNeeded) return result
+  }
+  return { verdict: "not run", reason: "the check does not run steadily" }
+}
+
+export const describeRun = ({ output = [], reason = "" }: RunResult): string => errorLineOf(output)?.text ?? reason
+
+export class Memory {
+  readonly #name: string
+  readonly #run: RunCheck
+  /** The outcome of the last write. */
+  #written: Recall | undefined
+
+  constructor(name: string, run: RunCheck) {
+    this.#name = name
+    this.#run = run
+  }
+
+  /** Call it whenever the project works. It writes at the first call, and again after a loss. */
+  async recall(): Promise<Recall> {
+    const before = this.#written
+    if (before === undefined) return this.#write()
+    if (before.state !== "kept") {
+      if (before.state === "unknown") await this.#write()
+      return { ...before, state: "unknown" }
+    }
+
+    const recall = await this.#ask("verify", "lost")
+    if (recall.state === "lost") await this.#write()
+    return recall
+  }
+
+  /** Verifies at once, so that no scenario is blamed for a check that can never pass. */
+  async #write(): Promise<Recall> {
+    const written = await this.#ask("write", "broken")
+    this.#written = written.state === "kept" ? await this.#ask("verify", "broken") : written
+    return this.#written
+  }
+
+  async #ask(mode: Mode, failed: Recall["state"]): Promise<Recall> {
+    const result = await confirm(this.#run, mode)
+    if (result.verdict === "passed") return { state: "kept", reason: "" }
+    return {
+      state: result.verdict === "failed" ? failed : "unknown",
+      reason: `${this.#name} fails with ${modeVariable}=${mode}: ${describeRun(result)}`,
+    }
+  }
+}

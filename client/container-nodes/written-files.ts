@@ -1,0 +1,57 @@
+// Reads what a task has written outside its mounts. Its image may have no shell, so its node looks at the files.
+
+import * as api from "../api/index.ts"
+import type { Engine } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import type { ContainerMachines } from "./machines.ts"
+import { describeFilesScript, nodeProgram } from "./scripts.ts"
+
+interface Described {
+  readonly path: string
+  /** Only of a folder: how many entries it has, without hidden ones such as .gitkeep. */
+  readonly entries?: number
+  readonly size_bytes: number
+  readonly modifiedAt: number
+  /** The first bytes of a file, one in each character. */
+  readonly head: string
+}
+
+export interface WrittenFile extends Omit<Described, "modifiedAt"> {
+  /** The image does not have it. */
+  readonly isNew: boolean
+}
+
+/** Those nearest to the root are read. */
+const paths_max = 10_000
+const pathsPerCommand = 1_000
+
+const [added, deleted] = [1, 2]
+
+/** Regular files and their folders. `engine`: that of `node`. */
+export async function readWrittenFiles(
+  { machines, node, engine }: { machines: ContainerMachines; node: string; engine: Engine },
+  container: string,
+  isWanted: (path: string) => boolean,
+): Promise<ReadonlyArray<WrittenFile>> {
+  const { Pid, StartedAt } = (await api.inspectContainer(engine, container)).State
+  const changes = (await api.listFileChanges(engine, container)).filter(({ Kind }) => Kind !== deleted)
+  const kinds = new Map(changes.map(({ Path, Kind }) => [Path, Kind]))
+  const paths = [...kinds.keys()]
+    .filter(isWanted)
+    .sort((a, b) => a.split("/").length - b.split("/").length)
+    .slice(0, paths_max)
+
+  const files: Array<WrittenFile> = []
+  while (paths.length > 0) {
+    const command = [nodeProgram, "--eval", describeFilesScript, String(Pid), ...paths.splice(0, pathsPerCommand)]
+    const { code, output } = await machines.run(await machines.find(node), ...command)
+    if (code !== 0) throw new CliError(`cannot read the files of a container on ${node}: ${output}`)
+    const described: ReadonlyArray<Described> = JSON.parse(output)
+    for (const { modifiedAt, ...file } of described) {
+      const isNew = kinds.get(file.path) === added
+      // The engine also lists a file of the image that has only got another owner.
+      if (isNew || file.entries !== undefined || modifiedAt >= Date.parse(StartedAt)) files.push({ ...file, isNew })
+    }
+  }
+  return files
+}
