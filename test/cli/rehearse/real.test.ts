@@ -5,12 +5,13 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { assumptionsOf, fitProject, releasedServices } from "../../../cli/rehearse/real/project.ts"
 import { checkProject } from "../../../cli/rehearse/real/refusals.ts"
-import { reportOf } from "../../../cli/rehearse/real/report.ts"
+import { type RealOutcome, reportOf } from "../../../cli/rehearse/real/report.ts"
 import { stepImagesOf } from "../../../cli/rehearse/real/step-images.ts"
 import { summarize } from "../../../cli/rehearse/real/summary.ts"
 import { outageBetween, passesSince, type Run } from "../../../cli/rehearse/real/timeline.ts"
 import { loadDeployable } from "../../../client/deploy/load.ts"
-import { hasFailed } from "../../../rehearsal/report/document.ts"
+import { severities } from "../../../rehearsal/findings/rule.ts"
+import { asText, hasFailed } from "../../../rehearsal/report/document.ts"
 import { drydock } from "../helper.ts"
 
 const check = { image: "busybox", deploy: { labels: { "drydock.check": "true" } } }
@@ -95,6 +96,12 @@ describe("the rehearsed project", () => {
     expect([...stepImagesOf(load(services).project)]).toEqual(["busybox:latest"])
   })
 
+  it("names a step's image by a tag instead of its digest, which a copy lacks", () => {
+    const hex = "a".repeat(64)
+    const web = fitted({ web: { image: "shop", pre_start: [{ image: `busybox@sha256:${hex}` }] } }).get("web")
+    expect(web?.pre_start?.[0]?.image).toBe(`drydock-rehearsal-1:sha256-${hex}`)
+  })
+
   it("has a node for each name or label that a constraint asks for, and the report says so", () => {
     const on = (constraint: string) => ({ image: "x", deploy: { placement: { constraints: [constraint] } } })
     const services = {
@@ -162,13 +169,47 @@ describe("the report of a real rehearsal", () => {
     expect(text).toContain("✓ manager1 is drained (with db): the checks failed for 4 s")
   })
 
+  const down = { reason: "it fails", diagnosis: [], logs: {} }
+  const data = { state: "lost", reason: "no row" } as const
+
+  it.each<[string, Partial<RealOutcome>]>([
+    ["cannot-work", { title: "the project starts", failure: down }],
+    ["loses-data", { data, failure: { ...down, hasRecovered: true } }],
+    ["loses-data", { data, failure: down, repairedBy: "web" }],
+    ["stays-down", { failure: down }],
+    ["short-outage", {}],
+  ])("fails from the level %s on", (level, outcome) => {
+    const { document } = reportOf([{ ...outage, ...outcome }], { ...about, countsOutages: true })
+    expect(severities.find((least) => hasFailed(document, least))).toBe(level)
+  })
+
+  it("always shows unsaved files and scenarios that did not run, and passes with them", () => {
+    const unsaved = [
+      {
+        service: "app",
+        folder: "/srv/data",
+        files: 1,
+        size_bytes: 8_000,
+        example: "",
+        database: "SQLite",
+        isShared: false,
+      },
+    ]
+    const { document, essentials } = reportOf([{ ...outage, skipped: "it has no task" }], { ...about, unsaved })
+    expect(hasFailed(document)).toBe(false)
+    expect(asText(essentials, "")).toMatch(
+      /SQLite database in \/srv\/data \(8kB\).*volumes: \[app-srv-data:\/srv\/data\].*Not run.*manager1 is drained/s,
+    )
+  })
+
   it("fits a terminal with the cause of each failure, and saves the rest in a private file", () => {
     const failure = { reason: "it fails", diagnosis: ["web is unwell"], logs: { web: Array(30).fill("s3cret") } }
     const report = reportOf([...Array(12).fill(outage), { ...outage, failure }, { ...outage, failure }], about)
     const hide = (text: string): string => text.replaceAll("s3cret", "***")
     const summary = summarize(report, "1 min", { columns: 120, hide })
     expect(summary.split("\n").length).toBeLessThan(24)
-    expect(summary.match(/web is unwell/g)).toHaveLength(2)
+    expect(summary.match(/web is unwell/g)).toHaveLength(1)
+    expect(summary).toContain("Also when manager1 is drained")
 
     const [, file = ""] = /cat (.*)\n$/.exec(summary) ?? []
     expect(readFileSync(file, "utf8")).toBe(hide(report.text))

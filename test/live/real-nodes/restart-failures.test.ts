@@ -44,6 +44,16 @@ describe.skipIf(isSkipped)("a real rehearsal", { timeout: 3_600_000 }, () => {
     expect(repaired.code, repaired.stdout + repaired.stderr).toBe(0)
   })
 
+  it("restarts only the blamed service, notices the lost data, and names its folder", async () => {
+    const { stdout, stderr, code } = await rehearse("beside-its-volume", "app is restarted")
+
+    expect(stderr).toContain("web logs: ERROR the session has expired")
+    expect(stdout).toContain("It worked again after a restart of web")
+    expect(stdout).toContain("DRYDOCK_REHEARSAL=verify: the note is gone")
+    expect(stdout.match(/^· .*/gm)).toEqual([expect.stringContaining("app loses its SQLite database in /srv/data")])
+    expect(code).toBe(1)
+  })
+
   // Drydock itself restarts the database of the first, and the fault of the second is a race.
   it.each(["no-restart", "starts-first"])("passes the repair of %s", async (name) => {
     expect(await rehearse(name, allKilled, "always")).toMatchObject({ code: 0 })

@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest"
+import { causeOf, type Testimony } from "../../../cli/rehearse/real/cause.ts"
+import { Progress } from "../../../cli/rehearse/real/progress.ts"
+import type { Problem } from "../../../nodes/protocol/problem.ts"
+
+describe("the cause of a failed scenario", () => {
+  const clues = { stack: "shop", problems: [], testimonies: [], script: "check fails: 500" }
+  const logging = (service: string, Line: string): Testimony => {
+    const quote = { Lines: [Line], Line, IsError: true } as const
+    return { service, isSurvivor: true, whole: { ...quote, IsNew: true }, recent: quote }
+  }
+
+  it("is the deepest service whose errors go on", () => {
+    const testimonies = [
+      { ...logging("db", "starting up"), recent: undefined },
+      logging("app", "closed"),
+      logging("proxy", "502"),
+    ]
+    expect(causeOf({ ...clues, testimonies })).toEqual({ cause: "app logs: closed", blamed: "app" })
+  })
+
+  it("is a service that crashes, whatever the others log", () => {
+    const crash: Problem = {
+      ID: "1",
+      Kind: "task",
+      Level: "failure",
+      Subject: { Kind: "service", ID: "1", Name: "shop_app" },
+      Cause: "shop_app exits",
+      LastLine: "pid exists",
+      Evidence: [],
+      Services: [],
+      Advice: "",
+    }
+    expect(causeOf({ ...clues, problems: [crash], testimonies: [logging("proxy", "502")] })).toEqual({
+      cause: "shop_app exits; in its log: pid exists",
+      blamed: "app",
+    })
+  })
+
+  it("is the check's output if no log says more", () => expect(causeOf(clues)).toEqual({ cause: "check fails: 500" }))
+})
+
+it("the progress of a real rehearsal counts scenarios, breaks a silence, and prints a cause once", () => {
+  let [now, output] = [0, ""]
+  const progress = new Progress({
+    now: () => now,
+    err: (text) => {
+      output += text
+    },
+  })
+  progress.begin("db is restarted", 4, 13)
+  progress.waitFor("the restart", "db")
+  for (; now < 15_000; now += 1_000) progress.tick()
+  progress.sayCause("10:01 closed")
+  progress.sayCause("10:02 closed")
+  progress.endWait()
+  expect(output).toBe("Scenario 4 of 13: db is restarted\n  10 s: waiting for the restart (db)\n  10:01 closed\n")
+  expect(progress.waits_ms).toEqual({ "the restart": 15_000 })
+})
