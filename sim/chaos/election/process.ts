@@ -1,16 +1,17 @@
 import { EventEmitter } from "node:events"
+import type { Duplex } from "node:stream"
 import { inspect, types } from "node:util"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
 import type { Timeline } from "../../async/timeline.ts"
-import { currentZone, type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
+import { currentZone, type Destination, type Job, wrap, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
-import type { Segment, Transmit } from "./socket.ts"
+import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
@@ -41,6 +42,10 @@ export interface Envelope {
   readonly exchange?: Exchange | undefined
   /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
   readonly arrive?: () => void
+  /** Of a packet between sockets of nodes. It decides what faults do, in place of the election's `transport`. */
+  readonly protocol?: "tcp" | "udp"
+  /** It opens or closes a connection, and has no data. */
+  readonly isControl?: boolean
 }
 
 /** What a process needs of its world. */
@@ -49,6 +54,8 @@ export interface Surroundings {
   readonly now: Millis
   readonly isStream: boolean
   readonly traffic: Traffic
+  /** Of all hosts. */
+  readonly ids: ReadonlyArray<string>
   readonly failure: Failure | undefined
   /** The simulated Redis or Postgres. */
   readonly store:
@@ -57,6 +64,8 @@ export interface Surroundings {
   send(from: Host, to: string, envelope: Envelope, isAnswer: boolean): void
   /** Sends on behalf of a kernel. Steps that wait for a message do not see it. */
   post(from: string, to: string, envelope: Envelope): void
+  addressOf(id: string): string
+  connectHttp(node: NodeProcess, to: Destination): Duplex
   exited(host: Host, how: string): void
   notSimulated(what: string, advice?: string): Error
   countEvent(): void
@@ -107,10 +116,7 @@ export class NodeProcess implements ZoneClock {
     this.world = world
     this.#bootedAt = world.timeline.now
     this.jobs = world.timeline.jobs
-    this.zone = new Zone(this, host.random.fork("boot"), () => {
-      this.report("outside", "made an HTTP request, but only send() and request() reach other nodes")
-      throw new Error("a node has no HTTP: use send() or request()")
-    })
+    this.zone = new Zone(this, host.random.fork("boot"), (to) => world.connectHttp(this, to))
   }
 
   get id(): string {
@@ -130,7 +136,7 @@ export class NodeProcess implements ZoneClock {
     return this.#isFrozen
   }
 
-  get #isAlive(): boolean {
+  get isAlive(): boolean {
     return this.#host.process === this
   }
 
@@ -170,7 +176,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Fails the run, whatever listeners the node has. */
   fail(error: unknown): void {
-    if (this.#isAlive) this.world.threw(this.#host.id, error)
+    if (this.isAlive) this.world.threw(this.#host.id, error)
   }
 
   /** Runs code of the node that has no caller to catch its errors. */
@@ -211,7 +217,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Whether a listener gets this error, which is then logged. None gets a mistake in the test, or "not simulated". */
   #admitError(event: NodeJS.UncaughtExceptionOrigin, error: unknown): boolean {
-    const isOver = !this.#isAlive || this.world.failure !== undefined
+    const isOver = !this.isAlive || this.world.failure !== undefined
     if (isOver || error instanceof CheckMisuse || this.events.listenerCount(event) === 0) return false
     this.world.note(`${this.id} handles an ${event}: ${String(asError(error)).split("\n")[0]}`)
     // A listener that causes another error would loop without letting time pass.
@@ -241,7 +247,7 @@ export class NodeProcess implements ZoneClock {
 
   /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
   exit(how: string): never {
-    if (this.#isAlive) this.world.exited(this.#host, how)
+    if (this.isAlive) this.world.exited(this.#host, how)
     throw new Error(`${this.id} ${how}`)
   }
 
@@ -278,11 +284,17 @@ export class NodeProcess implements ZoneClock {
       this.#unanswered.add(from)
       const reply = (answer: unknown): void => {
         if (request === undefined) return void this.#sendMessage(from, answer)
-        if (exchange && this.#isAlive) traffic.noteReplied(exchange)
+        if (exchange && this.isAlive) traffic.noteReplied(exchange)
         this.send(from, { json: JSON.stringify(answer), replyTo: request, exchange })
       }
       for (const listener of this.#listeners) listener(from, parse(json), reply)
     })
+  }
+
+  /** Its code gets data from a socket. What it next sends to that host counts as an answer. */
+  noteRead(exchange: Exchange): void {
+    this.world.traffic.noteRead(exchange, "request")
+    this.#unanswered.add(exchange.from)
   }
 
   #wallClock(at: Instant): Instant {
@@ -294,7 +306,7 @@ export class NodeProcess implements ZoneClock {
   #enter(span: Millis, act: () => void, isTimer = false): () => void {
     let isCancelled = false
     const fire = (): void => {
-      if (isCancelled || !this.#isAlive) return
+      if (isCancelled || !this.isAlive) return
       if (this.#isFrozen) {
         this.#held.push({ fire, isTimer })
         return
@@ -310,12 +322,12 @@ export class NodeProcess implements ZoneClock {
   }
 
   send(to: string, envelope: Envelope): void {
-    if (this.#isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
+    if (this.isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
   }
 
   /** Follows a message for the report of a failure. A dead process sends none. */
   track(to: string, describe: () => string): Exchange | undefined {
-    return this.#isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
+    return this.isAlive ? this.world.traffic.noteSent(this.id, to, describe) : undefined
   }
 
   #sendMessage(to: string, message: unknown, request?: number): void {
@@ -330,6 +342,10 @@ export class NodeProcess implements ZoneClock {
     return {
       id: host.id,
       peers: [...host.peers],
+      address: this.world.addressOf(host.id),
+      addresses: Object.fromEntries(
+        this.world.ids.filter((id) => id !== "store").map((id) => [id, this.world.addressOf(id)]),
+      ),
       send: (to, message) => this.#sendMessage(to, message),
       request: <Reply>(to: string, message: unknown) => {
         const request = ++host.requests
@@ -352,7 +368,7 @@ export class NodeProcess implements ZoneClock {
               release()
               resolve()
             }
-            if (this.#isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
+            if (this.isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
           }),
       },
     }
