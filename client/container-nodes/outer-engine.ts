@@ -47,7 +47,7 @@ export async function findOuterEngine(named: string, env: Env): Promise<OuterEng
 }
 
 /** What an idle manager needs, with its dockerd. */
-const nodeMemory_bytes = 400 * 1024 ** 2
+const nodeMemory_bytes = 350 * 1024 ** 2
 
 /** Why an engine cannot host this many nodes, with what to do about it. `modules`: those that its kernel lacks. */
 export function obstacleOf(info: api.Info, nodes: number, modules: ReadonlyArray<string>): string | undefined {
@@ -59,7 +59,7 @@ export function obstacleOf(info: api.Info, nodes: number, modules: ReadonlyArray
     return "it remaps users (userns-remap), and a node needs a privileged container. Name another engine with --engine"
   if (modules.length > 0) return `its kernel lacks the modules ${modules.join(", ")}. Install them`
   const needed = nodes * nodeMemory_bytes
-  if (MemTotal < needed) return `it has ${bytesSize(MemTotal)} of memory, and needs ${bytesSize(needed)}. Give it more`
+  if (MemTotal < needed) return `it has ${bytesSize(MemTotal)} of memory, and needs ${bytesSize(needed)}. Give it more, as with 'colima stop; colima start --memory ${Math.ceil(needed / 1024 ** 3) + 1}'`
   return undefined
 }
 

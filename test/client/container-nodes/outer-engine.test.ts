@@ -27,6 +27,10 @@ describe("the engine for nodes in containers", () => {
     ["has 1GiB of memory", { MemTotal: 1024 ** 3 }, {}],
   ])("is refused if it %s", (reason, info, lists) => expect(check(info, lists)).rejects.toThrow(reason))
 
+  it("may have Colima's default memory for five nodes", () => {
+    expect(obstacleOf({ ...laptop, MemTotal: 1_980 * 1024 ** 2 }, 5, [])).toBeUndefined()
+  })
+
   it("is refused if its kernel lacks a module", () => {
     expect(obstacleOf(laptop, 3, ["vxlan"])).toContain("lacks the modules vxlan")
   })
