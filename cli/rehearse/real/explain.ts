@@ -33,7 +33,7 @@ async function explainWaits(watched: Watched, signal: AbortSignal): Promise<void
     if (cli.now() - Math.max(askedAt, begunAt) < seconds(isFailing ? 10 : 30)) continue
 
     const { cause } = await gatherEvidence(watched, begunAt)
-    if (cause && !signal.aborted && progress.begunAt === begunAt) progress.sayCause(cause)
+    if (cause && !signal.aborted && progress.begunAt === begunAt) progress.sayCause(`so far: ${cause}`)
     askedAt = cli.now()
   }
 }

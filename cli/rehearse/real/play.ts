@@ -150,6 +150,8 @@ async function play(
       note = await step(stage)
       reason = await awaitRecovery(stage)
       if (reason === undefined) data = await recallAll(stage, data)
+      // The plain runs may have begun to fail meanwhile.
+      if (data?.state === "unknown") reason ??= await awaitRecovery(stage)
     } catch (error) {
       if (!(error instanceof CliError)) throw error
       // Throws if that error was an interrupt.
