@@ -5,6 +5,7 @@ import { type Millis, minutes, seconds } from "../../../core/instant.ts"
 import { checkKindOf, checkTimeoutLabel, parseCheckTimeout } from "../../../core/model/check.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import { descope, namespaceLabel } from "../../../core/model/stack.ts"
+import type { Task } from "../../../core/model/task.ts"
 import { isOnNode } from "../../../core/model/task-state.ts"
 import { quorumOf } from "../../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
@@ -26,6 +27,8 @@ export interface Watched {
   /** The services, each before those that depend on it. */
   readonly order: ReadonlyArray<string>
   readonly progress: Progress
+  /** The IDs of the tasks that the rehearsal has killed with their nodes. */
+  readonly killed: Set<string>
 }
 
 /** The time in which nodes and tasks start does not count against the project, up to this much. */
@@ -50,14 +53,25 @@ interface Look {
   readonly isYoung?: boolean
 }
 
-function lookAt(status: ClusterStatus | undefined, stack: string): Look {
+/** Two kills in a row look like a crash loop, after which a task has to prove itself for a minute or more. */
+export function withoutKilled<T extends Pick<Task, "ID" | "ServiceID" | "Status">>(
+  tasks: ReadonlyArray<T>,
+  killed: ReadonlySet<string>,
+): ReadonlyArray<T> {
+  const running = new Set(tasks.flatMap(({ ServiceID, Status }) => (Status.State === "running" ? ServiceID : [])))
+  return tasks.filter(
+    ({ ID, ServiceID, Status }) => !(killed.has(ID) && Status.State === "failed" && running.has(ServiceID)),
+  )
+}
+
+function lookAt(status: ClusterStatus | undefined, { stack, killed }: Watched): Look {
   if (status === undefined || !quorumOf(status).leader)
     return { missing: ["the managers have no leader"], isStarting: true, replicas: 0 }
   const unready = status.nodes.filter(({ Status }) => Status.State !== "ready")
   if (unready.length > 0)
     return { missing: unready.map((node) => `${nodeName(node)} is not ready`), isStarting: true, replicas: 0 }
 
-  const own = [...conditionsOf(status, new Set())].filter(
+  const own = [...conditionsOf({ ...status, tasks: withoutKilled(status.tasks, killed) }, new Set())].filter(
     ([{ Spec }]) => Spec.Labels?.[namespaceLabel] === stack && checkKindOf(Spec) !== "script",
   )
   const unwell = own.flatMap(([service, condition]) => {
@@ -100,7 +114,7 @@ export async function awaitRecovery(
   watched: Watched,
   { isBrief = false, timeout_ms = timeoutOf(watched) } = {},
 ): Promise<string | undefined> {
-  const { cli, stack, checks, progress } = watched
+  const { cli, checks, progress } = watched
   const begun = cli.now()
   let wholeSince = begun
   let starting_ms = 0
@@ -109,7 +123,7 @@ export async function awaitRecovery(
     await cli.sleep(500)
     const { missing, isStarting, replicas, isYoung } = lookAt(
       await ifAnswered(fetchStatus(cli.engine, cli.host)),
-      stack,
+      watched,
     )
     const now = cli.now()
     if (missing.length > 0) wholeSince = now

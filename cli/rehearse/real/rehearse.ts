@@ -81,7 +81,15 @@ export async function rehearseReal(
       })
     const { services } = project
     const order = topologicalOrder(services.keys(), (key) => services.get(key)?.depends_on?.keys() ?? [])
-    const stage = { ...cluster, stack: project.name, order, progress, deploy: deployFitted, command }
+    const stage = {
+      ...cluster,
+      stack: project.name,
+      order,
+      progress,
+      killed: new Set<string>(),
+      deploy: deployFitted,
+      command,
+    }
     return playScenarios(stage, project, scenarios, survey)
   })
   const name = files.join(", ") || project.name

@@ -134,25 +134,34 @@ async function drain(stage: Stage, node: string): Promise<string | undefined> {
   }
 }
 
+/** Their IDs, on one node or on all. */
+async function runningTasks(stage: Stage, node?: string): Promise<ReadonlyArray<string>> {
+  const filters = [
+    stackFilter(stage.stack),
+    ["desired-state", "running"],
+    ...(node ? [["node", node] as const] : []),
+  ] as const
+  const tasks = await until(stage, "a leader", () => api.listTasks(stage.cli.engine, { filters }))
+  return tasks.flatMap(({ ID, Status }) => (Status.State === "running" ? ID : []))
+}
+
 /** It stays down until the managers have noticed, so that its tasks are replaced. */
 async function kill(stage: Stage, node: string): Promise<void> {
   const isDown = async () => (await api.inspectNode(stage.cli.engine, node)).Status.State === "down"
   stage.progress.waitFor("the managers to notice")
+  for (const id of await runningTasks(stage, node)) stage.killed.add(id)
   await stage.machines.crash(node)
   await until(stage, `${node} to be marked as down`, isDown)
   await stage.machines.start(node)
 }
 
 async function killAll(stage: Stage): Promise<void> {
-  const { cli, machines, stack } = stage
-  const runningTasks = async (): Promise<ReadonlyArray<string>> =>
-    (await api.listTasks(cli.engine, { filters: [stackFilter(stack), ["desired-state", "running"]] })).flatMap(
-      ({ ID, Status }) => (Status.State === "running" ? ID : []),
-    )
+  const { machines } = stage
   stage.progress.waitFor("the nodes to start")
-  const killed = await until(stage, "a leader", runningTasks)
+  const killed = await runningTasks(stage)
+  for (const id of killed) stage.killed.add(id)
   await Promise.all(nodeNames.map((node) => machines.crash(node)))
   await Promise.all(nodeNames.map((node) => machines.start(node)))
   // Until the nodes report, the managers believe that everything runs.
-  await until(stage, "the nodes to start", async () => !(await runningTasks()).some((id) => killed.includes(id)))
+  await until(stage, "the nodes to start", async () => !(await runningTasks(stage)).some((id) => killed.includes(id)))
 }

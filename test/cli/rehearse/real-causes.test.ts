@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { causeOf, type Testimony } from "../../../cli/rehearse/real/cause.ts"
 import { Progress } from "../../../cli/rehearse/real/progress.ts"
+import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {
@@ -38,6 +39,17 @@ describe("the cause of a failed scenario", () => {
   })
 
   it("is the check's output if no log says more", () => expect(causeOf(clues)).toEqual({ cause: "check fails: 500" }))
+})
+
+it("a task that the rehearsal has killed counts as no crash once its service runs again", () => {
+  const task = (ID: string, State: "failed" | "running") => ({
+    ID,
+    ServiceID: "app",
+    Status: { State, Timestamp: "", Message: "", PortStatus: {} },
+  })
+  const [killed, crashed, next] = [task("1", "failed"), task("2", "failed"), task("3", "running")]
+  expect(withoutKilled([killed, crashed, next], new Set("1"))).toEqual([crashed, next])
+  expect(withoutKilled([killed], new Set("1"))).toEqual([killed])
 })
 
 it("the progress of a real rehearsal counts scenarios, breaks a silence, and prints a cause once", () => {
