@@ -5,10 +5,7 @@
  */
 
 import { errorLineOf } from "../../../core/error-line.ts"
-import type { RunResult } from "./check-runs.ts"
-
-export const modeVariable = "DRYDOCK_REHEARSAL"
-export type Mode = "write" | "verify"
+import { type Mode, modeVariable, type RunResult } from "./check-runs.ts"
 
 /** Without a mode, it is a plain run. */
 type RunCheck = (mode?: Mode) => Promise<RunResult>
