@@ -16,6 +16,8 @@ export interface Input<F extends FlagTable> {
   readonly flags: FlagValues<F>
   readonly changed: ReadonlySet<string>
   readonly args: ReadonlyArray<string>
+  /** `--` has ended the options. */
+  readonly hasDashes?: true
 }
 
 /**

@@ -10,6 +10,9 @@ export const daemonsFile = "cluster.json"
 /** With `--containers`, in place of `daemonsFile`. */
 export const containersFile = "containers.json"
 
+/** The socket of the whole cluster, without ".sock". Only `up -- COMMAND` has it. */
+export const temporarySocket = "cluster"
+
 export const defaultStateFolder = (env: Readonly<Record<string, string | undefined>>): string =>
   join(env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "drydock", "up")
 

@@ -6,6 +6,8 @@ export interface ParsedArgs {
   readonly flags: Readonly<Record<string, unknown>>
   readonly changed: ReadonlySet<string>
   readonly args: ReadonlyArray<string>
+  /** `--` has ended the options. */
+  readonly hasDashes?: true
 }
 
 type Hint = (name: string) => string
@@ -25,7 +27,8 @@ export function parseArgs(
   const args: string[] = []
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] ?? ""
-    if (word === "--") return reader.finish([...args, ...argv.slice(i + 1)])
+    if (word === "--")
+      return Result.map(reader.finish([...args, ...argv.slice(i + 1)]), (parsed) => ({ ...parsed, hasDashes: true }))
     if (word === "-" || !word.startsWith("-")) {
       if (!interspersed) return reader.finish([...args, ...argv.slice(i)])
       args.push(word)

@@ -27,7 +27,11 @@ export const command = declare({
     ["drydock up --containers -- pytest", "Give one command a cluster of its own, and remove that afterwards"],
     ["drydock down", "Stop and remove the cluster"],
   ],
-  async run(cli, { flags, changed, args }) {
+  async run(cli, { flags, changed, args, hasDashes }) {
+    if (args.length > 0 && !hasDashes)
+      throw new CliError("'drydock up' starts a cluster, and takes a command only after --. See 'drydock up --help'")
+    // With an unset variable, `up -- $TESTS` would pass without a test, and leave a cluster.
+    if (hasDashes && !args[0]) throw new CliError("the command after -- is empty", 125)
     const managers = flags.managers ?? 3
     if (managers < 1 || managers > 7) throw new CliError("--managers must be from 1 to 7", 125)
     const workers = flags.workers ?? 2

@@ -1,6 +1,7 @@
-import { realpathSync } from "node:fs"
+import { existsSync, realpathSync } from "node:fs"
+import { join } from "node:path"
 import { CliError } from "../../client/errors.ts"
-import { defaultStateFolder, hasCluster, upFolderOf } from "../../client/up-folder.ts"
+import { defaultStateFolder, hasCluster, temporarySocket, upFolderOf } from "../../client/up-folder.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -29,6 +30,12 @@ async function checkChoice(cli: Cli, folder: string): Promise<void> {
   const named = upFolderOf((cli.hostOption || cli.env.DOCKER_HOST)?.split(",")[0] ?? "")
   const exists = hasCluster(folder)
   if (named === undefined || (exists && realpathSync(named) === realpathSync(folder))) return
+
+  // A test's teardown must not take the cluster of whoever runs the test.
+  if (exists && existsSync(join(named, `${temporarySocket}.sock`)))
+    throw new CliError(
+      `nothing was removed: DOCKER_HOST names a cluster that ends with its command. To remove the default cluster: drydock down --state-dir ${shellWord(folder)}`,
+    )
   const warning = `Warning: this is about the default cluster, but DOCKER_HOST names another. To remove that one: drydock down --state-dir ${shellWord(named)}`
   if (!exists || !cli.console?.isTerminal || !cli.isTerminal) cli.err(`${warning}\n`)
   else if (!(await confirmed(cli, warning))) throw new CliError("nothing was removed")

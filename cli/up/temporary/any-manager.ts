@@ -3,6 +3,7 @@ import * as api from "../../../client/api/index.ts"
 import { listenPrivately } from "../../../client/container-nodes/tunnels.ts"
 import type { Engine, RequestOptions } from "../../../client/engine-client.ts"
 import { ifAnswered } from "../../../client/errors.ts"
+import { temporarySocket } from "../../../client/up-folder.ts"
 import { joinStreams } from "../../../nodes/transport/join-streams.ts"
 import type { StateFolder } from "../state.ts"
 
@@ -28,14 +29,14 @@ export class AnyManager {
 
   /** `names`: of all nodes, since a test may promote any. */
   constructor(folder: StateFolder, names: ReadonlyArray<string>) {
-    this.host = folder.host("cluster")
+    this.host = folder.host(temporarySocket)
     this.#folder = folder
     this.#names = names
     this.#current = names[0] ?? ""
   }
 
   async listen(): Promise<void> {
-    await listenPrivately(this.#server, this.#folder.socketPath("cluster"))
+    await listenPrivately(this.#server, this.#folder.socketPath(temporarySocket))
     // A client that keeps its connection would otherwise stay with a manager that is cut off.
     this.#timer = setInterval(() => this.#clients.size > 0 && this.#choose(), check_ms)
   }

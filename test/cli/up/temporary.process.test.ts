@@ -82,6 +82,24 @@ describe("up with a command", () => {
     await eventually("it is gone", isGone)
   })
 
+  it.each([
+    [up(1), 125, "is empty"],
+    [[...up(1), ""], 125, "is empty"],
+    [["up", "--engine", "sim:", "web"], 1, "only after --"],
+  ])("starts nothing for %j", async (args, code, message) => {
+    const { ended, errors } = drydock(args)
+    expect([await ended, await errors]).toEqual([code, expect.stringContaining(message)])
+  })
+
+  it("keeps the command's own 'down' from removing the default cluster", async () => {
+    const usual = join(home, "drydock/up")
+    mkdirSync(usual, { recursive: true })
+    writeFileSync(join(usual, "cluster.json"), '{"format":1,"engine":"sim:","machines":[]}', { mode: 0o600 })
+    const { ended, errors } = drydock([...up(1), process.execPath, main, "down", "--volumes"])
+    expect(await errors).toContain("nothing was removed")
+    expect([await ended, existsSync(usual)]).toEqual([1, true])
+  })
+
   it("refuses the user's own engine, and names a program that is missing", async () => {
     expect(await drydock(["up", "--", "true"]).errors).toContain("needs --containers or --engine sim:")
     const { ended, errors } = drydock([...up(1), "no-such-program"])
