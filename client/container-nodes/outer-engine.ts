@@ -59,8 +59,7 @@ export function obstacleOf(info: api.Info, nodes: number, modules: ReadonlyArray
     return "it remaps users (userns-remap), and a node needs a privileged container. Name another engine with --engine"
   if (modules.length > 0) return `its kernel lacks the modules ${modules.join(", ")}. Install them`
   const needed = nodes * nodeMemory_bytes
-  if (MemTotal < needed)
-    return `it has ${bytesSize(MemTotal)} of memory, and needs ${bytesSize(needed)}. Give it more, as with 'colima stop; colima start --memory ${Math.ceil(needed / 1024 ** 3) + 1}'`
+  if (MemTotal < needed) return `it has ${bytesSize(MemTotal)} of memory, and needs ${bytesSize(needed)}. Give it more`
   return undefined
 }
 
