@@ -32,6 +32,9 @@ export const command = declare({
       'Transport between hosts: "vxlan" (UDP), or "tunnel" through the encrypted links between nodes (default vxlan)',
     ),
     "node-name": text("Name of the node in the swarm (default: the host name)"),
+    "on-problem": text(
+      "Shell command to run when a problem has lasted 30 s, and when it is over. It gets $DRYDOCK_MESSAGE",
+    ),
     "publish-addr": text('Address to publish service ports on, or "none" (default: all addresses)'),
     tlscacert: text("Trust API clients with certificates signed only by this CA"),
     tlscert: text("Path to the API's TLS certificate file"),

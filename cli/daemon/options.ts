@@ -34,6 +34,7 @@ export interface DaemonFlags {
   readonly "log-level": string
   readonly "log-format": string
   readonly "metrics-addr": string
+  readonly "on-problem"?: string
   readonly "host-name": ReadonlyArray<string>
   readonly insecure: boolean
   readonly tlsverify: boolean
@@ -65,6 +66,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     .map((text) => word("allow", text.trim(), allowances))
   const nodeName = choose(flags["node-name"], env.DRYDOCK_NODE_NAME, "")
   const metrics = choose(flags["metrics-addr"], env.DRYDOCK_METRICS_ADDR, "")
+  const onProblem = choose(flags["on-problem"] ?? "", env.DRYDOCK_ON_PROBLEM, "")
   const electionTimeout = choose(flags["election-timeout"], env.DRYDOCK_ELECTION_TIMEOUT, "")
   const publishAddr = choose(flags["publish-addr"], env.DRYDOCK_PUBLISH_ADDR, wildcardAddress())
   const engine = choose(flags.engine, env.DRYDOCK_ENGINE, "unix:///var/run/docker.sock")
@@ -85,6 +87,7 @@ export function daemonConfig(flags: DaemonFlags, env: Env): DaemonConfig {
     ...(electionTimeout !== "" && { electionTimeout_ms: parseElectionTimeout(electionTimeout) }),
     logLevel: word("log-level", choose(flags["log-level"], env.DRYDOCK_LOG_LEVEL, "info"), logLevels),
     logFormat: word("log-format", choose(flags["log-format"], env.DRYDOCK_LOG_FORMAT, "text"), logFormats),
+    ...(onProblem !== "" && { onProblem }),
     ...(metrics !== "" && { metrics: hostPort("metrics-addr", metrics, 9323) }),
   }
 }

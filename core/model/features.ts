@@ -257,6 +257,12 @@ export const features = {
     what: "the warning that a check often fails",
   },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
+  alerts: {
+    since: "0.9.0",
+    on: "the managers, and a node whose disk fills up",
+    shownBy: "nothing",
+    what: "[alerts](alerts.md)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -69,6 +69,10 @@ export const NodeDescription = struct("swarm.NodeDescription", {
 })
 export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 
+/** Engine labels: the daemon has `--on-problem`, and the folder whose disk is nearly full. */
+export const onProblemLabel = "drydock.on-problem"
+export const lowSpaceLabel = "drydock.low-space"
+
 export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned", "lacks-cpu"] as const
 export const nodeProblems_max = 20
 

@@ -40,6 +40,8 @@ export interface DaemonConfig {
   readonly advertiseAddr?: string
   /** Where published ports of services are listened for: an address of this host, or all of them. */
   readonly publishAddr: string
+  /** A shell command for alerts. */
+  readonly onProblem?: string
   /** It opens no ports of the routing mesh. Those of other nodes still reach its tasks. */
   readonly opensNoPorts?: true
   /** How frames between hosts get to this one: VXLAN, or the links between nodes. */

@@ -6,6 +6,7 @@ import * as FiberSet from "effect/FiberSet"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
+import { onProblemLabel } from "../../core/model/node.ts"
 import { reporting } from "../../core/unexpected.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
@@ -44,6 +45,7 @@ import { doctorHeader, mayExamine, NetworkDoctor } from "./network-doctor.ts"
 import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { nodeProblems, type PeerFindings } from "./node-problems.ts"
+import { reportProblems } from "./on-problem.ts"
 import { credentialsOf } from "./platform/credentials.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
@@ -158,8 +160,12 @@ export const startDaemon: (
       const described = yield* runner.describe
       const identity = live?.node.identity
       const address = identity && (yield* findMovedAddress(identity))
-      if (address === undefined) return described
-      const Labels = { ...described.Engine.Labels, [dataPathAddrLabel]: address }
+      const own = {
+        ...(address && { [dataPathAddrLabel]: address }),
+        ...(config.onProblem && { [onProblemLabel]: "true" }),
+      }
+      if (Object.keys(own).length === 0) return described
+      const Labels = { ...described.Engine.Labels, ...own }
       return { ...described, Engine: { ...described.Engine, Labels } }
     })
     const description = yield* keepDescription({
@@ -292,6 +298,10 @@ export const startDaemon: (
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
+    if (config.onProblem) {
+      const reporter = { command: config.onProblem, status: status.status(), isLeader: () => node.isLeader }
+      yield* Effect.forkScoped(reportProblems({ ...reporter, nodeName, log }))
+    }
     const metrics = new Metrics()
     metrics.read(processSamples)
     const started = live

@@ -8,8 +8,9 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import { routesLabel } from "../../core/model/host-addresses.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
-import { networksLabel } from "../../core/model/node.ts"
+import { lowSpaceLabel, networksLabel } from "../../core/model/node.ts"
 import type { HostFolders } from "../api/backend.ts"
+import { objectAt } from "../api/json.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
 import { moveFilesOutOfDataDir, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
 import type { NetworkLease } from "../engine/docker/networks.ts"
@@ -34,6 +35,7 @@ import type { HostClock } from "./driver/host-clock.ts"
 import { callEngine } from "./engine-client.ts"
 import { withHostOffer } from "./host-offer.ts"
 import type { Log } from "./log.ts"
+import { findLowSpace } from "./low-space.ts"
 
 /** The engine of this node, real or simulated. */
 export interface EngineRunner {
@@ -205,6 +207,7 @@ const dockerRunner: (
       addressOf: () => undefined,
     }
   }
+  let lowSpace: string | undefined
   let current: (Omit<ReturnType<typeof open>, "addressOf"> & { addressOf: EngineRunner["addressOf"] }) | undefined
   return {
     address,
@@ -222,10 +225,13 @@ const dockerRunner: (
         if (asked === current) opened.command(number, command)
       })
     },
-    describe: Effect.map(engineFacts, ({ info, description }) => {
+    describe: Effect.gen(function* () {
+      const { info, description } = yield* engineFacts
+      lowSpace = yield* findLowSpace([String(objectAt(info).DockerRootDir ?? ""), resolve(options.dataDir)], lowSpace)
       const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
       const own = {
         ...volumeLabels(info),
+        ...(lowSpace && { [lowSpaceLabel]: lowSpace }),
         ...(routes !== "" && { [routesLabel]: routes }),
         ...(features?.hasZones && { [sourcePortsLabel]: "any" }),
         ...(missing && { [networksLabel]: "host" }),

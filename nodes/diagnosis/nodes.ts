@@ -1,11 +1,18 @@
 import { each, type Work } from "../../core/files/work.ts"
-import { type DiskReport, describeDisk, type Node, nodeName } from "../../core/model/node.ts"
+import {
+  type DiskReport,
+  describeDisk,
+  lowSpaceLabel,
+  type Node,
+  nodeName,
+  onProblemLabel,
+} from "../../core/model/node.ts"
 import { describeLackOfCpu } from "../../scheduler/condition/node-problems.ts"
 import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { quorumOf } from "../protocol/quorum.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Consequence, isLost, ofNode } from "./facts.ts"
+import { about, type ClusterFacts, type Consequence, isLost, named, ofNode } from "./facts.ts"
 
 /** Consequences that are spelled out for one node. */
 const consequences_max = 8
@@ -28,12 +35,40 @@ export function* nodeProblems(
     if (explained.includes(node.ID)) return
     const disk = diskOf(facts, node)
     if (disk) problems.push(diskProblem(node, disk))
+    const folder = node.Description.Engine.Labels?.[lowSpaceLabel]
+    if (folder && node.Status.State === "ready") problems.push(spaceProblem(node, folder))
     if (isUnreachable(facts, node) || isLost(facts, node.ID))
       problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
     else if (lacksCpu(node)) problems.push(cpuProblem(node))
   })
-  return problems
+  return [...problems, ...silentManagers(facts)]
 }
+
+/** Whether anybody hears of a problem must not depend on an election. */
+function silentManagers({ reader }: ClusterFacts): ReadonlyArray<Problem> {
+  const managers = [...reader.all("nodes")].filter(
+    ({ ManagerStatus, Description }) => ManagerStatus && Description.Hostname,
+  )
+  const silent = managers.filter(({ Description }) => !Description.Engine.Labels?.[onProblemLabel])
+  if (silent.length === 0 || silent.length === managers.length) return []
+  const names = silent.map(nodeName).sort()
+  return [
+    {
+      ...about("node", named("cluster", "managers"), "alerts"),
+      Level: "warning",
+      Nodes: silent.map(({ ID }) => ID),
+      Cause: `no alert is sent while ${names.join(" or ")} leads`,
+      Advice: `set DRYDOCK_ON_PROBLEM on ${names.join(" and ")} too, and restart the daemon`,
+    },
+  ]
+}
+
+const spaceProblem = (node: Node, folder: string): Problem => ({
+  ...about("disk", ofNode(node), "space"),
+  Level: "warning",
+  Cause: `the disk with ${folder} on ${nodeName(node)} is nearly full`,
+  Advice: diskAdvice(nodeName(node), "full"),
+})
 
 const isUnreachable = ({ managers = [] }: ClusterFacts, { ID }: Node): boolean =>
   managers.some(({ nodeId, running }) => nodeId === ID && !running)

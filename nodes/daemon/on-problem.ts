@@ -1,0 +1,80 @@
+import { spawn } from "node:child_process"
+import * as Effect from "effect/Effect"
+import type { ApiError } from "../../core/errors.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import { reportUnless } from "../../core/unexpected.ts"
+import { withoutSecrets } from "../agent/failure.ts"
+import { type Alert, Alerts, alertLook_ms } from "../diagnosis/alerts.ts"
+import type { Problem } from "../protocol/problem.ts"
+import type { ClusterStatus } from "../protocol/status.ts"
+import type { Log } from "./log.ts"
+
+const timeout_s = 30
+
+interface Options {
+  /** The host's owner has written it. Nothing from the cluster ever becomes a part of it. */
+  readonly command: string
+  readonly nodeName: string
+  /** It fails on a worker. */
+  readonly status: Effect.Effect<ClusterStatus, ApiError>
+  readonly isLeader: () => boolean
+  readonly log: Log
+}
+
+/** Runs the command of `--on-problem` for each alert, until it is interrupted. */
+export const reportProblems: (options: Options) => Effect.Effect<never> = Effect.fnUntraced(function* (options) {
+  const { log } = options
+  const alerts = new Alerts()
+  const now = Effect.clockWith((clock) => Effect.sync(() => Number(clock.monotonicTimeNanosUnsafe() / 1_000_000n)))
+  const deliver = Effect.fnUntraced(function* (alert: Alert) {
+    const error = yield* runCommand(options, alert).pipe(
+      Effect.timeoutOrElse({
+        duration: 1_000 * timeout_s,
+        orElse: () => Effect.succeed(`it was killed after ${timeout_s} s`),
+      }),
+    )
+    const fields = { state: alert.state, problem: alert.problem.Cause }
+    if (error === undefined) log.info("reported a problem", fields)
+    else log.warn("the command of --on-problem has failed", { ...fields, reason: error })
+    alerts.sent(yield* now, alert, error === undefined)
+  })
+
+  while (true) {
+    yield* Effect.sleep(alertLook_ms)
+    const status = yield* Effect.orElseSucceed(options.status, () => undefined)
+    alerts.see(status?.problems?.map((problem) => redacted(problem, status)) ?? [], options.isLeader())
+    for (const alert of alerts.take(yield* now)) yield* Effect.forkChild(deliver(alert))
+  }
+})
+
+/** Nodes hide secrets in what programs print, but an engine's error can still quote a variable. */
+function redacted(problem: Problem, { services }: ClusterStatus): Problem {
+  const own = services.filter(({ Spec }) => problem.Services.includes(Spec.Name))
+  const specs = own.flatMap(({ Spec, PreviousSpec }) => (PreviousSpec ? [Spec, PreviousSpec] : [Spec]))
+  const hide = (text: string): string =>
+    specs.reduce((rest, spec) => withoutSecrets(rest, { spec: spec.TaskTemplate }), text)
+  return { ...problem, Cause: hide(problem.Cause), Evidence: problem.Evidence.map(hide), Advice: hide(problem.Advice) }
+}
+
+/** Succeeds with the reason if it fails. */
+const runCommand = ({ command, nodeName }: Options, { state, problem }: Alert): Effect.Effect<string | undefined> =>
+  Effect.callback((resume) => {
+    // The first word keeps a program from taking the sentence for an option or a file.
+    const word = state === "resolved" ? "Resolved" : { failure: "Problem", warning: "Warning" }[problem.Level]
+    const DRYDOCK_MESSAGE = shownLine(`${word}: ${problem.Cause} (reported by ${nodeName})`)
+    const env = { ...process.env, DRYDOCK_MESSAGE, DRYDOCK_STATE: state }
+    const child = spawn("/bin/sh", ["-c", command], { env, detached: true, stdio: ["pipe", "ignore", "inherit"] })
+    child.on("error", ({ message }) => resume(Effect.succeed(message)))
+    child.on("exit", (code, signal) =>
+      resume(Effect.succeed(code === 0 ? undefined : `it exited with ${code ?? signal}`)),
+    )
+    // Most commands do not read it.
+    child.stdin?.on("error", () => undefined).end(`${JSON.stringify({ ...problem, State: state })}\n`)
+    return Effect.sync(() => {
+      try {
+        if (child.pid) process.kill(-child.pid, "SIGKILL")
+      } catch (error) {
+        reportUnless("cannot end the command of --on-problem", error, "ESRCH")
+      }
+    })
+  })

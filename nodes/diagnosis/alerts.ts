@@ -1,0 +1,92 @@
+// Which problems a manager reports to `--on-problem`, and when.
+//
+// - A problem is reported once it has been seen for 30 s in all, and is over once it has been absent for as long. So a crash loop is one problem.
+// - The leader reports. Followers keep count too, so that a new leader can say that its predecessor's problem is over.
+// - Every manager reports a lost quorum itself. Meanwhile its store is out of date, and all other problems stand still.
+
+import { type Instant, type Millis, minutes, seconds } from "../../core/instant.ts"
+import type { Problem } from "../protocol/problem.ts"
+
+export const alertLook_ms = seconds(5)
+const lasting_ms = seconds(30)
+const backoff_ms_max = minutes(5)
+/** About half an hour of attempts. A problem that lasts has no such limit. */
+const resolutionFailures_max = 12
+const deliveries_max = 4
+
+export interface Alert {
+  readonly state: "firing" | "resolved"
+  readonly problem: Problem
+}
+
+interface Watched {
+  problem: Problem
+  present_ms: Millis
+  absent_ms: Millis
+  /** What this manager has delivered. A warning that becomes a failure is reported again. */
+  reported: Problem["Level"] | undefined
+  isSending: boolean
+  failures: number
+  retryAt: Instant
+}
+
+const isLostQuorum = ({ Kind, Level }: Problem): boolean => Kind === "quorum" && Level === "failure"
+
+export class Alerts {
+  readonly #watched = new Map<string, Watched>()
+  #isLeader = false
+
+  /** Call it every `alertLook_ms`. */
+  see(problems: ReadonlyArray<Problem>, isLeader: boolean): void {
+    this.#isLeader = isLeader
+    const isStale = problems.some(isLostQuorum) && !isLeader
+    const present = new Map(problems.map((problem) => [problem.ID, problem]))
+    for (const [id, watched] of this.#watched) {
+      if (isStale && watched.problem.Kind !== "quorum") continue
+      const problem = present.get(id)
+      watched.problem = problem ?? watched.problem
+      watched.present_ms += problem ? alertLook_ms : 0
+      watched.absent_ms = problem ? 0 : watched.absent_ms + alertLook_ms
+      if (watched.absent_ms >= lasting_ms && !watched.isSending && this.#owed(watched) === undefined)
+        this.#watched.delete(id)
+    }
+
+    const fresh = { present_ms: 0, absent_ms: 0, reported: undefined, isSending: false, failures: 0, retryAt: 0 }
+    for (const [id, problem] of present) if (!this.#watched.has(id)) this.#watched.set(id, { problem, ...fresh })
+  }
+
+  /** The alerts to send now. Each needs a call of `sent`. */
+  take(now: Instant): ReadonlyArray<Alert> {
+    // Those that keep failing must not keep the others waiting.
+    const idle = [...this.#watched.values()]
+      .filter(({ isSending }) => !isSending)
+      .sort((a, b) => a.failures - b.failures)
+    const room = deliveries_max - (this.#watched.size - idle.length)
+    const alerts: Array<Alert> = []
+    for (const watched of idle) {
+      const state = this.#owed(watched)
+      if (state === undefined || now < watched.retryAt || alerts.length >= room) continue
+      watched.isSending = true
+      alerts.push({ state, problem: watched.problem })
+    }
+    return alerts
+  }
+
+  sent(now: Instant, { state, problem }: Alert, hasArrived: boolean): void {
+    const watched = this.#watched.get(problem.ID)
+    if (watched === undefined) return
+    watched.isSending = false
+    watched.retryAt = hasArrived ? now : now + Math.min(alertLook_ms * 2 ** watched.failures, backoff_ms_max)
+    watched.failures = hasArrived ? 0 : watched.failures + 1
+    if (state === "firing" && hasArrived) watched.reported = problem.Level
+    if (state === "resolved" && (hasArrived || watched.failures >= resolutionFailures_max))
+      this.#watched.delete(problem.ID)
+  }
+
+  #owed({ problem, present_ms, absent_ms, reported }: Watched): Alert["state"] | undefined {
+    const isOwn = this.#isLeader || isLostQuorum(problem) || (problem.Kind === "quorum" && reported === "failure")
+    if (!isOwn || present_ms < lasting_ms) return undefined
+    if (absent_ms >= lasting_ms) return "resolved"
+    return absent_ms === 0 && reported !== "failure" && reported !== problem.Level ? "firing" : undefined
+  }
+}
