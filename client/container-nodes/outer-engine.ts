@@ -47,7 +47,7 @@ export async function findOuterEngine(named: string, env: Env): Promise<OuterEng
 }
 
 /** What an idle manager needs, with its dockerd. */
-const nodeMemory_bytes = 400 * 1024 ** 2
+const nodeMemory_bytes = 350 * 1024 ** 2
 
 /** Why an engine cannot host this many nodes, with what to do about it. `modules`: those that its kernel lacks. */
 export function obstacleOf(info: api.Info, nodes: number, modules: ReadonlyArray<string>): string | undefined {

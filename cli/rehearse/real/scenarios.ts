@@ -28,6 +28,8 @@ export interface RealScenario {
   readonly title: string
   /** The one node that it takes away. */
   readonly node?: string
+  /** The one service that it restarts. */
+  readonly service?: string
   /** `running`: the services that run on that node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
   /** The project has to recover after each. One may return a note for the report. */
@@ -42,6 +44,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
     .map(
       ([key]): RealScenario => ({
         title: `${key} is restarted`,
+        service: key,
         applies: (running) => running.includes(key),
         steps: [(stage) => restart(stage, key)],
       }),
@@ -63,7 +66,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
   )
   const release: RealScenario = {
     title: "a release is deployed and rolled back",
-    steps: [({ deploy }) => deploy(releasedServices(project)), ({ command, stack }) => command(rollbackCommand, stack)],
+    steps: [({ deploy }) => deploy(releasedServices(project)), rollBack],
   }
   return [...restarts, ...drains, ...kills, { title: "all nodes are killed and restarted", steps: [killAll] }, release]
 }
@@ -99,15 +102,22 @@ export async function runningOn(stage: Stage, node?: string): Promise<ReadonlyAr
     .sort()
 }
 
-export async function restart(stage: Stage, key: string): Promise<void> {
-  const { cli, stack } = stage
+function rollBack({ command, stack, progress }: Stage): Promise<void> {
+  progress.waitFor("the rollback")
+  return command(rollbackCommand, stack)
+}
+
+export async function restart(stage: Stage, key: string, timeout_s?: number): Promise<void> {
+  const { cli, stack, progress } = stage
+  progress.waitFor("the restart", key)
   await until(stage, "a leader", async () =>
-    restartService(cli, await api.inspectService(cli.engine, scope(stack, key))),
+    restartService(cli, await api.inspectService(cli.engine, scope(stack, key)), timeout_s),
   )
 }
 
 /** A service may be meant to wait for its node, so a drain that cannot finish is only noted. */
 async function drain(stage: Stage, node: string): Promise<string | undefined> {
+  stage.progress.waitFor("the drain")
   try {
     await stage.command(drainCommand, "--force", "--timeout", "5m", node)
     return undefined
@@ -124,23 +134,34 @@ async function drain(stage: Stage, node: string): Promise<string | undefined> {
   }
 }
 
+/** Their IDs, on one node or on all. */
+async function runningTasks(stage: Stage, node?: string): Promise<ReadonlyArray<string>> {
+  const filters = [
+    stackFilter(stage.stack),
+    ["desired-state", "running"],
+    ...(node ? [["node", node] as const] : []),
+  ] as const
+  const tasks = await until(stage, "a leader", () => api.listTasks(stage.cli.engine, { filters }))
+  return tasks.flatMap(({ ID, Status }) => (Status.State === "running" ? ID : []))
+}
+
 /** It stays down until the managers have noticed, so that its tasks are replaced. */
 async function kill(stage: Stage, node: string): Promise<void> {
   const isDown = async () => (await api.inspectNode(stage.cli.engine, node)).Status.State === "down"
+  stage.progress.waitFor("the managers to notice")
+  for (const id of await runningTasks(stage, node)) stage.killed.add(id)
   await stage.machines.crash(node)
   await until(stage, `${node} to be marked as down`, isDown)
   await stage.machines.start(node)
 }
 
 async function killAll(stage: Stage): Promise<void> {
-  const { cli, machines, stack } = stage
-  const runningTasks = async (): Promise<ReadonlyArray<string>> =>
-    (await api.listTasks(cli.engine, { filters: [stackFilter(stack), ["desired-state", "running"]] })).flatMap(
-      ({ ID, Status }) => (Status.State === "running" ? ID : []),
-    )
-  const killed = await until(stage, "a leader", runningTasks)
+  const { machines } = stage
+  stage.progress.waitFor("the nodes to start")
+  const killed = await runningTasks(stage)
+  for (const id of killed) stage.killed.add(id)
   await Promise.all(nodeNames.map((node) => machines.crash(node)))
   await Promise.all(nodeNames.map((node) => machines.start(node)))
   // Until the nodes report, the managers believe that everything runs.
-  await until(stage, "the nodes to start", async () => !(await runningTasks()).some((id) => killed.includes(id)))
+  await until(stage, "the nodes to start", async () => !(await runningTasks(stage)).some((id) => killed.includes(id)))
 }
