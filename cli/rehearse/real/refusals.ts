@@ -1,6 +1,9 @@
 // What a real rehearsal does not run. Its nodes share the kernel and the devices of the user's computer.
 
-import { type DeployableProject, type KeyPath, refusalAt } from "../../../client/deploy/load.ts"
+import { isDeepStrictEqual } from "node:util"
+import * as Result from "effect/Result"
+import { type KeyPath, loadDeployable, refusalAt } from "../../../client/deploy/load.ts"
+import type { ProjectToDeploy } from "../../../client/deploy/options.ts"
 import { CliError } from "../../../client/errors.ts"
 import { replicasOf } from "../../../compose/engine/project.ts"
 import { renderErrors } from "../../../compose/render.ts"
@@ -8,6 +11,7 @@ import type { Service } from "../../../compose/spec/types.ts"
 import { containerPath } from "../../../core/container-path.ts"
 import { checkLabel } from "../../../core/model/check.ts"
 import { checkLimit } from "../../../rehearsal/limits.ts"
+import { modeVariable } from "./check-runs.ts"
 
 export const isCheckService = ({ deploy }: Service): boolean => deploy?.labels?.get(checkLabel) === "true"
 
@@ -22,7 +26,7 @@ const howToCheck = `A real rehearsal needs a check: a service that tests your pr
 It passes with exit code 0. You can keep it in a file of its own: -f compose.yaml -f check.yaml`
 
 /** Throws CliError for a project that cannot be judged, is too large, or could change the user's computer. */
-export function checkProject(loaded: DeployableProject): void {
+export function checkProject(loaded: ProjectToDeploy): void {
   const { services, volumes } = loaded.project
   const refuse = (path: KeyPath, subject: string, what: string) =>
     refusalAt(
@@ -40,6 +44,10 @@ export function checkProject(loaded: DeployableProject): void {
     if (reachesHost(device, false) || kernelFileSystems.includes(type))
       refusals.push(refuse(["volumes", key, "driver_opts"], `volume ${key}`, `a mount of ${device}`))
   }
+  for (const path of scriptsWithoutMode(loaded)) {
+    const message = `${modeVariable} is replaced when this file is read, so the check would never verify its data`
+    refusals.push(refusalAt(loaded, path, message, `write $$${modeVariable}`))
+  }
   if (refusals.length > 0) throw new CliError(renderErrors(refusals, "deploy"))
 
   const all = [...services.values()]
@@ -49,6 +57,21 @@ export function checkProject(loaded: DeployableProject): void {
     all.reduce((sum, service) => sum + replicasOf(service), 0),
   )
   if (!all.some((service) => isCheckService(service) && replicasOf(service) > 0)) throw new CliError(howToCheck)
+}
+
+/** The scripts that have the variable with a single $. They change if the files are read with another value. */
+function* scriptsWithoutMode({ project, input }: ProjectToDeploy): Generator<KeyPath> {
+  if (input === undefined) return
+  const other = loadDeployable({ ...input, env: { ...input.env, [modeVariable]: "another" } })
+  if (Result.isFailure(other)) return
+
+  const { services, configs } = other.success.project
+  for (const [key, service] of services)
+    for (const field of ["command", "entrypoint"] as const)
+      if (isCheckService(service) && !isDeepStrictEqual(service[field], project.services.get(key)?.[field]))
+        yield ["services", key, field]
+  for (const [key, { content }] of configs)
+    if (content !== project.configs.get(key)?.content) yield ["configs", key, "content"]
 }
 
 /** Without a tag, the lists and mappings of a second file are added to those of the first. */

@@ -19,9 +19,8 @@ const check = { image: "busybox", deploy: { labels: { "drydock.check": "true" } 
 function load(services: object, more: object = {}) {
   const files = [{ path: "compose.yaml", text: JSON.stringify({ name: "shop", services, ...more }) }]
   const readFile = () => Result.fail("no such file")
-  return Result.getOrThrow(
-    loadDeployable({ files, paths: ["/shop/compose.yaml"], directory: "/shop", env: {}, profiles: [], readFile }),
-  )
+  const input = { files, paths: ["/shop/compose.yaml"], directory: "/shop", env: {}, profiles: [], readFile }
+  return { ...Result.getOrThrow(loadDeployable(input)), input }
 }
 
 describe("a real rehearsal", () => {
@@ -60,6 +59,15 @@ describe("a real rehearsal", () => {
   it("shows how to write a check if none would run", () => {
     expect(() => checkProject(load({ web: { image: "web" } }))).toThrow('labels: { drydock.check: "true" }')
     expect(() => checkProject(load({ check: { ...check, scale: 0 } }))).toThrow("needs a check")
+  })
+
+  it.each(["DRYDOCK_REHEARSAL", "{DRYDOCK_REHEARSAL:-plain}"])("wants two dollar signs before %s", (variable) => {
+    const inCommand = (command: string) => () => checkProject(load({ check: { ...check, command } }))
+    const inConfig = (content: string) => checking({ configs: ["script"] }, { configs: { script: { content } } })
+    for (const written of [inCommand, inConfig]) {
+      expect(written(`probe $${variable}`)).toThrow("write $$DRYDOCK_REHEARSAL")
+      expect(written(`probe $$${variable}`)).not.toThrow()
+    }
   })
 
   it("exits with 3 past a limit", () => {
