@@ -23,6 +23,8 @@ export interface Cause {
 export interface Clues {
   readonly stack: string
   readonly problems: ReadonlyArray<Problem>
+  /** A service that ran before the scenario, and has exited for good. The managers take it for a finished script. */
+  readonly exited?: string | undefined
   /** Services come before those that depend on them. */
   readonly testimonies: ReadonlyArray<Testimony>
   /** What a failing script has printed. The managers know only its run in the release. */
@@ -39,13 +41,14 @@ const errorKinds: ReadonlyArray<(testimony: Testimony) => string | false | undef
   ({ whole, isSurvivor }) => isSurvivor && whole?.IsNew && whole.Line,
 ]
 
-export function causeOf({ stack, problems, testimonies, script }: Clues): Cause {
+export function causeOf({ stack, problems, exited, testimonies, script }: Clues): Cause {
   const failures = problems.filter(({ Level }) => Level === "failure")
   const root = failures.find(({ Kind }) => Kind !== "check" && Kind !== "release")
   if (root) {
     const { Kind, Name } = root.Subject
     return { cause: describe(root), ...(Kind === "service" && { blamed: descope(stack, Name) }) }
   }
+  if (exited) return { cause: `${exited} has exited with code 0, and lacks "restart: always"`, blamed: exited }
 
   for (const lineOf of errorKinds) {
     const witness = testimonies.find(lineOf)

@@ -8,6 +8,7 @@ import type { Service, Task } from "../../../client/types.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
+import { isTerminal } from "../../../core/model/task-state.ts"
 import { evidenceOf } from "../../../nodes/protocol/problem.ts"
 import { askWhy } from "../../history/ask-why.ts"
 import { type Cause, causeOf, type Testimony } from "./cause.ts"
@@ -66,11 +67,23 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
   const [script] = checks.flatMap(({ name, lastFailure }) =>
     lastFailure?.output?.length ? `${name} fails: ${describeRun(lastFailure)}` : [],
   )
+  const ended = isFailing ? services.find((service) => hasExited(service, tasks, Date.parse(query.since))) : undefined
+  const exited = ended && descope(stack, ended.Spec.Name)
   return {
-    ...causeOf({ stack, problems: Problems, testimonies, script }),
+    ...causeOf({ stack, problems: Problems, exited, testimonies, script }),
     diagnosis,
     logs: Object.fromEntries([...logs].sort()),
   }
+}
+
+/** It ran at `since`, has exited with 0, and has no next task. */
+function hasExited({ ID, Spec, JobStatus }: Service, tasks: ReadonlyArray<Task>, since: Instant): boolean {
+  const own = tasks.filter(({ ServiceID }) => ServiceID === ID)
+  if (JobStatus || isCheck(Spec) || !own.every(({ Status }) => isTerminal(Status.State))) return false
+  return own.some(
+    ({ CreatedAt, Status }) =>
+      Status.State === "complete" && Date.parse(CreatedAt) < since && since < Date.parse(Status.Timestamp),
+  )
 }
 
 /** A time of this computer, by the clock of the nodes. */

@@ -1,43 +1,64 @@
 // Gets a project working after a failure, as an operator would, so that the next scenario is not blamed for this one.
 
 import { ifAnswered } from "../../../client/errors.ts"
-import { seconds } from "../../../core/instant.ts"
+import { type Millis, seconds } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { descope } from "../../../core/model/stack.ts"
+import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
 /** A wrong guess costs this much, apart from the time in which tasks start. */
 const guess_ms = seconds(20)
 
+export interface Repairable {
+  /** All services, each before those that depend on it. */
+  readonly order: ReadonlyArray<string>
+  readonly running: ReadonlyArray<string>
+  readonly jobs: ReadonlyArray<string>
+  /** Restarts a service, and returns whether it has started. */
+  restarts(key: string): Promise<boolean>
+  recovers(timeout_ms?: Millis): Promise<boolean>
+}
+
 /** Returns what it has restarted, if that has helped. */
 export async function repair(stage: Stage, blamed: string | undefined): Promise<string | undefined> {
-  const { progress, stack, order } = stage
-  const restarts = async (key: string): Promise<boolean> =>
-    (await ifAnswered(restart(stage, key, timeoutOf(stage) / 1_000).then(() => true))) ?? false
+  const project: Repairable = {
+    order: stage.order,
+    running: await runningOn(stage),
+    jobs: (await servicesOf(stage))
+      .filter(({ Spec, JobStatus }) => JobStatus && !isCheck(Spec))
+      .map(({ Spec }) => descope(stage.stack, Spec.Name)),
+    async restarts(key) {
+      stage.progress.say(`Restarting ${key}`)
+      return (await ifAnswered(restart(stage, key, timeoutOf(stage) / 1_000).then(() => true))) ?? false
+    },
+    recovers: async (timeout_ms = timeoutOf(stage)) => (await awaitRecovery(stage, { timeout_ms })) === undefined,
+  }
+  return restartUntilWell(project, blamed)
+}
 
-  let hasStarted = true
+export async function restartUntilWell(
+  { order, running, jobs, restarts, recovers }: Repairable,
+  blamed: string | undefined,
+): Promise<string | undefined> {
   if (blamed !== undefined) {
-    progress.say(`Restarting ${blamed}`)
-    hasStarted = await restarts(blamed)
-    if (hasStarted && (await awaitRecovery(stage, { timeout_ms: guess_ms })) === undefined) return blamed
+    const hasStarted = await restarts(blamed)
+    if (hasStarted && (await recovers(guess_ms))) return blamed
+    // Nothing else would be restarted before it.
+    if (!hasStarted && order[0] === blamed) return undefined
   }
-  // Nothing else would be restarted before it.
-  if (!hasStarted && order[0] === blamed) return undefined
 
-  progress.say("Restarting all services")
-  const running = await runningOn(stage)
-  const jobs = (await servicesOf(stage))
-    .filter(({ Spec, JobStatus }) => JobStatus && !isCheck(Spec))
-    .map(({ Spec }) => descope(stack, Spec.Name))
-  const restartAll = async (keys: ReadonlyArray<string | undefined>): Promise<boolean> => {
-    for (const key of order) if (keys.includes(key) && !(await restarts(key))) return false
-    return (await awaitRecovery(stage)) === undefined
+  // It stops as soon as the project works, because the next restart may be the one that breaks it.
+  const services = order.filter((key) => key === blamed || running.includes(key))
+  for (const [index, key] of services.entries()) {
+    if (!(await restarts(key))) break
+    if (await recovers(key === services.at(-1) ? undefined : guess_ms))
+      return listed([...new Set([blamed ?? [], services.slice(0, index + 1)].flat())], "and")
   }
-  if (await restartAll([...running, blamed])) return "all services"
   if (jobs.length === 0) return undefined
 
   // A database that has lost its files needs its migration. This comes last, since a job may fail on existing data.
-  progress.say("Running the jobs again")
-  return (await restartAll([...jobs, ...running, blamed])) ? "all services and jobs" : undefined
+  for (const key of order) if ([...jobs, ...services].includes(key) && !(await restarts(key))) return undefined
+  return (await recovers()) ? "all services and jobs" : undefined
 }

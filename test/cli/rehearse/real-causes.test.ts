@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import { causeOf, type Testimony } from "../../../cli/rehearse/real/cause.ts"
 import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
+import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {
@@ -38,6 +39,10 @@ describe("the cause of a failed scenario", () => {
     })
   })
 
+  it("is a server that has exited with 0, and not the proxy that misses it", () => {
+    expect(causeOf({ ...clues, exited: "api", testimonies: [logging("proxy", "502")] }).blamed).toBe("api")
+  })
+
   it("is the check's output if no log says more", () => expect(causeOf(clues)).toEqual({ cause: "check fails: 500" }))
 })
 
@@ -68,4 +73,21 @@ it("the progress of a real rehearsal counts scenarios, breaks a silence, and pri
   progress.endWait()
   expect(output).toBe("Scenario 4 of 13: db is restarted\n  10 s: waiting for the restart (db)\n  10:01 closed\n")
   expect(progress.waits_ms).toEqual({ "the restart": 15_000 })
+})
+
+it.each([
+  { blamed: "api", cure: "api", restarted: "api", named: "api" },
+  { blamed: undefined, cure: "api", restarted: "db api", named: "db and api" },
+  { blamed: "proxy", cure: "db", restarted: "proxy db", named: "proxy and db" },
+  { blamed: undefined, cure: "none", restarted: "db api proxy db migrate api proxy", named: undefined },
+])("a repair that needs $cure restarts $restarted, and no more", async ({ blamed, cure, restarted, named }) => {
+  const keys: Array<string> = []
+  const project = {
+    order: ["db", "migrate", "api", "proxy"],
+    running: ["api", "db", "proxy"],
+    jobs: ["migrate"],
+    restarts: async (key: string) => keys.push(key) > 0,
+    recovers: async () => keys.at(-1) === cure,
+  }
+  expect([await restartUntilWell(project, blamed), keys.join(" ")]).toEqual([named, restarted])
 })
