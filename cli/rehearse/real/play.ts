@@ -16,7 +16,7 @@ import { awaitRecovery } from "./recovery.ts"
 import { repair } from "./repair.ts"
 import { isDown, type RealOutcome, summaryOf } from "./report.ts"
 import { RunningCheck } from "./running-check.ts"
-import { type RealScenario, runningOn, type Stage, servicesOf, startTitle, until } from "./scenarios.ts"
+import { type RealScenario, runningOn, type Stage, servicesOf, startTitle, until, withKillFirst } from "./scenarios.ts"
 import { outageBetween } from "./timeline.ts"
 
 const untouched = { services: [], lasted_ms: 0, failed_ms: 0, unchecked_ms: 0 }
@@ -77,10 +77,13 @@ function isTiedToNode(service: Service = {}): boolean {
 
 async function playAll(
   stage: Stage,
-  scenarios: ReadonlyArray<RealScenario>,
+  planned: ReadonlyArray<RealScenario>,
   survey: FileSurvey,
 ): Promise<ReadonlyArray<RealOutcome>> {
   const { progress, checks } = stage
+  progress.waitFor("the checks")
+  const remembers = (await Promise.all(checks.map((check) => check.missesData()))).includes(true)
+  const scenarios = remembers ? withKillFirst(planned) : planned
   const start = await play(stage, { title: startTitle, steps: [async () => {}] }, [])
   const outcomes = [start]
   let works = !isDown(start)

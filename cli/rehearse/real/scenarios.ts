@@ -71,6 +71,12 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
   return [...restarts, ...drains, ...kills, { title: "all nodes are killed and restarted", steps: [killAll] }, release]
 }
 
+/** A program that is stopped in good order saves what it has in memory. After that, a kill would lose nothing. */
+export function withKillFirst(scenarios: ReadonlyArray<RealScenario>): ReadonlyArray<RealScenario> {
+  const kills = scenarios.filter(({ steps }) => steps.includes(killAll))
+  return [...new Set([...kills, ...scenarios])]
+}
+
 /** Repeats a question through elections and restarts, until it has an answer. */
 export async function until<A>({ cli }: Pick<Stage, "cli">, what: string, ask: () => Promise<A | false>): Promise<A> {
   for (const end = cli.now() + minutes(5); cli.now() < end; await cli.sleep(500)) {

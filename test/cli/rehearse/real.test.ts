@@ -6,6 +6,7 @@ import { describe, expect, it } from "vitest"
 import { assumptionsOf, fitProject, releasedServices } from "../../../cli/rehearse/real/project.ts"
 import { checkProject } from "../../../cli/rehearse/real/refusals.ts"
 import { type RealOutcome, reportOf } from "../../../cli/rehearse/real/report.ts"
+import { scenariosOf, withKillFirst } from "../../../cli/rehearse/real/scenarios.ts"
 import { stepImagesOf } from "../../../cli/rehearse/real/step-images.ts"
 import { summarize } from "../../../cli/rehearse/real/summary.ts"
 import { outageBetween, passesSince, type Run } from "../../../cli/rehearse/real/timeline.ts"
@@ -68,6 +69,13 @@ describe("a real rehearsal", () => {
       expect(written(`probe $${variable}`)).toThrow("write $$DRYDOCK_REHEARSAL")
       expect(written(`probe $$${variable}`)).not.toThrow()
     }
+  })
+
+  it("can kill all nodes before any restart lets a database save its memory", () => {
+    const planned = scenariosOf(load({ db: { image: "redis" }, check }).project)
+    const [first, ...rest] = withKillFirst(planned)
+    expect(first?.title).toBe("all nodes are killed and restarted")
+    expect(rest).toEqual(planned.filter((scenario) => scenario !== first))
   })
 
   it("exits with 3 past a limit", () => {
