@@ -42,7 +42,7 @@ const printers: ReadonlyArray<readonly [RegExp, ReadonlyArray<string>]> = [
   [/^client\/container-nodes\//, ["up", "rehearse"]],
   [/^client\/servers\//, ["machine create"]],
   [
-    /^compose\/(load|project-hint|validate|convert\/stack-restrictions)/,
+    /^compose\/(load|project-hint|spec-support|validate|convert\/stack-restrictions)/,
     ["stack deploy", "stack config", "stack diff"],
   ],
   [/^core\/model\/carried\/dependencies/, releases],
