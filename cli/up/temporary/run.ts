@@ -68,11 +68,12 @@ async function runCommand(cli: Cli, [program = "", ...args]: ReadonlyArray<strin
   // Each of these would lead some client to another engine, or away from the socket.
   const kept = Object.entries(cli.env).filter(([name]) => !/^DOCKER_(CONTEXT|TLS|TLS_VERIFY|CERT_PATH)$/.test(name))
   const env = { ...Object.fromEntries(kept), DOCKER_HOST: host }
-  const child = spawn(program, args, { cwd: cli.cwd, env, stdio: "inherit" })
+  // Listen first: a signal can come as soon as the command runs.
   const forget = onEnd(cli, (code) => {
     // A terminal sends its ctrl-C to the command too, and a second one would cut its teardown short.
     if (code !== 130 || ![0, 1, 2].some(isatty)) child.kill(code - 128)
   })
+  const child = spawn(program, args, { cwd: cli.cwd, env, stdio: "inherit" })
   try {
     await once(child, "exit")
     return child.exitCode ?? 128 + constants.signals[child.signalCode ?? "SIGKILL"]
