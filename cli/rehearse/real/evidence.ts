@@ -77,12 +77,14 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
 }
 
 /** It ran at `since`, has exited with 0, and has no next task. */
-function hasExited({ ID, Spec, JobStatus }: Service, tasks: ReadonlyArray<Task>, since: Instant): boolean {
+export function hasExited({ ID, Spec, JobStatus }: Service, tasks: ReadonlyArray<Task>, since: Instant): boolean {
   const own = tasks.filter(({ ServiceID }) => ServiceID === ID)
   if (JobStatus || isCheck(Spec) || !own.every(({ Status }) => isTerminal(Status.State))) return false
-  return own.some(
-    ({ CreatedAt, Status }) =>
-      Status.State === "complete" && Date.parse(CreatedAt) < since && since < Date.parse(Status.Timestamp),
+  // In a drain, the task that exits is the replacement of the one that ran.
+  const ended = own.filter(({ Status }) => since < Date.parse(Status.Timestamp))
+  return (
+    ended.some(({ CreatedAt }) => Date.parse(CreatedAt) < since) &&
+    ended.some(({ Status }) => Status.State === "complete")
   )
 }
 

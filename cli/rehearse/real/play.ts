@@ -81,9 +81,8 @@ async function playAll(
   survey: FileSurvey,
 ): Promise<ReadonlyArray<RealOutcome>> {
   const { progress, checks } = stage
-  progress.waitFor("the checks")
-  const remembers = (await Promise.all(checks.map((check) => check.missesData()))).includes(true)
-  const scenarios = remembers ? withKillFirst(planned) : planned
+  const mayRemember = checks.some(({ canRemember }) => canRemember)
+  const scenarios = mayRemember ? withKillFirst(planned) : planned
   const start = await play(stage, { title: startTitle, steps: [async () => {}] }, [])
   const outcomes = [start]
   let works = !isDown(start)
@@ -106,7 +105,7 @@ async function playAll(
     await survey.look(stage, scenario.service ? [scenario.service] : running)
     let outcome = await play(stage, scenario, scenario.node ? running : [])
     // Only a project that works can show whether it still has its data.
-    if (isDown(outcome) && (scenario !== scenarios.at(-1) || checks.some(({ canRemember }) => canRemember))) {
+    if (isDown(outcome) && (scenario !== scenarios.at(-1) || mayRemember)) {
       outcome = await withRepair(stage, outcome)
       works = outcome.repairedBy !== undefined
     }

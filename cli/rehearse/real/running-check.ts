@@ -56,11 +56,6 @@ export class RunningCheck {
     }
   }
 
-  /** Ask before the first write, when only a check that ignores the variable can verify. */
-  async missesData(): Promise<boolean> {
-    return this.canRemember && (await this.#enqueue("verify")).verdict !== "passed"
-  }
-
   /** Whether what it has written is still there. Undefined for a watching check. */
   async recall(): Promise<Recall | undefined> {
     this.#isRecalling = true

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { causeOf, type Testimony } from "../../../cli/rehearse/real/cause.ts"
+import { hasExited } from "../../../cli/rehearse/real/evidence.ts"
 import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
@@ -90,4 +91,40 @@ it.each([
     recovers: async () => keys.at(-1) === cure,
   }
   expect([await restartUntilWell(project, blamed), keys.join(" ")]).toEqual([named, restarted])
+})
+
+it.each([
+  ["a server that exits with 0", [[1, 6, "complete"]], true],
+  [
+    "a server whose replacement exits with 0",
+    [
+      [1, 6, "shutdown"],
+      [6, 7, "complete"],
+    ],
+    true,
+  ],
+  [
+    "a server that runs again",
+    [
+      [1, 6, "complete"],
+      [6, 7, "running"],
+    ],
+    false,
+  ],
+  [
+    "a script that runs again",
+    [
+      [1, 2, "complete"],
+      [6, 7, "complete"],
+    ],
+    false,
+  ],
+] as const)("a scenario knows whether it has ended %s", (_, lives, expected) => {
+  const at = (time: number) => new Date(time).toISOString()
+  const tasks = lives.map(([from, to, State]) => ({
+    ServiceID: "a",
+    CreatedAt: at(from),
+    Status: { State, Timestamp: at(to) },
+  }))
+  expect(hasExited({ ID: "a", Spec: { Labels: {} } } as never, tasks as never, 5)).toBe(expected)
 })
