@@ -35,7 +35,7 @@ export function* nodeProblems(
     if (explained.includes(node.ID)) return
     const disk = diskOf(facts, node)
     if (disk) problems.push(diskProblem(node, disk))
-    const folder = node.Description.Engine.Labels?.[lowSpaceLabel]
+    const folder = node.Description.Engine?.Labels?.[lowSpaceLabel]
     if (folder && node.Status.State === "ready") problems.push(spaceProblem(node, folder))
     if (isUnreachable(facts, node) || isLost(facts, node.ID))
       problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
@@ -49,7 +49,7 @@ function silentManagers({ reader }: ClusterFacts): ReadonlyArray<Problem> {
   const managers = [...reader.all("nodes")].filter(
     ({ ManagerStatus, Description }) => ManagerStatus && Description.Hostname,
   )
-  const silent = managers.filter(({ Description }) => !Description.Engine.Labels?.[onProblemLabel])
+  const silent = managers.filter(({ Description }) => !Description.Engine?.Labels?.[onProblemLabel])
   if (silent.length === 0 || silent.length === managers.length) return []
   const names = silent.map(nodeName).sort()
   return [

@@ -8,6 +8,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   guestbook: "cli/deploy/example.process",
   https: "live/https",
   prometheus: "nodes/daemon/cluster-metrics.process",
+  python: "live/real-nodes/test-suite",
   "rehearsal.yml": "rehearsal/expectations",
   testing: "install/testing-example",
 }

@@ -4,6 +4,13 @@ import { AsyncCluster } from "../../../sim/async/index.ts"
 import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
 import { Checkout } from "./project.ts"
 
+/** Without the progress lines, which depend on how fast this host is. */
+const lastingLines = (text: string) =>
+  text
+    .trim()
+    .split("\n")
+    .filter((line) => !/: (building$|waiting for )/.test(line))
+
 it("a test deploys examples/guestbook to a simulated cluster with the command, and it answers", async () => {
   mustBeBuilt()
   const cluster = new AsyncCluster({ seed: 1, managers: 3, workers: 2, allow: ["process", "race"] })
@@ -17,8 +24,8 @@ it("a test deploys examples/guestbook to a simulated cluster with the command, a
   expect(cluster.exec(proxy, "wget -qO- 127.0.0.1").stdout).toBe("Hello, visitor 1\n")
 
   const again = await cluster.command(process.execPath, [main, "deploy"], { cwd: "examples/guestbook", within: "10m" })
-  expect((stdout + stderr).trim().split("\n").length, stdout + stderr).toBeLessThanOrEqual(23)
-  expect((again.stdout + again.stderr).trim().split("\n")).toHaveLength(5)
+  expect(lastingLines(stdout + stderr).length, stdout + stderr).toBeLessThanOrEqual(23)
+  expect(lastingLines(again.stdout + again.stderr)).toHaveLength(5)
 })
 
 it("a rehearsal of the deploy has its defaults, and misses neither files nor data", async () => {

@@ -45,12 +45,13 @@ describe("a deploy", () => {
     const test = `printf 'no \\\\033[2J page'; exit 1`
     const file = `services: { web: { image: nginx, healthcheck: { test: "${test}", interval: 1s, retries: 1 } } }`
     const { exitCode, stdout, stderr } = await run("stack deploy -c - --timeout 60s shop", file)
-    const cause = /shop_web.1 .* because it failed its health check on \w+: no \\u001b\[2J page/
+    const cause = /shop_web.1 .* because it failed its health check on \w+: no page/
     expect(exitCode).toBe(5)
-    expect(stdout.split("\n").filter((line) => cause.test(line))).toHaveLength(1)
-    expect(stderr).toMatch(
-      /^shop_web: timed out.*\nshop_web keeps failing: .*health check on \w+: no \\u001b\[2J page/m,
-    )
+    expect(
+      stdout.split("\n").filter((line) => cause.test(line)),
+      stdout,
+    ).toHaveLength(1)
+    expect(stderr).toMatch(/^shop_web: timed out.*\nshop_web keeps failing: .*health check on \w+: no page/m)
     await run("stack rm shop")
   })
 

@@ -116,7 +116,7 @@ describe("a mistake is refused in a sentence:", () => {
     ["updateService", ["s_web", async (given: unknown) => given], "not a promise"],
     ["createService", [{ ...spec, Mode: { Replicated: { replicas: 3 } } }], "no field Mode.Replicated.replicas"],
     ["join", ["worker1", "master"], "manager or worker"],
-    ["addHost", ["big", { cpus: 8 }], "unknown option cpus"],
+    ["addHost", ["big", { cores: 8 }], "unknown option cores"],
     ["deploy", [{ text: "services: {}" }], "the name of a stack"],
     ["deploy", [{ text: "services: {}" }, "s", { environment: {} }], "unknown option environment"],
   ])("%s (%#)", (method, args, message) => {
