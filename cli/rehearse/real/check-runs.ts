@@ -10,10 +10,8 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isTerminal } from "../../../core/model/task-state.ts"
 import { oneOffSpec } from "../../compose/deployed/one-off.ts"
 import type { RealCluster } from "./cluster.ts"
+import { type Mode, modeVariable } from "./mode.ts"
 import { nodeNames } from "./project.ts"
-
-export const modeVariable = "DRYDOCK_REHEARSAL"
-export type Mode = "write" | "verify"
 
 export interface RunResult {
   /** "not run": the check itself had no container, or has lost it. */

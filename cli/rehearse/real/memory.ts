@@ -5,7 +5,8 @@
  */
 
 import { errorLineOf } from "../../../core/error-line.ts"
-import { type Mode, modeVariable, type RunResult } from "./check-runs.ts"
+import type { RunResult } from "./check-runs.ts"
+import { type Mode, modeVariable } from "./mode.ts"
 
 /** Without a mode, it is a plain run. */
 type RunCheck = (mode?: Mode) => Promise<RunResult>

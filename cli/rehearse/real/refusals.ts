@@ -11,7 +11,7 @@ import type { Service } from "../../../compose/spec/types.ts"
 import { containerPath } from "../../../core/container-path.ts"
 import { checkLabel } from "../../../core/model/check.ts"
 import { checkLimit } from "../../../rehearsal/limits.ts"
-import { modeVariable } from "./check-runs.ts"
+import { modeVariable } from "./mode.ts"
 
 export const isCheckService = ({ deploy }: Service): boolean => deploy?.labels?.get(checkLabel) === "true"
 

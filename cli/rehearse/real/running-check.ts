@@ -5,9 +5,10 @@ import { type Millis, seconds } from "../../../core/instant.ts"
 import { type CheckKind, checkKindOf, checkTimeoutOf } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { changeService } from "../../compose/deployed/lifecycle.ts"
-import { type Mode, type RunResult, runHealthCheck, runScript } from "./check-runs.ts"
+import { type RunResult, runHealthCheck, runScript } from "./check-runs.ts"
 import type { RealCluster } from "./cluster.ts"
 import { Memory, type Recall } from "./memory.ts"
+import type { Mode } from "./mode.ts"
 import type { Run } from "./timeline.ts"
 
 /** A script's next container takes a while to start anyway. */

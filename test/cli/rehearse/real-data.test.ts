@@ -1,7 +1,8 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Mode, RunResult } from "../../../cli/rehearse/real/check-runs.ts"
+import type { RunResult } from "../../../cli/rehearse/real/check-runs.ts"
 import { Memory } from "../../../cli/rehearse/real/memory.ts"
+import type { Mode } from "../../../cli/rehearse/real/mode.ts"
 import { unsavedFolders } from "../../../cli/rehearse/real/unsaved.ts"
 import type { WrittenFile } from "../../../client/container-nodes/written-files.ts"
 
