@@ -29,7 +29,8 @@ export async function playScenarios(
   scenarios: ReadonlyArray<RealScenario>,
   survey: FileSurvey,
 ): Promise<ReadonlyArray<RealOutcome>> {
-  const { stack, progress } = empty
+  const { cli, stack, progress } = empty
+  cli.err(`Deploying ${stack}\n`)
   progress.begin(startTitle, 1, scenarios.length + 1)
   try {
     await explained({ ...empty, checks: [] }, empty.deploy([]))
