@@ -1,0 +1,142 @@
+import { execFile } from "node:child_process"
+import { mkdirSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { promisify } from "node:util"
+import { listContainers } from "../../../client/api/containers.ts"
+import { httpEngine } from "../../../client/http.ts"
+import { type Dockerd, startDockerd } from "../../../testbed/dockerd.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../../testbed/fleet.ts"
+import { within } from "../../../testbed/lan.ts"
+import { privateRegistry, registryUsers } from "../../../testbed/setups/private-registry.ts"
+import { usualEnv } from "../environment.ts"
+import { interrupted } from "../interrupted.ts"
+
+export const run = promisify(execFile)
+
+export interface Setting {
+  /** The `main.js` that deploys. Undefined: Docker does, to its own swarm. */
+  readonly drydock: string | undefined
+  /** Of all engines. */
+  readonly store: string
+  readonly managers: number
+}
+
+/** A cluster, and the laptop that deploys to it. */
+export interface Site extends Setting {
+  readonly fleet: Fleet
+  readonly laptop: Dockerd
+  /** The socket of the first manager. */
+  readonly managerSocket: string
+  /** HOST:PORT, on that manager. */
+  readonly registry: string
+}
+
+/** Adds a sample to the row with this title. */
+export type Recorder = (title: string, value: number) => void
+
+export async function withSite(setting: Setting, act: (site: Site) => Promise<void>): Promise<void> {
+  const { drydock, store, managers } = setting
+  const engineFlags = ["--feature", `containerd-snapshotter=${store === "containerd"}`]
+  const hosts = { managers, workers: managers === 1 ? 1 : 0 }
+  const fleet = await startFleet({
+    ...hosts,
+    as: drydock ? "drydock" : "swarm",
+    setups: privateRegistry.name,
+    engineFlags,
+  })
+  const { address, socketPath: managerSocket = "" } = fleet.cluster.nodes[0] ?? {}
+  let laptop: Dockerd | undefined
+  try {
+    laptop = await startDockerd({
+      machine: fleet.outside,
+      flags: [...engineFlags, ...(privateRegistry.engineFlags ?? [])],
+    })
+    await Promise.race([act({ ...setting, fleet, laptop, managerSocket, registry: `${address}:5000` }), interrupted()])
+  } finally {
+    await laptop?.stop()
+    await fleet.end()
+  }
+}
+
+interface ProjectOptions {
+  /** The Dockerfile without its command, which serves /site. */
+  readonly steps: string
+  readonly buildsOnManager?: boolean
+  /** Where the laptop reaches the manager and the registry, if not directly. */
+  readonly through?: { readonly managerSocket?: string; readonly registry?: string }
+  readonly monitor?: string
+}
+
+/** Both get the same order of updates. The service runs on the second host, so the image always has to travel. */
+const serviceFor = ({ managers, registry }: Site, monitor: string | undefined) => ({
+  build: "app",
+  image: `${registry}/app`,
+  stop_signal: "SIGKILL",
+  healthcheck: {
+    test: "wget -q -O /dev/null http://127.0.0.1:8000",
+    interval: "500ms",
+    start_period: "0s",
+    retries: 60,
+  },
+  deploy: {
+    endpoint_mode: "dnsrr",
+    update_config: { order: "start-first", monitor },
+    placement: { constraints: [`node.hostname==${managers === 1 ? "worker1" : "manager2"}`] },
+  },
+})
+
+/** Writes the project on the laptop. Returns what its user does there. */
+export function makeProject(site: Site, { steps, buildsOnManager, through, monitor }: ProjectOptions) {
+  const { fleet, laptop, drydock, managerSocket, registry } = { ...site, ...through }
+  const manager = `unix://${managerSocket}`
+  const engine = buildsOnManager ? manager : `unix://${laptop.socketPath}`
+  const buildOn = buildsOnManager ? "manager" : engine
+  const image = `${registry}/app`
+  const cwd = laptop.folder
+  const at = (DOCKER_HOST: string, program: string, ...args: Array<string>) =>
+    run(...within(fleet.outside.namespace, program, args), {
+      cwd,
+      env: { ...usualEnv, DOCKER_HOST, DOCKER_CONFIG: cwd },
+    })
+
+  const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text)
+  const auth = btoa([...registryUsers][0]?.join(":") ?? "")
+  mkdirSync(join(cwd, "app"))
+  write("config.json", JSON.stringify({ auths: { [registry]: { auth }, [site.registry]: { auth } } }))
+  write("compose.yaml", JSON.stringify({ services: { app: serviceFor(site, monitor) } }))
+  write("app/Dockerfile", `${steps}\nCMD ["httpd", "-f", "-p", "8000", "-h", "/site"]`)
+
+  // With an attestation, each build would be another image, and Swarm would restart an unchanged service.
+  const build = (tag = image, context = "app") =>
+    at(engine, "docker", "build", "--provenance=false", "--tag", tag, context)
+  const deploy = async (): Promise<unknown> => {
+    if (drydock) return at(manager, process.execPath, drydock, "deploy", "-p", "bench", "--build-on", buildOn)
+    await build()
+    await at(engine, "docker", "push", image)
+    return at(manager, "docker", ..."stack deploy --detach=false --with-registry-auth -c compose.yaml bench".split(" "))
+  }
+  return { build, deploy, context: join(cwd, "app") }
+}
+
+export async function elapsed_ms(act: () => Promise<unknown>): Promise<number> {
+  const start = performance.now()
+  await act()
+  return performance.now() - start
+}
+
+/** Throws unless the new container has this text in the file at `path`. */
+export async function timeDeploy({ fleet }: Site, deploy: () => Promise<unknown>, path: string, text: string) {
+  const node = fleet.engines[1]
+  const client = httpEngine(`unix://${node?.socketPath}`, "bench")
+  const healthy = async () => (await listContainers(client, { filters: [["health", "healthy"]] })).map(({ Id }) => Id)
+  const old = await healthy()
+  const findNew = async () => (await healthy()).find((id) => !old.includes(id))
+  const isNew = async () => (await findNew()) !== undefined
+  const untilHealthy = () => eventually("a new container is healthy", isNew, { every_ms: 50, timeout_ms: 900_000 })
+  const [healthy_ms, ended_ms] = await Promise.all([elapsed_ms(untilHealthy), elapsed_ms(deploy)])
+
+  const found = await node?.docker("exec", (await findNew()) ?? "", "cat", path)
+  if (found?.trim() !== text.trim()) throw new Error(`the new container has another ${path}`)
+  return { healthy_ms, ended_ms }
+}
