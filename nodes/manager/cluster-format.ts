@@ -13,7 +13,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
 
-const hasRegistered = ({ Description }: Node): boolean => Description.Hostname !== ""
+export const hasRegistered = ({ Description }: Node): boolean => Description.Hostname !== ""
 
 /** Present and future managers. One whose join ended before it reached Raft or the dispatcher reads no store. */
 const managersOf = (reader: Reader): ReadonlyArray<Node> => [

@@ -61,6 +61,9 @@ export function requestOf(reader: Reader, task: Task, specId: string): Request {
   return requestOfSpec(reader, { ...task, specId, spec: record?.Spec, endpoint: record?.EndpointSpec })
 }
 
+export const hasCompressedLayers = (reader: Reader, spec: TaskSpec | undefined): boolean =>
+  shippedImagesOf(spec).some((name) => reader.get("images", name)?.Image.Layers.some(isCompressed))
+
 /** An older node may have the image from before its downgrade, or have pulled it: the classic image store detects gzip. */
 export function withOlderNode(reader: Reader, task: Task, request: Request): Request {
   if (!request.hasCompressedLayers) return request
@@ -99,9 +102,7 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     constraints: spec ? constraintsOf(spec) : none,
     platforms: placement?.Platforms ?? none,
     needs: needsOf(spec),
-    hasCompressedLayers: shippedImagesOf(spec).some((name) =>
-      reader.get("images", name)?.Image.Layers.some(isCompressed),
-    ),
+    hasCompressedLayers: hasCompressedLayers(reader, spec),
     hostPorts: hostPortsOf(endpoint),
     maxReplicas: placement?.MaxReplicas ?? 0,
     volumes: mounts?.flatMap((mount) => (isClusterVolume(mount) ? (mount.Source ?? "") : [])) ?? none,

@@ -26,6 +26,7 @@ import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
 import { recordOutsideChanges } from "./manual-changes.ts"
 import { removalRefusals } from "./migrations.ts"
+import { olderNodeWarnings } from "./older-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
 import { specWork } from "./plan-services.ts"
@@ -188,7 +189,7 @@ function* planFor(
   const data = { ...state.data, declares: declaredSoFar(tx) }
   const plan = yield* planStack(wanted, { ...state, data }, { prune: true, rerunJobs: request.rerunJobs === true })
   const { Number: Restores, Commit = "" } = target.success.Release
-  const Warnings = [...removedFiles(tx, target.success), ...plan.Warnings]
+  const Warnings = [...removedFiles(tx, target.success), ...olderNodeWarnings(tx, plan.Steps), ...plan.Warnings]
   return { ...plan, Warnings, Restores, Commit, ...(isPreview && { Restored: wanted.Services.map(renderServiceSpec) }) }
 }
 

@@ -3,13 +3,16 @@ import { expect, it } from "vitest"
 import { complete } from "../../../core/files/work.ts"
 import { releaseLabel } from "../../../core/model/features.ts"
 import { diffIdOf, isCompressed } from "../../../core/model/shipped-image.ts"
+import { Random } from "../../../core/random.ts"
 import { storesCompressedLayers } from "../../../core/store/cluster-format.ts"
 import { promotionError } from "../../../nodes/manager/cluster-format.ts"
 import { findImages } from "../../../nodes/manager/controlapi/images.ts"
+import { release } from "../../../nodes/manager/stacks/release.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { dialectOf } from "../../../nodes/transport/releases/dialect.ts"
 import { buildVersion } from "../../../sim/chaos/shipping/builds.ts"
-import { StackWorld } from "../manager/stacks/stack-world.ts"
+import { contextOf } from "../manager/stacks/deciding-leader.ts"
+import { on, StackWorld } from "../manager/stacks/stack-world.ts"
 
 const { image } = buildVersion(0)
 const search = { op: "image.find", repository: "drydock.invalid/shop/web", layers: image.Layers.map(diffIdOf) } as const
@@ -63,6 +66,32 @@ it("an older node that joins later gets no task with such an image until it is u
   expect(JSON.stringify(world.tasks(id))).toContain("Drydock is too old for its image")
   upgrade(world, "old")
   expect(world.after(10).running(id)).toHaveLength(2)
+})
+
+it.each([
+  ["names an older node", {}, "", ["old"]],
+  ["is silent if the service cannot be placed on the older node", on("new"), "", []],
+  ["is silent once the older node is upgraded", {}, "old", []],
+])("the plan of a rollback to gzip layers %s", (_, deploy, upgraded, named) => {
+  const world = withCompressedImage()
+  const ManagerStatus = { Addr: "10.0.0.1:2377", Reachability: "reachable" } as const
+  world.changeNode("new", (node) => ({ ...node, RaftID: 1, ManagerStatus, Spec: { ...node.Spec, Role: "manager" } }))
+  world.commit((tx) => tx.update("images", { ...(tx.get("images", image.Name) ?? expect.unreachable()), Holders: [1] }))
+  world
+    .deploy({ web: { image: image.Name, deploy } })
+    .after(60)
+    .join("old")
+  world.deploy({ web: { image: "app:2", deploy } }).after(60)
+  if (upgraded) upgrade(world, upgraded)
+
+  world.commit((tx) => {
+    const request = { op: "stack.rollback", name: "shop", preview: "effects" } as const
+    const plan = Result.getOrThrow(complete(release(contextOf(tx, new Random("plan")), request)))
+    expect(plan.Refusals).toEqual([])
+    expect(plan.Warnings).toEqual(
+      named.map((node) => expect.stringContaining(`shop_web may not roll back on ${node}:`)),
+    )
+  })
 })
 
 const modes = [{ Global: {} }, { Replicated: { Replicas: 1 } }]
