@@ -37,6 +37,7 @@ try {
     dryRun: DryRun,
     ...(Platform && { platform: Platform }),
     isLocal: process.platform === "linux",
+    sendsWholeLayers: true,
     usesThreads: true,
     signal: cancelled.signal,
     onProgress,

@@ -33,6 +33,7 @@ const announce_ms = 1_000
 const shutdown_ms = 10_000
 
 const importProgram = new URL("./importer.js", import.meta.url)
+const rebuildProgram = new URL("./rebuilder.js", import.meta.url)
 
 /** Runs the daemon until it is stopped by a signal or fails. */
 export async function runDaemon(config: DaemonConfig): Promise<void> {
@@ -71,7 +72,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   process.on("unhandledRejection", failed)
   const program = Effect.scoped(
     Effect.gen(function* () {
-      const daemon = yield* startDaemon({ config, log, failed, openSimulated, importProgram })
+      const daemon = yield* startDaemon({ config, log, failed, openSimulated, importProgram, rebuildProgram })
       notifySystemd(log)
       const signal = yield* terminationSignal
       const isLeader = daemon.node.isLeader

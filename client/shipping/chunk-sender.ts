@@ -1,9 +1,8 @@
-import { promisify } from "node:util"
-import { gzip, gzipSync } from "node:zlib"
-import { limits } from "../../core/limits.ts"
 import type { ShippedImage } from "../../core/model/shipped-image.ts"
-import { freeBuffer } from "../../core/platform/buffers.ts"
+import { batchOf } from "../../nodes/shipping/batch.ts"
+import { getUploadStatus } from "../api/shipping.ts"
 import type { Engine, RequestOptions } from "../engine-client.ts"
+import { ChunkPacker } from "./chunk-packer.ts"
 import type { OnChunk } from "./describe.ts"
 
 export interface SenderOptions {
@@ -13,22 +12,19 @@ export interface SenderOptions {
   readonly signal?: AbortSignal
 }
 
-/** Node has four threads for zlib. */
-const parallel_max = 4
-const sample_bytes = 4_096
-/** A second compression often takes a few percent off a gzip file, which is not worth its time. */
-const packedShare_max = 0.9
-
-/** Compresses chunks and uploads them, a few at a time. */
+/** Uploads chunks, and counts them. */
 export class ChunkSender {
-  /** Before compression. */
+  /** Before compression. In a dry run, what would be sent. */
   bytesSent = 0
+  /** The chunks that a dry run has counted. */
+  readonly assumed = new Set<string>()
   readonly #options: SenderOptions
   readonly #request: RequestOptions
-  readonly #spareBuffers: Array<Buffer> = []
+  readonly #packer: ChunkPacker
 
   constructor(options: SenderOptions) {
     this.#options = options
+    this.#packer = new ChunkPacker(options.usesThreads ?? false)
     this.#request = options.signal ? { signal: options.signal } : {}
   }
 
@@ -36,50 +32,45 @@ export class ChunkSender {
     return this.#options.manager.post("/drydock/images/announce", { ...this.#request, body: image })
   }
 
+  /** Returns the batch's name. */
+  async announceBatch(repository: string, chunks: ReadonlyArray<string>): Promise<string> {
+    const batch = batchOf(repository, chunks)
+    await this.announce(batch)
+    return batch.Name
+  }
+
+  /** Those of these chunks that the manager lacks. */
+  async findMissing(Chunks: ReadonlyArray<string>): Promise<ReadonlyArray<string>> {
+    return (await getUploadStatus(this.#options.manager, { ...this.#request, body: { Name: "", Chunks } })).Missing
+  }
+
   /** Sends the chunks that `read` hands out, which belong to an announced image. */
-  async send(image: string, read: (onChunk: OnChunk) => Promise<void>, onSent?: () => void): Promise<void> {
-    const sending = new Set<Promise<unknown>>()
-    const failures: Array<unknown> = []
-    try {
-      await read(async (hash, content) => {
-        const sent = this.#put(image, hash, content)
-          .then(onSent)
-          .catch((error: unknown) => failures.push(error))
-          .finally(() => sending.delete(sent))
-        if (sending.add(sent).size === parallel_max) await Promise.race(sending)
-        if (failures.length > 0) throw failures[0]
-      })
-    } finally {
-      await Promise.all(sending)
+  send(image: string, read: (onChunk: OnChunk) => Promise<void>, onSent?: () => void): Promise<void> {
+    return this.#packer.packAll(read, async (hash, body, size) => {
+      await this.#options.manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image }, body })
+      this.bytesSent += size
+      onSent?.()
+    })
+  }
+
+  /** Sends chunks that belong to no image yet, as far as the manager lacks them. */
+  async sendBatch(
+    repository: string,
+    chunks: ReadonlyArray<string>,
+    read: (missing: ReadonlyArray<string>) => Iterable<readonly [hash: string, content: Uint8Array]>,
+    onSent?: () => void,
+  ): Promise<void> {
+    const name = await this.announceBatch(repository, chunks)
+    const missing = await this.findMissing(chunks)
+    const handOut = async (onChunk: OnChunk): Promise<void> => {
+      for (const [hash, content] of read(missing)) await onChunk(hash, content)
     }
-    if (failures.length > 0) throw failures[0]
+    await this.send(name, handOut, onSent)
   }
 
-  async #put(image: string, hash: string, content: Uint8Array): Promise<void> {
-    const body = await this.#pack(content)
-    await this.#options.manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image }, body })
-    this.bytesSent += content.length
-    // A simulated manager may keep the very bytes.
-    if (this.#options.usesThreads) freeBuffer(body)
+  /** For a dry run: so many bytes would bring these chunks to the manager. */
+  assumeSent(chunks: ReadonlyArray<string>, bytes: number): void {
+    for (const hash of chunks) this.assumed.add(hash)
+    this.bytesSent += bytes
   }
-
-  async #pack(content: Uint8Array): Promise<Uint8Array> {
-    // One output buffer has room for all of it, so nothing is copied.
-    const options = { level: isCompressible(content) ? 1 : 0, chunkSize: limits.packedChunkBytes }
-    if (options.level === 0 || !this.#options.usesThreads) return gzipSync(content, options)
-
-    // Deflating is the slowest step of a large upload, so other cores do it. The caller reuses its buffer meanwhile.
-    const buffer = this.#spareBuffers.pop() ?? Buffer.allocUnsafe(limits.chunkBytes)
-    buffer.set(content)
-    const packed = await promisify(gzip)(buffer.subarray(0, content.length), options)
-    this.#spareBuffers.push(buffer)
-    return packed
-  }
-}
-
-/** Data that is compressed already is the slowest to deflate, and gains little. Samples from all over the chunk tell. */
-function isCompressible(content: Uint8Array): boolean {
-  const starts = Array.from({ length: 8 }, (_, at) => (at * limits.chunkBytes) / 8)
-  const sample = Buffer.concat(starts.map((start) => content.subarray(start, start + sample_bytes)))
-  return gzipSync(sample, { level: 1 }).length < sample.length * packedShare_max
 }

@@ -1,5 +1,6 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2"
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire"
+import { type Expected, reporting } from "../../core/unexpected.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
 import type { Engine } from "../engine-client.ts"
 import { ByteReader, joined } from "./tar-stream.ts"
@@ -11,6 +12,26 @@ const window_bytes = 4 * 2 ** 20
 const prefix_bytes = 5
 /** The fields of ReadContentRequest and ReadContentResponse (containerd api/services/content/v1/content.proto). */
 const fields = { digest: 1, data: 2 }
+
+export const absentBlob = /^gRPC status 5:/
+/** An engine or a proxy without the service, and a blob that BuildKit lacks. */
+export const noContent: ReadonlyArray<Expected> = [400, 403, 404, 501, /^gRPC status 12:/, absentBlob]
+
+/** Undefined if the store cannot be opened. */
+export async function withContentStore<A>(
+  engine: Engine,
+  signal: AbortSignal | undefined,
+  use: (store: ContentStore) => Promise<A>,
+): Promise<A | undefined> {
+  const ended = new AbortController()
+  try {
+    const opening = ContentStore.open(engine, signal ? AbortSignal.any([signal, ended.signal]) : ended.signal)
+    const store = await opening.catch(reporting("cannot read the engine's blobs", ...noContent))
+    return store && (await use(store))
+  } finally {
+    ended.abort()
+  }
+}
 
 /** The blobs that an engine's BuildKit serves, read-only, on the engine's own socket. */
 export class ContentStore {

@@ -3,13 +3,14 @@ import type { ImagePart, ShippedLayer } from "../../core/model/shipped-image.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { gunzipStream } from "../../core/platform/zlib.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
-import { type Bytes, joined, tarEntries } from "./tar-stream.ts"
+import { hasPieces, type OnPiece, readPieces } from "./patches/pieces.ts"
+import { type Bytes, joined, observed, tarEntries } from "./tar-stream.ts"
 
 /** Gets each chunk. Its bytes are overwritten once this has finished. */
 export type OnChunk = (hash: string, content: Uint8Array) => void | Promise<void>
 
 /** Cuts a stream into chunks. */
-class Chunker {
+export class Chunker {
   readonly #onChunk: OnChunk
   readonly #digest = createHash("sha256")
   readonly #buffer = Buffer.allocUnsafe(limits.chunkBytes)
@@ -54,9 +55,12 @@ export async function describePart(source: Bytes, onChunk: OnChunk): Promise<Ima
 }
 
 /** Reads the uncompressed tar archive of a layer once. */
-export async function describeLayer(source: Bytes, onChunk: OnChunk): Promise<ShippedLayer> {
+export async function describeLayer(source: Bytes, onChunk: OnChunk, onPiece?: OnPiece): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
-  const Fingerprint = await layerFingerprint(observed(source, (bytes) => chunker.add(bytes)))
+  const Fingerprint = await layerFingerprint(
+    observed(source, (bytes) => chunker.add(bytes)),
+    onPiece,
+  )
   return { ...(await chunker.end()), Fingerprint }
 }
 
@@ -64,24 +68,25 @@ export async function describeLayer(source: Bytes, onChunk: OnChunk): Promise<Sh
  * Cuts a layer's gzip file into chunks as it is. The diff ID comes from its content, not from its manifest: an engine
  * that already has a layer accepts any file for it.
  */
-export async function describeCompressedLayer(source: Bytes, onChunk: OnChunk): Promise<ShippedLayer> {
+export async function describeCompressedLayer(
+  source: Bytes,
+  onChunk: OnChunk,
+  onPiece?: OnPiece,
+): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
   const diffId = createHash("sha256")
   const archive = gunzipStream(observed(source, (bytes) => chunker.add(bytes)))
-  const Fingerprint = await layerFingerprint(observed(archive, (bytes) => diffId.update(bytes)))
+  const Fingerprint = await layerFingerprint(
+    observed(archive, (bytes) => diffId.update(bytes)),
+    onPiece,
+  )
   return { ...(await chunker.end()), Fingerprint, DiffID: `sha256:${diffId.digest("hex")}` }
 }
 
-async function* observed(source: Bytes, observe: (bytes: Uint8Array) => unknown): AsyncGenerator<Uint8Array> {
-  for await (const bytes of source) {
-    await observe(bytes)
-    yield bytes
-  }
-}
-
-async function layerFingerprint(archive: Bytes): Promise<string> {
+async function layerFingerprint(archive: Bytes, onPiece: OnPiece | undefined): Promise<string> {
   const hash = createHash("sha256")
-  for await (const { header, type, read } of tarEntries(archive)) {
+  for await (const entry of tarEntries(archive)) {
+    const { header, type, read } = entry
     if (type === "x") {
       hash.update(withoutTimes(await joined(read())))
       continue
@@ -90,7 +95,8 @@ async function layerFingerprint(archive: Bytes): Promise<string> {
     header.fill(0, 136, 156)
     if (header.toString("latin1", 257, 263) === "ustar ") header.fill(0, 345, 369)
     hash.update(header)
-    for await (const bytes of read()) hash.update(bytes)
+    if (onPiece && hasPieces(entry)) await readPieces(entry, onPiece, (bytes) => hash.update(bytes))
+    else for await (const bytes of read()) hash.update(bytes)
   }
   return hash.digest("hex")
 }

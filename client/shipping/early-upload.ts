@@ -1,20 +1,23 @@
-import { batchChunks, batchOf } from "../../nodes/shipping/batch.ts"
-import { getUploadStatus } from "../api/shipping.ts"
+import { batchChunks } from "../../nodes/shipping/batch.ts"
 import { CliError } from "../errors.ts"
-import type { ChunkSender, SenderOptions } from "./chunk-sender.ts"
+import type { ChunkSender } from "./chunk-sender.ts"
 import type { Spool } from "./spool.ts"
 
-interface EarlyUploadOptions extends SenderOptions {
+interface EarlyUploadOptions {
   readonly repository: string
   readonly spool: Spool
   readonly sender: ChunkSender
 }
+
+/** The first batch is small, so that the link has work at once. Each later one waits for twice as many, up to a full one. */
+const firstBatch_chunks = 4
 
 /** Uploads batches from the spool while the image is still being read. Reading never waits for it. */
 export class EarlyUpload {
   readonly #options: EarlyUploadOptions
   readonly #waiting: Array<string> = []
   #running: Promise<void> | undefined
+  #batch_chunks_min = firstBatch_chunks
   #isStopped = false
   #failure: unknown
 
@@ -36,7 +39,7 @@ export class EarlyUpload {
   }
 
   get #hasWork(): boolean {
-    return !this.#isStopped && this.#waiting.length >= batchChunks
+    return !this.#isStopped && this.#waiting.length >= this.#batch_chunks_min
   }
 
   async #run(): Promise<void> {
@@ -49,18 +52,16 @@ export class EarlyUpload {
     this.#running = undefined
   }
 
-  async #sendBatch(Chunks: ReadonlyArray<string>): Promise<void> {
-    const { manager, signal, repository, spool, sender } = this.#options
-    const batch = batchOf(repository, Chunks)
-    await sender.announce(batch)
-    const body = { Name: batch.Name, Chunks }
-    const { Missing } = await getUploadStatus(manager, { body, ...(signal && { signal }) })
+  #sendBatch(chunks: ReadonlyArray<string>): Promise<void> {
+    const { repository, sender } = this.#options
+    this.#batch_chunks_min = Math.min(batchChunks, 2 * this.#batch_chunks_min)
+    return sender.sendBatch(repository, chunks, (missing) => this.#readUntilStopped(missing))
+  }
 
-    await sender.send(batch.Name, async (onChunk) => {
-      for (const [hash, content] of spool.read(Missing)) {
-        if (this.#isStopped) return
-        await onChunk(hash, content)
-      }
-    })
+  *#readUntilStopped(hashes: ReadonlyArray<string>): ReturnType<Spool["read"]> {
+    for (const chunk of this.#options.spool.read(hashes)) {
+      if (this.#isStopped) return
+      yield chunk
+    }
   }
 }

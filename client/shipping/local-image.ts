@@ -1,3 +1,5 @@
+import { repositoryOf } from "../../core/image-name.ts"
+import type { FileListing } from "../../core/model/file-times.ts"
 import { diffIdOf, type ShippedImage, type ShippedLayer } from "../../core/model/shipped-image.ts"
 import { imageTag } from "../../nodes/shipping/image-tag.ts"
 import { blobPath } from "../../nodes/shipping/load-archive.ts"
@@ -10,7 +12,15 @@ import {
   imageFingerprint,
   type OnChunk,
 } from "./describe.ts"
-import { type ImagePlatform, type ImageSource, type LayerSink, plainContent, type SourceLayer } from "./source.ts"
+import { type OnPiece, type Piece, pieces_max } from "./patches/pieces.ts"
+import {
+  type ImagePlatform,
+  type ImageSource,
+  type LayerSink,
+  plainContent,
+  type SourceLayer,
+  type SourcePart,
+} from "./source.ts"
 import type { Spool } from "./spool.ts"
 import { joined } from "./tar-stream.ts"
 
@@ -20,6 +30,15 @@ export interface LocalImage {
   readonly platform: ImagePlatform
   /** Hands out each of these chunks once. */
   readonly read: (hashes: ReadonlyArray<string>, onChunk: OnChunk) => Promise<void>
+  /** By the digest of each layer that was read with `listsPieces`. */
+  readonly pieces: ReadonlyMap<string, ReadonlyArray<Piece>>
+  /** The same image, with plain archives in place of some gzip files. */
+  readonly withLayers: (layers: ReadonlyArray<ShippedLayer>) => LocalImage
+}
+
+/** Where an image's chunks can be read. */
+interface Origin extends Pick<ReadOptions, "spool" | "readAgain"> {
+  readonly source: ImageSource
 }
 
 const rebuild = "remove it, and build it again with 'docker build --pull'"
@@ -27,23 +46,37 @@ const rebuild = "remove it, and build it again with 'docker build --pull'"
 /** Containerd's store can save an image without its layers, and report no error. */
 const incomplete = (): CliError => new CliError(`the engine saved the image without all its layers: ${rebuild}`)
 
-/** An image that the cluster has described already. It is read only if chunks are missing. */
-export const knownImage = (source: ImageSource, image: ShippedImage, platform: ImagePlatform): LocalImage => ({
+/** An image that has been described already. It is read only if chunks are missing. */
+export const knownImage = (
+  origin: Origin,
+  image: ShippedImage,
+  platform: ImagePlatform,
+  pieces: LocalImage["pieces"] = new Map(),
+): LocalImage => ({
   image,
   platform,
-  read: (hashes, onChunk) => readChunks(source, image.Layers, undefined, new Set(hashes), onChunk),
+  pieces,
+  read: (hashes, onChunk) => readChunks(origin, image.Layers, new Set(hashes), onChunk),
+  withLayers: (Layers) => {
+    const Name = `${repositoryOf(image.Name)}:${imageTag({ ...image, Layers })}`
+    return knownImage(origin, { ...image, Name, Layers }, platform)
+  },
 })
 
 export interface ReadOptions {
   /**
    * The cluster's compressed layers; undefined if it takes none. One is reused only if the source has that very file, so
-   * that the source can supply any chunk that is missing.
+   * that the source can supply any chunk that is missing, or if the source has no file for the layer at all.
    */
   readonly compressed?: ReadonlyArray<ShippedLayer> | undefined
   /** Gets the new chunks. Those that it does not keep are read again for the upload. */
   readonly spool?: Spool | undefined
   /** Tried before the source. Returns the config if it has found all layers that were lacking. */
   readonly readNew?: ((sink: LayerSink) => Promise<Buffer | undefined>) | undefined
+  /** Tried last for chunks that the upload needs: reads layers that the source leaves out. */
+  readonly readAgain?: ((sink: LayerSink) => Promise<unknown>) | undefined
+  readonly listing?: FileListing | undefined
+  readonly listsPieces?: boolean
   readonly onSpooled?: (hash: string) => void
   readonly onRead?: (bytes: number) => void
 }
@@ -53,7 +86,7 @@ export async function readImage(
   source: ImageSource,
   repository: string,
   known: ReadonlyArray<ShippedLayer>,
-  { compressed, spool, readNew, onRead, onSpooled }: ReadOptions = {},
+  { compressed, spool, readNew, readAgain, listing, listsPieces, onRead, onSpooled }: ReadOptions = {},
 ): Promise<LocalImage> {
   const layers = new Map(known.map((layer) => [layer.Digest, layer]))
   const knownChunks = new Set(known.flatMap(({ Chunks }) => Chunks))
@@ -64,12 +97,14 @@ export async function readImage(
     if (spool?.add(hash, content)) onSpooled?.(hash)
     onRead?.(bytes)
   }
-  const describe = async (part: SourceLayer): Promise<ShippedLayer> => {
-    if (part.type !== "gzip" || compressed === undefined)
-      return { ...(await describeLayer(plainContent(part), keep)), ...(part.savedAs && { SavedAs: part.savedAs }) }
 
-    const layer = await describeCompressedLayer(part.content, keep)
-    if (!isFileOf(layer, part)) throw new CliError(`the image has a layer that does not match its digest: ${rebuild}`)
+  const pieces = new Map<string, ReadonlyArray<Piece>>()
+  let room = pieces_max
+  const describe = async (part: SourceLayer): Promise<ShippedLayer> => {
+    const found: Array<Piece> = []
+    const onPiece = listsPieces ? (piece: Piece) => room-- > 0 && found.push(piece) : undefined
+    const layer = await describeSourceLayer(part, compressed !== undefined, keep, onPiece)
+    pieces.set(layer.Digest, found)
     return layer
   }
   const sink: LayerSink = {
@@ -86,14 +121,41 @@ export async function readImage(
   const text = (await readNew?.(sink)) ?? (await readAll(source, sink))
   const config: ImageConfig = JSON.parse(text.toString())
   const Config = await describePart([text], keep)
-  const Layers = (config.rootfs.diff_ids ?? []).map((diffId) => layers.get(diffId))
+  const Layers = (config.rootfs.diff_ids ?? []).map(
+    (diffId) => layers.get(diffId) ?? compressed?.find(({ DiffID }) => DiffID === diffId),
+  )
   if (!Layers.every((layer) => layer !== undefined)) throw incomplete()
   const Name = `${repository}:${imageTag({ Config, Layers })}`
-  return {
-    image: { Name, Fingerprint: imageFingerprint(config, Layers), Config, Layers },
-    platform: { OS: config.os, Architecture: config.architecture, ...(config.variant && { Variant: config.variant }) },
-    read: (hashes, onChunk) => readChunks(source, Layers, spool, new Set(hashes), onChunk),
+  const image = {
+    Name,
+    Fingerprint: imageFingerprint(config, Layers),
+    Config,
+    Layers,
+    ...(listing && { Files: listing }),
   }
+  const platform = {
+    OS: config.os,
+    Architecture: config.architecture,
+    ...(config.variant && { Variant: config.variant }),
+  }
+  return knownImage({ source, spool, readAgain }, image, platform, pieces)
+}
+
+async function describeSourceLayer(
+  part: SourceLayer,
+  keepsGzip: boolean,
+  onChunk: OnChunk,
+  onPiece: OnPiece | undefined,
+): Promise<ShippedLayer> {
+  if (part.type !== "gzip" || !keepsGzip)
+    return {
+      ...(await describeLayer(plainContent(part), onChunk, onPiece)),
+      ...(part.savedAs && { SavedAs: part.savedAs }),
+    }
+
+  const layer = await describeCompressedLayer(part.content, onChunk, onPiece)
+  if (!isFileOf(layer, part)) throw new CliError(`the image has a layer that does not match its digest: ${rebuild}`)
+  return layer
 }
 
 const isFileOf = (layer: ShippedLayer, { savedAs }: SourceLayer): boolean => blobPath(layer) === savedAs
@@ -113,18 +175,21 @@ async function readAll(source: ImageSource, sink: LayerSink): Promise<Buffer> {
 }
 
 async function readChunks(
-  source: ImageSource,
+  { source, spool, readAgain }: Origin,
   layers: ReadonlyArray<ShippedLayer>,
-  spool: Spool | undefined,
   wanted: Set<string>,
   onChunk: OnChunk,
 ): Promise<void> {
   const offer: OnChunk = (hash, content) => (wanted.delete(hash) ? onChunk(hash, content) : undefined)
   for (const [hash, content] of spool?.read(wanted) ?? []) await offer(hash, content)
-  if (wanted.size === 0) return
-  for await (const part of source()) {
+
+  const add = async (part: SourcePart): Promise<void> => {
     const staysCompressed = part.type === "gzip" && layers.some((layer) => isFileOf(layer, part))
     await describePart(staysCompressed ? part.content : plainContent(part), offer)
   }
+  const lacks = (diffId: string): boolean =>
+    layers.some((layer) => diffIdOf(layer) === diffId && layer.Chunks.some((hash) => wanted.has(hash)))
+  if (wanted.size > 0) for await (const part of source()) await add(part)
+  if (wanted.size > 0) await readAgain?.({ lacks, add })
   if (wanted.size > 0) throw incomplete()
 }

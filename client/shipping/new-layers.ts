@@ -1,12 +1,13 @@
 // Reads an image without the layers that the cluster has. `docker save` would export them all.
-import { isDeepStrictEqual } from "node:util"
 import type { ShippedLayer } from "../../core/model/shipped-image.ts"
-import { type Expected, reportUnless } from "../../core/unexpected.ts"
+import { type Expected, reporting, reportUnless } from "../../core/unexpected.ts"
 import { blobPath } from "../../nodes/shipping/load-archive.ts"
 import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
-import { ContentStore } from "./content-store.ts"
-import type { ImageConfig } from "./describe.ts"
+import { ifAnswered, messageOf } from "../errors.ts"
+import { absentBlob, ContentStore, noContent, withContentStore } from "./content-store.ts"
+import { type Descriptor, findManifest } from "./manifest.ts"
+import { inspectForPlatform } from "./platform.ts"
 import { readPushedLayers } from "./pushed-layers.ts"
 import type { LayerSink, SourceLayer } from "./source.ts"
 import { unzstdStream } from "./zstd.ts"
@@ -24,8 +25,8 @@ export interface EngineImage {
 /** A push compresses up to five layers at once, each slower than a save. It pays only if this little of an image is new. */
 const pushedShare_max = 0.1
 
-/** An engine or a proxy without the service, a blob that BuildKit lacks, and an engine with a loopback of its own. */
-const unsupported: ReadonlyArray<Expected> = [400, 403, 404, 501, /^gRPC status (5|12):/, /connection refused/]
+/** The last is from an engine with a loopback of its own. */
+const unsupported: ReadonlyArray<Expected> = [...noContent, /connection refused/]
 
 /** Gives the sink the layers that it lacks, and returns the image's config. Undefined: the image has to be saved. */
 export async function readNewLayers(from: EngineImage, sink: LayerSink): Promise<Buffer | undefined> {
@@ -61,50 +62,56 @@ async function fromContainerd(from: EngineImage, sink: LayerSink, signal: AbortS
   const { engine, image } = from
   const store = await ContentStore.open(engine, signal)
   const found = await findManifest(store, image, image.Id)
+  if (found === undefined || !found.layers.every(isReadable)) return undefined
 
-  for (const [index, { digest, size, mediaType }] of found?.layers.entries() ?? []) {
-    if (!sink.lacks(image.RootFS?.Layers?.[index] ?? "")) continue
-    if (!/(tar|gzip|zstd)$/.test(mediaType)) return undefined
-    await sink.add(sourceLayer(store.read(digest), mediaType, blobPath({ Digest: digest, Size: size })))
-  }
-  return found?.config
+  await readBlobs(store, image, found.layers, sink)
+  await borrowLayers(from, store, sink)
+  return image.RootFS?.Layers?.some(sink.lacks) ? undefined : found.config
 }
+
+/** Gives the sink those layers of the image that an export leaves out, as far as other images have them. */
+export const readBorrowedLayers = (from: EngineImage, sink: LayerSink): Promise<unknown> =>
+  withContentStore(from.engine, from.signal, (store) => borrowLayers(from, store, sink))
+
+/** Containerd's store pulls no blob for a layer that it has unpacked already. Another image then has a blob of it. */
+async function borrowLayers({ engine, image }: EngineImage, store: ContentStore, sink: LayerSink): Promise<void> {
+  const diffIds = image.RootFS?.Layers ?? []
+  const lacks = (diffId: string): boolean => diffIds.includes(diffId) && sink.lacks(diffId)
+  if (!diffIds.some(lacks)) return
+
+  for (const { Id } of await api.listImages(engine)) {
+    const other =
+      Id === image.Id
+        ? undefined
+        : await ifAnswered(inspectForPlatform(engine, Id, { OS: image.Os, Architecture: image.Architecture }))
+    if (!other?.RootFS?.Layers?.some(lacks)) continue
+    const found = await findManifest(store, other, Id).catch(reporting("cannot read an image's manifest", absentBlob))
+    await readBlobs(store, other, found?.layers ?? [], { ...sink, lacks })
+    if (!diffIds.some(lacks)) return
+  }
+}
+
+/** Skips the blobs that the store does not have. */
+async function readBlobs(
+  store: ContentStore,
+  { RootFS }: api.InspectedImage,
+  blobs: ReadonlyArray<Descriptor>,
+  sink: LayerSink,
+): Promise<void> {
+  for (const [index, blob] of blobs.entries()) {
+    if (!sink.lacks(RootFS?.Layers?.[index] ?? "") || !isReadable(blob)) continue
+    const { digest, size, mediaType } = blob
+    try {
+      await sink.add(sourceLayer(store.read(digest), mediaType, blobPath({ Digest: digest, Size: size })))
+    } catch (error) {
+      if (!absentBlob.test(messageOf(error))) throw error
+    }
+  }
+}
+
+const isReadable = ({ mediaType }: Descriptor): boolean => /(tar|gzip|zstd)$/.test(mediaType)
 
 function sourceLayer(blob: AsyncIterable<Uint8Array>, mediaType: string, savedAs: string): SourceLayer {
   if (mediaType.endsWith("gzip")) return { type: "gzip", content: blob, savedAs }
   return { type: "layer", content: mediaType.endsWith("zstd") ? unzstdStream(blob) : blob, savedAs }
-}
-
-interface Descriptor {
-  readonly mediaType: string
-  readonly digest: string
-  readonly size: number
-  readonly platform?: { readonly os: string; readonly architecture: string }
-}
-
-/** An OCI manifest, or an index of them. */
-interface Manifest {
-  readonly manifests?: ReadonlyArray<Descriptor>
-  readonly config?: Descriptor
-  readonly layers?: ReadonlyArray<Descriptor> | null
-}
-
-/** The image that was inspected. An index also lists attestations, and the images of other platforms. */
-async function findManifest(
-  store: ContentStore,
-  image: api.InspectedImage,
-  digest: string,
-): Promise<{ readonly config: Buffer; readonly layers: ReadonlyArray<Descriptor> } | undefined> {
-  const manifest: Manifest = JSON.parse(String(await store.whole(digest)))
-  for (const { digest, platform } of manifest.manifests ?? []) {
-    if (platform && (platform.os !== image.Os || platform.architecture !== image.Architecture)) continue
-    const found = await findManifest(store, image, digest)
-    if (found) return found
-  }
-  if (manifest.config === undefined) return undefined
-
-  const config = await store.whole(manifest.config.digest)
-  const { rootfs }: Partial<ImageConfig> = JSON.parse(String(config))
-  const isInspected = isDeepStrictEqual(rootfs?.diff_ids ?? [], image.RootFS?.Layers ?? [])
-  return isInspected ? { config, layers: manifest.layers ?? [] } : undefined
 }

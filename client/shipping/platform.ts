@@ -1,7 +1,11 @@
 import type { Platform } from "../../core/model/node.ts"
+import { reporting } from "../../core/unexpected.ts"
 import * as api from "../api/index.ts"
 import type { Engine, Query } from "../engine-client.ts"
 import { isNotFound } from "../errors.ts"
+import { noContent, withContentStore } from "./content-store.ts"
+import type { ImageConfig } from "./describe.ts"
+import { findManifest } from "./manifest.ts"
 
 export interface PlatformImage extends api.InspectedImage {
   /** Selects it among the images with this ID, if it is not the engine's default. */
@@ -13,6 +17,16 @@ export interface PlatformImage extends api.InspectedImage {
  * another. If the image lacks `platform`, this returns the one that it has.
  */
 export async function inspectForPlatform(
+  engine: Engine,
+  name: string,
+  platform?: Platform,
+  signal?: AbortSignal,
+): Promise<PlatformImage> {
+  const image = await selectPlatform(engine, name, platform, signal)
+  return image.Os === "" ? withHiddenConfig(engine, image, platform, signal) : image
+}
+
+async function selectPlatform(
   engine: Engine,
   name: string,
   platform?: Platform,
@@ -30,5 +44,28 @@ export async function inspectForPlatform(
   } catch (error) {
     if (isNotFound(error)) return image
     throw error
+  }
+}
+
+/** Before Docker 29.1.2, containerd's store shows no config for an image that lacks the blob of a layer. */
+async function withHiddenConfig(
+  engine: Engine,
+  image: api.InspectedImage,
+  platform: Platform | undefined,
+  signal: AbortSignal | undefined,
+): Promise<api.InspectedImage> {
+  const wanted = { Os: platform?.OS ?? "", Architecture: platform?.Architecture ?? "" }
+  const found = await withContentStore(engine, signal, (store) => findManifest(store, wanted, image.Id)).catch(
+    reporting("cannot read an image's config", ...noContent),
+  )
+  if (found === undefined) return image
+
+  const { os, architecture, config, rootfs }: ImageConfig = JSON.parse(String(found.config))
+  return {
+    ...image,
+    Os: os,
+    Architecture: architecture,
+    Config: { ...image.Config, ...config },
+    RootFS: { Layers: rootfs.diff_ids ?? [] },
   }
 }

@@ -12,9 +12,10 @@ import { ChunkSender } from "./chunk-sender.ts"
 import { EarlyUpload } from "./early-upload.ts"
 import { listFiles } from "./listing.ts"
 import { knownImage, type LocalImage, readImage } from "./local-image.ts"
-import { type EngineImage, readNewLayers } from "./new-layers.ts"
+import { type EngineImage, readBorrowedLayers, readNewLayers } from "./new-layers.ts"
+import { findBases, Patcher } from "./patches/patcher.ts"
 import { inspectForPlatform } from "./platform.ts"
-import { filesImage, type ImagePlatform, type ImageSource, type LayerSink, savedImage } from "./source.ts"
+import { filesImage, type ImagePlatform, type ImageSource, savedImage } from "./source.ts"
 import { Spool } from "./spool.ts"
 import { retrying, Upload, type UploadOptions } from "./upload.ts"
 
@@ -26,6 +27,8 @@ export interface ShipOptions extends UploadOptions {
   readonly name: string
   /** Whether the engine that has the image runs on this host. */
   readonly isLocal?: boolean
+  /** For the manager's own host, where a patch would only cost time. */
+  readonly sendsWholeLayers?: boolean
 }
 
 export interface Shipped {
@@ -81,28 +84,35 @@ async function ship(
 
   // In the classic image store, an image's ID is the digest of its config, which covers all layers.
   const same = known.Images.find(({ Config, Layers }) => Config.Digest === inspected?.Id && !Layers.some(isCompressed))
-  if (inspected && same) return uploadImage(knownImage(source, same, imagePlatform(inspected)), known, sender, options)
+  if (inspected && same)
+    return uploadImage(knownImage({ source }, same, imagePlatform(inspected)), known, sender, options)
 
-  // Project files are in memory already.
-  const spool = origin && !dryRun ? new Spool() : undefined
+  const diffIds = inspected?.RootFS?.Layers ?? []
+  const bases = options.sendsWholeLayers ? undefined : findBases(known, diffIds)
+  // Project files are in memory already, and a dry run reads chunks only to make patches.
+  const spool = bases || (origin && !dryRun) ? new Spool() : undefined
+  const patcher = bases && spool && new Patcher({ ...options, bases, spool, sender })
+  // Only reading them shows whether project files have changed.
+  if (origin) void patcher?.fetchIndexes()
+
   // A kept image may turn out to differ only in its times, and then nothing is to be sent.
-  const mayBeKept = known.Images.some(({ Layers }) => Layers.length === inspected?.RootFS?.Layers?.length)
-  const early = spool && !mayBeKept ? new EarlyUpload({ ...options, repository, spool, sender }) : undefined
-  const onSpooled = (hash: string) => early?.add(hash)
-  const readNew =
-    origin && ((sink: LayerSink) => readNewLayers({ ...origin, known: known.Layers, isLocal, signal }, sink))
+  const mayBeKept = known.Images.some(({ Layers }) => Layers.length === diffIds.length)
+  const early = spool && !mayBeKept && !patcher ? new EarlyUpload({ repository, spool, sender }) : undefined
+  const from = origin && { ...origin, known: known.Layers, isLocal, signal }
   try {
     const reading = readImage(source, repository, known.Layers, {
       compressed: known.Compressed,
       spool,
-      readNew,
+      readNew: from && ((sink) => readNewLayers(from, sink)),
+      readAgain: from && ((sink) => readBorrowedLayers(from, sink)),
+      listing: options.listing,
+      listsPieces: patcher !== undefined,
       onRead,
-      onSpooled,
+      onSpooled: (hash) => early?.add(hash),
     })
-    const local = await reading.finally(() => early?.stop())
-    const image = { ...local.image, ...(options.listing && { Files: options.listing }) }
-    return await uploadImage({ ...local, image }, known, sender, options)
+    return await uploadImage(await reading.finally(() => early?.stop()), known, sender, options, patcher)
   } finally {
+    patcher?.close()
     spool?.close()
   }
 }
@@ -112,15 +122,18 @@ async function uploadImage(
   known: KnownImages,
   sender: ChunkSender,
   options: ShipOptions,
+  patcher?: Patcher,
 ): Promise<Shipped> {
   const { image, platform } = local
   const upload = new Upload(local, sender, options)
   for (const kept of known.Images) {
     if (kept.Fingerprint === image.Fingerprint && (await upload.complete(kept)))
-      return { image: kept.Name, platform, bytesSent: upload.bytesSent, isUnchanged: true }
+      return { image: kept.Name, platform, bytesSent: sender.bytesSent, isUnchanged: true }
   }
-  await upload.complete(image)
-  return { image: image.Name, platform, bytesSent: upload.bytesSent, isUnchanged: false }
+
+  const patched = (await patcher?.patch(local)) ?? local
+  await new Upload(patched, sender, options).complete(patched.image)
+  return { image: patched.image.Name, platform, bytesSent: sender.bytesSent, isUnchanged: false }
 }
 
 const imagePlatform = ({ Os, Architecture, Variant }: api.InspectedImage): ImagePlatform => ({

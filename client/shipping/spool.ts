@@ -18,9 +18,13 @@ export class Spool {
   #file: number | undefined
   #isFull = false
 
+  has(hash: string): boolean {
+    return this.#inMemory.has(hash) || this.#inFile.has(hash)
+  }
+
   /** Returns whether the chunk is new, and was kept. */
   add(hash: string, content: Uint8Array): boolean {
-    if (this.#isFull || this.#inMemory.has(hash) || this.#inFile.has(hash)) return false
+    if (this.#isFull || this.has(hash)) return false
     if (this.#memory_bytes + content.length <= memory_bytes_max) {
       this.#inMemory.set(hash, Buffer.from(content))
       this.#memory_bytes += content.length
@@ -51,6 +55,15 @@ export class Spool {
       const place = this.#inFile.get(hash)
       if (content) yield [hash, content]
       else if (place && this.#file !== undefined) yield [hash, buffer.subarray(0, readSync(this.#file, buffer, place))]
+    }
+  }
+
+  /** The same for a reader that reads ahead. */
+  async *stream(hashes: Iterable<string>): AsyncGenerator<Uint8Array> {
+    for (const [, content] of this.read(hashes)) {
+      yield Buffer.from(content)
+      // Nothing else here waits for I/O, and Ctrl-C must get its turn.
+      await new Promise(setImmediate)
     }
   }
 

@@ -46,12 +46,21 @@ export async function* prepended(start: Uint8Array, rest: Bytes): AsyncGenerator
   yield* rest
 }
 
+export async function* observed(source: Bytes, observe: (bytes: Uint8Array) => unknown): AsyncGenerator<Uint8Array> {
+  for await (const bytes of source) {
+    await observe(bytes)
+    yield bytes
+  }
+}
+
 export interface TarEntry {
   readonly header: Buffer
   /** The header's own name and type flag. Extended headers are entries of their own. */
   readonly name: string
   readonly type: string
   readonly size: number
+  /** Of its content in the archive. */
+  readonly position: number
   /** The next bytes of its content; by default, all that are left. What is not read is skipped. */
   readonly read: (length?: number) => AsyncIterable<Uint8Array>
 }
@@ -66,10 +75,16 @@ export async function* tarEntries(source: Bytes): AsyncGenerator<TarEntry> {
     const digits = field(124, 136).trim()
     if (header.length < block || !/^[0-7]*$/.test(digits))
       throw new CliError("the image has an invalid tar header, or a layer of 8 GiB or more")
-    const size = Number.parseInt(digits || "0", 8)
-    const end = reader.position + size
+
+    const name = field(0, 100)
+    // The oldest format marks a folder only by its slash. A name that fills its field may have been cut there.
+    const type = field(156, 157) || (name.endsWith("/") && name.length < 100 ? "5" : "0")
+    // As in Go's archive/tar, links, devices, folders and pipes have no content, whatever size they state.
+    const size = "123456".includes(type) ? 0 : Number.parseInt(digits || "0", 8)
+    const { position } = reader
+    const end = position + size
     const read = (length = size) => reader.upTo(Math.min(end, reader.position + length))
-    yield { header, name: field(0, 100), type: field(156, 157) || "0", size, read }
+    yield { header, name, type, size, position, read }
     await reader.skipTo(Math.ceil(end / block) * block)
     if (reader.position < end) throw new CliError("the image's archive is incomplete")
   }

@@ -2,7 +2,7 @@ import { repositoryOf } from "../../core/image-name.ts"
 import { limits } from "../../core/limits.ts"
 import { chunksOf, type ShippedImage } from "../../core/model/shipped-image.ts"
 import type { UploadStatus } from "../../nodes/protocol/shipping.ts"
-import { batchChunks, batchOf } from "../../nodes/shipping/batch.ts"
+import { batchChunks } from "../../nodes/shipping/batch.ts"
 import { getUploadStatus } from "../api/shipping.ts"
 import type { RequestOptions } from "../engine-client.ts"
 import { CliError, isTemporary, ResponseError } from "../errors.ts"
@@ -52,7 +52,6 @@ export class Upload {
   readonly #request: RequestOptions
   /** The size of each local chunk. */
   readonly #sizes = new Map<string, number>()
-  #plannedBytes = 0
 
   constructor(local: LocalImage, sender: ChunkSender, options: UploadOptions) {
     this.#sender = sender
@@ -62,11 +61,6 @@ export class Upload {
     for (const { Chunks, Size } of [local.image.Config, ...local.image.Layers])
       for (const [at, hash] of Chunks.entries())
         this.#sizes.set(hash, Math.min(limits.chunkBytes, Size - at * limits.chunkBytes))
-  }
-
-  /** In a dry run, what would be sent. */
-  get bytesSent(): number {
-    return this.#options.dryRun ? this.#plannedBytes : this.#sender.bytesSent
   }
 
   /** False: the image lacks chunks that the local one does not have. */
@@ -82,11 +76,14 @@ export class Upload {
       const status = await getUploadStatus(manager, { ...this.#request, body, query: { wait: !dryRun } })
       if (status.IsHeld) return true
       if (!status.Missing.every((hash) => this.#sizes.has(hash))) return false
-      const total = status.Missing.reduce((sum, hash) => sum + (this.#sizes.get(hash) ?? 0), this.bytesSent)
+      const missing = status.Missing.filter((hash) => !this.#sender.assumed.has(hash))
+      const bytes = missing.reduce((sum, hash) => sum + (this.#sizes.get(hash) ?? 0), 0)
       if (dryRun) {
-        this.#plannedBytes = total
+        this.#sender.assumeSent(missing, bytes)
         return true
       }
+
+      const total = this.#sender.bytesSent + bytes
       const isHopeless = status.Managers.filter(({ Problem }) => Problem).length >= status.Managers.length / 2
       if (isHopeless || polls > polls_min + 2 * body.Chunks.length) throw noMajority(image, status)
       await this.#send(image, status, total)
@@ -105,7 +102,7 @@ export class Upload {
 
         // The other managers copy these while the next ones are uploaded.
         if (Managers.length === 1 || batch.push(hash) < batchChunks) return
-        await sender.announce(batchOf(repositoryOf(image.Name), batch))
+        await sender.announceBatch(repositoryOf(image.Name), batch)
         batch = []
       })
     const onSent = () => this.#options.onProgress?.({ phase: "upload", bytes: sender.bytesSent, total })

@@ -256,6 +256,12 @@ export const features = {
     shownBy: "nothing",
     what: "the warning that a check often fails",
   },
+  patches: {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "[uploading only changed files](shipped-images.md#how-an-image-travels)",
+  },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
   alerts: {
     since: "0.9.0",

@@ -206,6 +206,8 @@ export class ClusterBackend extends Context.Service<
     /** Absent: this is a bare engine. */
     readonly nodes?: NodeAccess
     readonly uploads?: Uploads
+    /** Whether the server has the routes that rebuild a layer from a patch. */
+    readonly takesPatches?: boolean
     /** The digest ("sha256:...") that a registry has for an image. `auth`: X-Registry-Auth. Absent: no registry can be reached. */
     readonly digest?: (image: string, auth?: string) => Effect.Effect<string, ApiError>
   }

@@ -5,6 +5,7 @@ import { limits } from "../../core/limits.ts"
 import { digest_chars } from "../../core/model/file-times.ts"
 import { diffIdOf, type ImagePart, isChunkHash, isShipped, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
+import { patchFormat } from "../protocol/patches.ts"
 import type { KnownImages } from "../protocol/shipping.ts"
 import { imageTag } from "../shipping/image-tag.ts"
 import type { Gateway, Uploads } from "./backend.ts"
@@ -12,14 +13,16 @@ import { ask, noManager } from "./control-request.ts"
 import { json, nothing } from "./reply.ts"
 import { type Route, route } from "./route.ts"
 
-const hashes = always(listOf(text))
+export const hashes = always(listOf(text))
 const part = { Digest: always(text), Size: always(int64), Chunks: hashes }
+export const Part = struct("ImagePart", part)
+export const Layer = struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text, DiffID: text })
 const Run = struct("TimeRun", { Count: always(int64), Time: always(int64) })
 const Image = struct("ShippedImage", {
   Name: always(text),
   Fingerprint: always(text),
-  Config: always(struct("ImagePart", part)),
-  Layers: always(listOf(struct("ShippedLayer", { ...part, Fingerprint: always(text), SavedAs: text, DiffID: text }))),
+  Config: always(Part),
+  Layers: always(listOf(Layer)),
   Files: pointer(struct("FileListing", { Digests: always(text), Times: always(listOf(Run)) })),
 })
 const Search = struct("ImageSearch", { Repository: always(text), Layers: hashes })
@@ -31,7 +34,7 @@ export const shippedImageRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     Effect.gen(function* () {
       const { Repository, Layers } = (yield* call.read(Search)).value
       const known = (yield* ask(gateway, { op: "image.find", repository: Repository, layers: Layers })) as KnownImages
-      if (!call.flag("brief")) return json(known)
+      if (!call.flag("brief")) return json({ ...known, ...(gateway.takesPatches && { PatchFormat: patchFormat }) })
       // The hashes of an image's layers take 64 kB for each gigabyte.
       return json({ ...known, Images: known.Images.map((image) => ({ ...image, Layers: [] })) })
     }),

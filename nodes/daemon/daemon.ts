@@ -55,6 +55,7 @@ import { requestType } from "./remote/requests.ts"
 import { ChunkFolder } from "./shipping/chunk-folder.ts"
 import { liveShipping } from "./shipping/host.ts"
 import { importRoutes } from "./shipping/import-route.ts"
+import { patchRoutes } from "./shipping/patch-routes.ts"
 import { storageProgram } from "./storage/thread.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
@@ -70,6 +71,8 @@ export interface DaemonOptions {
   readonly storageProgram?: URL
   /** The program that ships an image of the engine. Without it, clients download and upload such an image. */
   readonly importProgram?: URL
+  /** The program that rebuilds a layer from a patch. Without it, clients upload whole layers. */
+  readonly rebuildProgram?: URL
   readonly config: DaemonConfig
   readonly log: Log
   /** Something is broken that must not be gone on with: the process is to end, and to be started again. */
@@ -326,12 +329,13 @@ export const startDaemon: (
     })
     const hosts = yield* serveApi({
       warn: (message) => log.warn(message),
-      gateway,
+      gateway: { ...gateway, takesPatches: options.rebuildProgram !== undefined },
       engine,
       routes: [
         ...doctorRoutes(node, doctor),
         ...migrationRoutes({ config, nodeName, runner, ingress, description }),
         ...importRoutes({ gateway, config, taskSocket, program: options.importProgram }),
+        ...patchRoutes(gateway, options.rebuildProgram),
       ],
       taskSocket,
       taskExec: nodes.taskExec(gateway),

@@ -40,6 +40,8 @@ export interface KnownImages {
   readonly Layers: ReadonlyArray<ShippedLayer>
   /** Compressed ones, which clients before 0.8.0 must not see. Absent unless every node can load such layers. */
   readonly Compressed?: ReadonlyArray<ShippedLayer>
+  /** Absent unless the answering manager can rebuild a layer from a patch. */
+  readonly PatchFormat?: number
 }
 
 /** Asks a manager to ship an image of its own engine, as drydock.invalid/STACK/NAME. */

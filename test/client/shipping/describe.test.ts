@@ -8,7 +8,7 @@ import { filesImage } from "../../../client/shipping/source.ts"
 import { Spool } from "../../../client/shipping/spool.ts"
 import { prepended } from "../../../client/shipping/tar-stream.ts"
 import { file, symlink } from "../../../core/files/entry.ts"
-import { filePieces, pack } from "../../../core/tar/tar.ts"
+import { fileHeader, filePieces, pack } from "../../../core/tar/tar.ts"
 import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 
 const layerOf = (...pieces: ReadonlyArray<Uint8Array>) => describeLayer(pieces, () => {})
@@ -40,6 +40,13 @@ it.each([
   ["the type", false, pack([["a", symlink("x")]])],
 ])("a change of %s keeps the fingerprint: %s", async (_, isKept, changed) => {
   expect((await layerOf(changed)).Fingerprint === (await layerOf(plain)).Fingerprint).toBe(isKept)
+})
+
+it.each(["1", "2", "5", "\0"])("an entry of type %j has no content, even if it states a size", async (type) => {
+  const header = fileHeader("folder/", 4_096)
+  header.write(type, 156)
+  const withTime = pack([["a", file("x", { time: 9_000 })]])
+  expect((await layerOf(header, withTime)).Fingerprint).toBe((await layerOf(header, plain)).Fingerprint)
 })
 
 it("an image that was saved without a layer, or cut short, is refused", async () => {
@@ -79,6 +86,12 @@ it.each([
 ])("a gzip file is shipped %s", async (_, compressed, shipped) => {
   const { image } = await readImage(savedWith(blob), "a", [], { compressed })
   expect(image.Layers).toMatchObject([{ Chunks: [hashOf(shipped)], Fingerprint: (await layerOf(plain)).Fingerprint }])
+})
+
+it("the cluster's gzip file stands in for a layer that the engine has saved no file of", async () => {
+  const { image } = await readImage(savedWith(blob), "a", [], { compressed: [] })
+  const withoutLayer = () => savedWith(blob)().slice(1)
+  expect((await readImage(withoutLayer, "a", [], { compressed: image.Layers })).image).toEqual(image)
 })
 
 it("a gzip file that does not match its digest is refused", async () => {
