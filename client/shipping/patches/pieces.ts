@@ -1,10 +1,11 @@
 import { createHash } from "../../../core/platform/crypto.ts"
+import { headerPath } from "../../../core/tar/tar-header.ts"
 import { block } from "../../../core/tar/tar-reader.ts"
 import type { TarEntry } from "../tar-stream.ts"
 
 /** The content of a file in a layer, or a part of a large one. */
 export interface Piece {
-  /** A hash of the file's name, the place in the file, and the bytes. It is short, because the diff ID has the last word. */
+  /** A hash of the file's path, the place in the file, and the bytes. It is short, because the diff ID has the last word. */
   readonly key: string
   /** In the plain archive. */
   readonly position: number
@@ -30,12 +31,12 @@ export const hasPieces = ({ type, size }: TarEntry): boolean => type === "0" && 
 
 /** Reads all of an entry's content. */
 export async function readPieces(
-  { name, size, position, read }: TarEntry,
+  { header, size, position, read }: TarEntry,
   onPiece: OnPiece,
   onBytes?: (bytes: Uint8Array) => void,
 ): Promise<void> {
   for (let at = 0; at < size; at += piece_bytes) {
-    const hash = createHash("sha256").update(`${name}\0${at}\0`)
+    const hash = createHash("sha256").update(`${headerPath(header)}\0${at}\0`)
     for await (const bytes of read(piece_bytes)) {
       hash.update(bytes)
       onBytes?.(bytes)

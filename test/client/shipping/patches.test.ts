@@ -13,7 +13,7 @@ import { decodeIndex, encodeIndex, type Piece } from "../../../client/shipping/p
 import { indexLayers, rebuildLayer, type StoredChunks } from "../../../client/shipping/patches/rebuild.ts"
 import { joined } from "../../../client/shipping/tar-stream.ts"
 import { file, folder, symlink } from "../../../core/files/entry.ts"
-import { type ArchiveEntry, pack } from "../../../core/tar/tar.ts"
+import { type ArchiveEntry, filePieces, pack } from "../../../core/tar/tar.ts"
 import type { RebuildRequest } from "../../../nodes/protocol/patches.ts"
 import { randomRuns } from "../../support/runs.ts"
 
@@ -102,6 +102,18 @@ it("a patch leaves out every file of 64 bytes or more that has changed only its 
     }),
     { numRuns: randomRuns(100) },
   )
+})
+
+it("a new file with a long path is not mistaken for a later one with its name and content", async () => {
+  // Docker writes the folder of a path with over 100 characters into the header's prefix.
+  const licenceIn = (path: string): Buffer => {
+    const entry = Buffer.concat(filePieces("LICENSE", [Buffer.alloc(100)]))
+    entry.write(path.repeat(100), 345)
+    return entry
+  }
+  const base = Buffer.concat([...filePieces("library", [Buffer.alloc(5_000)]), licenceIn("z"), pack([])])
+  const { copied } = await prepare(base, Buffer.concat([licenceIn("a"), base]))
+  expect(copied).toBe(5_100)
 })
 
 const withPage = (page: string): Buffer =>
