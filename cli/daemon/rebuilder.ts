@@ -10,7 +10,7 @@ import type { ChunkCall, ChunkReply, PatchJob, PatchResult } from "../../nodes/p
 const exit = (): never => process.exit()
 process.stdin.on("close", exit).on("error", exit).resume()
 process.stdout.on("error", exit)
-process.on("disconnect", exit)
+process.on("disconnect", exit).on("error", exit)
 
 const waiting = new Map<number, (reply: ChunkReply) => void>()
 let calls = 0

@@ -2,13 +2,14 @@ import { randomBytes } from "node:crypto"
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
-import type { Engine } from "../../client/engine-client.ts"
-import { ConnectionError } from "../../client/errors.ts"
+import type { Engine, RequestOptions } from "../../client/engine-client.ts"
 import { httpEngine } from "../../client/http.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
+import { joined } from "../../client/shipping/tar-stream.ts"
 import { file } from "../../core/files/entry.ts"
+import { limits } from "../../core/limits.ts"
 import { isChunkHash } from "../../core/model/shipped-image.ts"
 import { fileHeader, filePieces, pack } from "../../core/tar/tar.ts"
 import { reportUnexpectedTo } from "../../core/unexpected.ts"
@@ -153,6 +154,20 @@ function interruptedAfter(chunks: number): Partial<ShipOptions> {
   return { manager: { ...manager(), put }, signal: interrupt.signal }
 }
 
+/** Rejects as the request does, once the manager is back. */
+async function killManagerDuring(path: string, body: RequestOptions["body"]): Promise<never> {
+  const node = fleet.cluster.nodes[0] ?? expect.unreachable()
+  const onOpen = () => node.signal("SIGKILL")
+  try {
+    await joined(manager().stream(path, { method: "POST", body, signal: new AbortController().signal, onOpen }))
+    return expect.unreachable()
+  } finally {
+    await node.end("SIGKILL")
+    node.start()
+    await eventually("the manager is back", async () => void (await inspectSwarm(manager())))
+  }
+}
+
 describe.skipIf(missingDockerd() !== undefined)("two managers, one with each image store", () => {
   beforeAll(async () => {
     mustBeBuilt()
@@ -206,7 +221,7 @@ describe.skipIf(missingDockerd() !== undefined)("two managers, one with each ima
     expect(await pageIn("classic", second)).toBe("two".repeat(500))
   })
 
-  it("an interrupted patch resumes, and a rebuild is repeated when its connection breaks", async () => {
+  it("an interrupted patch resumes, and a rebuild is repeated when its manager is killed", async () => {
     const app = await App.shipped("containerd")
     await app.change(2.5 * 2 ** 20)
     await expect(app.ship(interruptedAfter(2))).rejects.toThrow("aborted")
@@ -214,7 +229,7 @@ describe.skipIf(missingDockerd() !== undefined)("two managers, one with each ima
     let rebuilds = 0
     const post: Engine["post"] = (path, options) =>
       path.endsWith("/rebuild") && ++rebuilds === 1
-        ? Promise.reject(new ConnectionError("lost"))
+        ? killManagerDuring(path, options?.body)
         : manager().post(path, options)
     const resumed = await app.ship({ manager: { ...manager(), post } })
     expect(resumed.uploaded).toBeLessThan(1.1 * 2 ** 20)
@@ -240,6 +255,15 @@ describe.skipIf(missingDockerd() !== undefined)("two managers, one with each ima
     expect(reasons).toEqual([expect.stringContaining("lacks chunk")])
     expect(shipped.uploaded).toBeGreaterThan(3.9e6)
     await app.expectToRun(shipped)
+  })
+
+  it("a gzip layer is uploaded whole if its plain archive is too large to store", async () => {
+    const app = await App.shipped("containerd")
+    const limit = vi.spyOn(limits, "layerBytes", "get").mockReturnValue(5e6)
+    onTestFinished(() => limit.mockRestore())
+    app.files.set("file10", Buffer.alloc(2e6))
+    await app.build()
+    expect((await app.ship()).uploaded).toBeGreaterThan(3.9e6)
   })
 
   // The classic store runs such an image, but cannot export it.

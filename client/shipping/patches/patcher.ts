@@ -1,5 +1,6 @@
 import { gzipSync } from "node:zlib"
 import { repositoryOf } from "../../../core/image-name.ts"
+import { limits } from "../../../core/limits.ts"
 import { diffIdOf, type ImagePart, isCompressed, type ShippedLayer } from "../../../core/model/shipped-image.ts"
 import { gunzipStream } from "../../../core/platform/zlib.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
@@ -120,6 +121,9 @@ export class Patcher {
   async #patchLayer(layer: ShippedLayer, { base, copies }: Plan): Promise<ShippedLayer> {
     const { sender, signal, dryRun } = this.#options
     const { patch, plain } = await this.#spoolPatch(layer, copies)
+    // Such a layer can be stored only as its gzip file.
+    if (plain.Size >= limits.layerBytes) return layer
+
     if (dryRun) sender.assumeSent(plain.Chunks, patch.Size)
     else await retrying(signal, () => this.#send(base, patch, plain))
     return plain
