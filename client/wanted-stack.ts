@@ -10,6 +10,7 @@ export const wantedStack = (specs: StackSpecs): WantedStack => ({
   Configs: specs.configs,
   Services: specs.services,
   ...(specs.skipped && { Skipped: specs.skipped }),
+  ...(specs.retired && { Retired: specs.retired }),
 })
 
 /** A step as previews show it; nothing for an object that is left alone. */

@@ -28,6 +28,8 @@ export interface StackSpecs extends StackNetworks {
   readonly services: ReadonlyArray<ServiceSpec>
   /** Names of the services that are left out: only some are deployed, or the cluster cannot judge checks. */
   readonly skipped?: ReadonlyArray<string>
+  /** Names of deployed jobs with triggers that the files no longer have. */
+  readonly retired?: ReadonlyArray<string>
   /** A project's keys that have no effect because of their value or of the cluster. The others are in `LoadedStack.ignored`. */
   readonly dropped?: ReadonlyArray<DroppedKey>
   /** Sentences about a project's keys that are kept, but may not do what the user expects. */

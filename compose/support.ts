@@ -1,3 +1,4 @@
+import { stepKeys } from "./keys/build.ts"
 import { file } from "./keys/file.ts"
 import type { AnyKey, Attributes, Runner } from "./keys/key.ts"
 import { rulesOf } from "./keys/rules.ts"
@@ -57,6 +58,7 @@ const otherInSpec: Readonly<Record<string, ReadonlyArray<string>>> = {
     "services.*.volumes.[].bind.recursive",
     "services.*.volumes.[].tmpfs.mode",
     "volumes.*.external",
+    "jobs",
   ],
   "for placement only": ["services.*.mem_reservation", "services.*.deploy.resources.reservations.memory"],
   "without effect": [
@@ -93,7 +95,10 @@ function supportOf(key: string, since: number, isInSpec: boolean): Support {
 
 export function supportTable(): ReadonlyArray<Support> {
   const versions = formats.filter((format) => format !== "spec").map((minor) => keysOf(schemaOf(minor)))
-  const spec = keysOf(schemaOf("spec"))
+  // The other keys of jobs and steps are those of a service.
+  const isRepeated = (key: string): boolean =>
+    /^jobs\.\*\.(?!triggers)/.test(key) || !((/\.pre_start\.\[\]\.(\w+)/.exec(key)?.[1] ?? "image") in stepKeys)
+  const spec = keysOf(schemaOf("spec")).filter((key) => !isRepeated(key))
   const forbidden = [...(rulesOf(service, (key) => key.forbidden)?.inner.keys() ?? [])].map(
     (key) => `services.*.${key}`,
   )

@@ -92,6 +92,10 @@ interface Finding {
 const knownKeys = (schema: Schema): ReadonlyArray<string> => Object.keys(Object(schema.properties ?? {}))
 
 function unknownKeyHint(key: string, { path, schema }: Problem): string | undefined {
+  if (path.length === 2 && path[0] === "services" && key === "triggers") return "move it to the top-level jobs"
+  if (path.length === 2 && path[0] === "jobs" && Object.hasOwn(service.attributes.inner ?? {}, key))
+    return `a job has no ${key}${key === "deploy" ? ". Drydock's labels go into its labels" : ""}`
+
   const serviceKeys = (path.length === 2 && path[0] === "services" && service.attributes.inner) || {}
   const isSpecKey = Object.hasOwn(serviceKeys, key)
   if (!isSpecKey && Object.hasOwn(serviceKeys.deploy?.attributes.inner ?? {}, key))

@@ -26,6 +26,7 @@ import { UpdateSupervisor } from "./orchestrator/update/supervisor.ts"
 import { Pauses } from "./pauses.ts"
 import type { IsOverdue } from "./placement/last-resort.ts"
 import { Scheduler } from "./placement/scheduler.ts"
+import { JobTimer } from "./triggers/job-timer.ts"
 import { HomeGate } from "./volumes/gate.ts"
 import { FirstHomes, HomeRecorder } from "./volumes/homes.ts"
 import { VolumeGatherer } from "./volumes/kept/gatherer.ts"
@@ -49,6 +50,8 @@ interface Stage {
 interface ControlPlaneOptions {
   readonly random: Random
   readonly isOverdue?: IsOverdue
+  /** No job starts on its schedule, or the cluster would never come to rest. */
+  readonly isPreview?: boolean
 }
 
 /**
@@ -152,6 +155,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new Stops(starts),
     new DependencyGate(),
     allocator.services,
+    ...(options.isPreview ? [] : [new JobTimer()]),
     new Orchestrator(),
     new VolumeKeeper(starts),
     new HomeRecorder(),

@@ -55,7 +55,7 @@ finish() {
   mv "$folder/unfinished" "$folder/${root##*/}.tar"
 }
 
-if [ ! -f "$folder/postgres.tar" ]; then
+if ! tar -tf "$folder/postgres.tar" ./bin/pg_dump >/dev/null 2>&1; then
   major=$(apt-cache depends postgresql | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
   # The libraries that this system lacks. LLVM is only for the JIT compiler, which stays off.
   mapfile -t libraries < <(apt-get --simulate --no-install-recommends install postgresql pgbouncer | awk '$1 == "Inst" && $2 ~ /^lib/ && $2 !~ /llvm|z3|perl/ { print $2 }')
@@ -63,7 +63,7 @@ if [ ! -f "$folder/postgres.tar" ]; then
   for package in "$work"/*.deb; do dpkg-deb --extract "$package" "$work/packages"; done
   begin postgres
   home=usr/lib/postgresql/$major
-  for program in postgres initdb psql; do
+  for program in postgres initdb psql pg_dump; do
     add "$work/packages/$home/bin/$program" "$home/bin"
     ln -s "/$home/bin/$program" "$root/bin/"
   done

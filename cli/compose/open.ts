@@ -97,7 +97,11 @@ export async function openOnEngine(
 ): Promise<OpenProject> {
   const opened = await openNamed(cli, flags, services)
   if ((await findDeployed(cli, opened)) === undefined) return opened
-  throw new CliError(
+  throw notOnEngine(opened)
+}
+
+export function notOnEngine(opened: OpenProject): CliError {
+  return new CliError(
     `project ${opened.project.name} is deployed on the cluster, where this command does not work. These do: ps, logs, exec, run, cp, port, restart, stop, start and down. See also 'drydock stack --help'`,
   )
 }

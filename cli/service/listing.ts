@@ -1,6 +1,7 @@
 import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { familiarImage } from "../../core/image-name.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import type { PortConfig } from "../../core/model/index.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
@@ -45,6 +46,7 @@ function replicas({ Spec: spec, ServiceStatus: status }: Service): string {
   const desired = status?.DesiredTasks ?? 0
   const completed = status?.CompletedTasks ?? 0
   const counts = `${running}/${desired}`
+  if (hasTriggers(spec)) return `${running}/${running}`
   if (spec.Mode?.ReplicatedJob)
     return `${counts} (${completed}/${spec.Mode.ReplicatedJob.TotalCompletions ?? 0} completed)`
   if (spec.Mode?.GlobalJob) return `${counts} (${completed}/${desired + completed} completed)`

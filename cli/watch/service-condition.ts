@@ -1,4 +1,6 @@
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isCheck, notRunMessage } from "../../core/model/check.ts"
+import { describeLastRun, describeNextRun, pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { describeReason } from "../../nodes/manager/history/condition-words.ts"
@@ -39,6 +41,7 @@ export function shownCondition(
 ): Condition {
   const moving = status.volumes?.find(({ Move, Services }) => Move && Services.includes(service.Spec.Name))
   if (moving) return moveCondition(moving)
+  if (hasTriggers(service.Spec)) return jobCondition(service, problem)
   if (problem?.Kind === "check") return { level: "bad", state: failingCheckState, reason: problem.Cause }
   const [level, state] = looks[condition.state]
   const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"
@@ -46,6 +49,16 @@ export function shownCondition(
   const shown: Condition = isStuck ? { level: "bad", state: "degraded", reason } : { level, state, reason }
   if (service.UpdateStatus?.State === "rollback_paused") return { ...shown, state: "rollback paused" }
   return condition.state === "running" && condition.desired === 0 ? { ...shown, state: "no tasks" } : shown
+}
+
+function jobCondition(job: Service, problem: Problem | undefined): Condition {
+  const { Current, Last, Next } = job.Runs ?? {}
+  const idle = Last?.Result === "failed" ? "failed" : Next === undefined ? "idle" : "scheduled"
+  return {
+    level: problem === undefined ? "good" : problem.Level === "failure" ? "bad" : "warn",
+    state: Current ? "running" : pauseOf(job) ? "paused" : idle,
+    reason: `${describeLastRun(job)}; ${describeNextRun(job)}`,
+  }
 }
 
 export const failingCheckState = "failing"

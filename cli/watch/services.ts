@@ -1,5 +1,6 @@
 import { namespaceLabel } from "../../client/release/namespace.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { checkKindOf } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
@@ -78,7 +79,7 @@ export function serviceRows(
         image: printable(imageText(service, earlier.get(service.ID), glyphs), glyphs.unicode),
         update,
         stuck: update.includes("paused"),
-        hasProblem: worst.has(service.Spec.Name),
+        hasProblem: worst.has(service.Spec.Name) && !hasTriggers(service.Spec),
         health: healthOf(service, own),
         ...(checkKindOf(service.Spec) === "watching" && { isPassing: checkStateOf(service, own).state === "passed" }),
         condition: { ...condition, reason: printable(withShortImages(condition.reason), glyphs.unicode) },

@@ -1,3 +1,4 @@
+import type { JobAction } from "../../core/model/job-runs.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
@@ -61,6 +62,10 @@ export const listHistory = (engine: Engine, options?: RequestOptions): Promise<H
 
 export const restoreService = (engine: Engine, name: string, revision: number): Promise<object> =>
   postObject(engine, at("drydock/services", name, "/rollback"), { query: { to: revision } })
+
+/** `Run`: the number of the run that is in progress. */
+export const controlJob = (engine: Engine, name: string, action: JobAction): Promise<{ readonly Run?: number }> =>
+  postObject(engine, at("drydock/jobs", name, `/${action}`))
 
 export const listReleases = (engine: Engine, stack: string, options?: RequestOptions): Promise<StackHistory> =>
   getObject(engine, at("drydock/stacks", stack, "/releases"), options)

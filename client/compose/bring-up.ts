@@ -12,6 +12,7 @@ import {
   withOnly,
 } from "../../compose/engine/project.ts"
 import { orphansOf, type ProjectContainer, type ProjectState } from "../../compose/engine/state.ts"
+import { triggeredJobs } from "../../compose/spec/jobs.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
@@ -78,7 +79,7 @@ export async function createProject(
   options: BringUpOptions,
 ): Promise<CreatedProject> {
   const { services = [], renewVolumes = false, recreateDependencies = "changed" } = options
-  const keys = selectedServices(given.project, options)
+  const keys = withoutIdleJobs(caller, given.project, options)
   const opened = { ...given, project: withOnly(withFlags(given, flags), keys) }
   warn(caller, leftOut(opened.project))
   const build = flags["no-build"] ? undefined : { quiet: flags["quiet-pull"] || options.quietBuild === true }
@@ -112,6 +113,26 @@ export async function createProject(
     { timeout: options.timeout, images },
   )
   return { ...opened, images, starts: plan.filter(isStart) }
+}
+
+export const notAService = (job: string): CliError => new CliError(`${job} is a job: use 'drydock compose run ${job}'`)
+
+/** The selected services. A job runs only for `compose run`, or for a service that waits for it. */
+function withoutIdleJobs(caller: Caller, project: Project, options: BringUpOptions): ReadonlyArray<string> {
+  const keys = selectedServices(project, options)
+  const jobs = triggeredJobs(project).filter((key) => keys.includes(key))
+  if (options.without !== undefined) {
+    const barred = jobs.find((key) => project.services.get(key)?.triggers?.manual === false)
+    if (barred !== undefined) throw new CliError(`job ${barred} cannot be run by hand: it has triggers.manual: false`)
+    return keys
+  }
+
+  const named = jobs.find((key) => options.services?.includes(key))
+  if (named !== undefined) throw notAService(named)
+  for (const key of jobs)
+    if (project.services.get(key)?.triggers?.schedule)
+      warn(caller, [`job ${key} will not run on its schedule on a plain engine. That needs 'drydock deploy'`])
+  return keys.filter((key) => !jobs.includes(key))
 }
 
 /** Restarts services, and those that depend on them with `restart: true`. */

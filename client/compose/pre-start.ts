@@ -2,7 +2,7 @@ import { defined } from "../../compose/decoder.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
 import { imageOf } from "../../compose/engine/project.ts"
-import type { Hook, Service } from "../../compose/spec/types.ts"
+import type { Step as Hook, Service } from "../../compose/spec/types.ts"
 import * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
@@ -106,26 +106,27 @@ async function followOutput(
 
 /** What a step has of its service: the same as in a stack (core/model/carried/init-step.ts). */
 function stepService(service: Service, { hook, container }: Step, ownImage: string): Service {
-  const { image = ownImage, command, privileged } = hook
-  const { secrets, configs, extra_hosts, dns, dns_opt, dns_search, network_mode, networks } = service
+  const { image = ownImage, per_replica: _, ...own } = hook
+  const { network_mode, networks } = own.network_mode || own.networks ? own : service
+  const both = <T>(first?: ReadonlyArray<T>, second?: ReadonlyArray<T>) =>
+    second ? [...(first ?? []), ...second] : first
   return defined<Service>({
+    ...own,
     image,
-    command,
-    privileged,
-    platform: image === ownImage ? service.platform : undefined,
+    platform: own.platform ?? (image === ownImage ? service.platform : undefined),
     user: hook.user ?? (image === ownImage ? service.user : undefined),
     working_dir: hook.working_dir ?? service.working_dir,
     environment: new Map([...(service.environment ?? []), ...(hook.environment ?? [])]),
     healthcheck: { disable: true },
-    volumes_from: [`container:${container}`],
-    secrets,
-    configs,
-    extra_hosts,
-    dns,
-    dns_opt,
-    dns_search,
+    volumes_from: [`container:${container}`, ...(own.volumes_from ?? [])],
+    secrets: both(service.secrets, own.secrets),
+    configs: both(service.configs, own.configs),
+    extra_hosts: both(service.extra_hosts, own.extra_hosts),
+    dns: both(service.dns, own.dns),
+    dns_opt: both(service.dns_opt, own.dns_opt),
+    dns_search: both(service.dns_search, own.dns_search),
     network_mode,
     // Without the service's fixed addresses.
-    networks: networks && new Map([...networks.keys()].map((network) => [network, null])),
+    networks: own.networks ?? (networks && new Map([...networks.keys()].map((network) => [network, null]))),
   })
 }

@@ -38,6 +38,8 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly ranges: ClusterRanges
   /** The services to deploy. */
   readonly selected: ReadonlyArray<string>
+  /** The names of the deployed jobs that this deploy pauses, because the files no longer have them. */
+  readonly retired: ReadonlyArray<string>
   readonly umasks: Umasks
   readonly held: HeldTags
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */

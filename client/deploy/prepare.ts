@@ -2,9 +2,10 @@
 
 import type { StackSpecs } from "../../compose/convert.ts"
 import { renderErrors } from "../../compose/render.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { releaseFor } from "../../core/model/features.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
-import { scope } from "../../core/model/stack.ts"
+import { descope, scope } from "../../core/model/stack.ts"
 import * as worked from "../../core/model/worked.ts"
 import { versionOfLabel } from "../../nodes/protocol/release.ts"
 import { takesData } from "../../scheduler/data/finding.ts"
@@ -30,7 +31,7 @@ import { sortOutEmptyVolumes } from "./data/empty-volumes.ts"
 import { dataQuestions } from "./data/questions.ts"
 import type { Deployment } from "./deployment.ts"
 import type { Deployer } from "./events.ts"
-import { heldTags } from "./images/held-tags.ts"
+import { heldTags, serviceKeyOf } from "./images/held-tags.ts"
 import { withoutOwnImages } from "./images/moved-tags.ts"
 import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
 import { planImages } from "./images/sources.ts"
@@ -105,13 +106,16 @@ async function prepare(
     present,
     volumes.map(({ Name }) => Name),
   )
-  const selected = [...new Set(services.length > 0 ? services : given.project.services.keys())]
+  const steps = [...given.project.services.keys()].filter((key) => services.includes(serviceKeyOf(key)))
+  const selected = [...new Set(services.length > 0 ? [...services, ...steps] : given.project.services.keys())]
+  const lost = deployed.filter((spec) => hasTriggers(spec) && !given.whole.services.has(descope(namespace, spec.Name)))
+  const retired = services.length > 0 ? [] : lost.map(({ Name }) => Name)
   const refusals: Array<PathRefusal> = []
   const builds = await chooseBuilds(deadline, { loaded: withPaths, nodes, deployed, selected, noBuild }, refusals)
   const loaded = withoutSkippedBuilds(withPaths, builds)
 
   const umasks = umasksOf(loaded.directory, deployed)
-  const facts = { loaded, namespace, nodes, present, deployed, selected, builds, umasks }
+  const facts = { loaded, namespace, nodes, present, deployed, selected, retired, builds, umasks }
   const planned = await planPaths(caller, { ...facts, volumes, flagged, lastAnswers }, refusals)
   const images = await planImages(caller, { ...facts, buildOn, nodesEmulate }, refusals)
 
@@ -203,11 +207,12 @@ async function storedBuildSecrets(
   return names.filter((name) => stored.some(({ Spec }) => Spec.Labels?.[versionOfLabel] === name))
 }
 
-type Conversion = Omit<ProjectOptions, "shipped"> & Pick<Deployment, "loaded" | "selected" | "deployed" | "otherPaths">
+type Conversion = Omit<ProjectOptions, "shipped"> &
+  Pick<Deployment, "loaded" | "selected" | "deployed" | "retired" | "otherPaths">
 
 /** The other services get what they run now, since a job's spec has a hash of those that wait for it. */
 function convertSelected(options: Conversion, shipped: Shipments): ConvertedProject {
-  const { loaded, namespace, selected, deployed, paths, otherPaths } = options
+  const { loaded, namespace, selected, deployed, retired, paths, otherPaths } = options
   const images = new Map(shipped.images)
   for (const [key, { build }] of loaded.project.services) {
     if (selected.includes(key)) continue
@@ -223,7 +228,8 @@ function convertSelected(options: Conversion, shipped: Shipments): ConvertedProj
     paths: [...paths, ...otherPaths],
     shipped: { images, files },
   })
-  return { ...converted, specs: converted.specs && selectedSpecs(converted.specs, selected) }
+  const specs = converted.specs && selectedSpecs(converted.specs, selected)
+  return { ...converted, specs: specs && retired.length > 0 ? { ...specs, retired } : specs }
 }
 
 export function specsOf(deployment: Deployment, shipped: Shipments): StackSpecs {

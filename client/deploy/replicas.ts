@@ -59,6 +59,7 @@ export function withKeptReplicas(
 }
 
 const isJob = ({ services }: Project, key: string): boolean =>
+  services.get(key)?.triggers !== undefined ||
   services.get(key)?.deploy?.mode?.endsWith("-job") === true ||
   [...services.values()].some(({ depends_on }) => depends_on?.get(key)?.condition === "service_completed_successfully")
 

@@ -73,7 +73,8 @@ export const build = textOr("context", longBuild)
   .spec({ merge: merge.build, fill: fill.filling({ context: "." }) })
   .converted(({ context, dockerfile }) => defined({ context, dockerfile }))
 
-export const preStartHook = object({
+/** The keys that any `pre_start` step can have. */
+export const stepKeys = {
   command,
   image: text,
   user: text,
@@ -81,9 +82,9 @@ export const preStartHook = object({
   working_dir: text,
   environment: variables,
   per_replica: boolean,
-})
+}
 
-export const hook = preStartHook.schema(json.without("image", "per_replica")).schema(json.required("command"))
+export const hook = object(stepKeys).schema(json.without("image", "per_replica")).schema(json.required("command"))
 
 const patterns = textOrSet.spec({ expand: expand.toList })
 

@@ -8,7 +8,7 @@ import * as path from "../spec/paths.ts"
 import * as spec from "../spec/values.ts"
 import { byName, listOf, object, stackDecoder } from "./collections.ts"
 import type { Key, Table } from "./key.ts"
-import { service } from "./service.ts"
+import { job, service } from "./service.ts"
 import {
   bytes,
   castBoolean,
@@ -133,6 +133,7 @@ export const file: Key<unknown, unknown> = object({
   name: text.specOnly(),
   include: listOf(include).specOnly(),
   services: byName(service, {}),
+  jobs: byName(job, {}).specOnly(),
   models: byName(model, {}).schema(json.open).composeOnly().noEffectInCompose(),
   networks: byName(network, {}).schema(json.open),
   volumes: byName(volume, {}),

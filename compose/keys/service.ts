@@ -26,10 +26,10 @@ import {
   secrets,
   volumes,
 } from "./attachments.ts"
-import { build, develop, hook, preStartHook } from "./build.ts"
-import { listOf, object } from "./collections.ts"
+import { build, develop, hook, stepKeys } from "./build.ts"
+import { listOf, object, textOr } from "./collections.ts"
 import { blkio, deploy, device, ulimits } from "./deploy.ts"
-import { Key } from "./key.ts"
+import { Key, type Table } from "./key.ts"
 import {
   castBoolean,
   command,
@@ -242,9 +242,69 @@ const keys = {
       "To share a volume between services, define it using the top-level `volumes` option and reference it from each service that shares it using the service-level `volumes` option.",
   }),
   working_dir: text.to(ContainerSpec, "Dir"),
-  pre_start: listOf(preStartHook).specOnly(),
-  post_start: listOf(hook).specOnly(),
-  pre_stop: listOf(hook).specOnly(),
 }
 
-export const service = object(keys, { extensions: "everywhere" }).stackSchema(json.extensibleSince(7))
+/** These are about a service that keeps running. */
+const lifecycleKeys = [
+  "attach",
+  "container_name",
+  "deploy",
+  "develop",
+  "extends",
+  "external_links",
+  "links",
+  "provider",
+  "restart",
+  "scale",
+] as const
+const hookKeys = ["pre_start", "post_start", "pre_stop"]
+/** Services and jobs have these, and a step does not. */
+const workloadKeys = ["build", "depends_on", "expose", "healthcheck", "ports", "profiles", "stdin_open", "tty"] as const
+
+const except = <T extends Table, K extends keyof T>(table: T, names: ReadonlyArray<K>) =>
+  Object.fromEntries(Object.entries(table).filter(([name]) => !names.includes(name as K))) as Omit<T, K>
+
+/** The order of the first keys is part of a service's hash. */
+export const preStartHook = object({
+  ...stepKeys,
+  ...except(keys, [
+    ...lifecycleKeys,
+    ...workloadKeys,
+    "command",
+    "image",
+    "user",
+    "privileged",
+    "working_dir",
+    "environment",
+  ]),
+})
+
+const schedule = object({
+  cron: text,
+  timezone: text,
+  concurrency: oneOf("forbid", "queue"),
+  missed_fires: oneOf("one", "skip"),
+}).schema(json.required("cron"))
+
+const triggers = object({
+  manual: givenBoolean.cast(toBoolean),
+  schedule: listOf(textOr("cron", schedule)).noEffectInCompose(),
+})
+
+/** A loaded project has its jobs among its services: see spec/jobs.ts. */
+const workload = object(
+  {
+    ...keys,
+    pre_start: listOf(preStartHook).specOnly(),
+    post_start: listOf(hook).specOnly(),
+    pre_stop: listOf(hook).specOnly(),
+    triggers: triggers.specOnly(),
+  },
+  { extensions: "everywhere" },
+)
+
+export const service = workload.stackSchema(json.extensibleSince(7)).specSchema(json.without("triggers"))
+
+export const job = workload
+  .specSchema(json.without(...lifecycleKeys, ...hookKeys))
+  .specSchema(json.required("triggers"))

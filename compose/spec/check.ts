@@ -62,7 +62,9 @@ export const checkValues = (root: Node): ReadonlyArray<ComposeError> => {
     ...each("volumes", external),
     ...each("configs", (node, path) => exclusive(node, path, ["file", "environment", "content"])),
     ...each("secrets", (node, path) => exclusive(node, path, ["file", "environment"])),
-    ...[...fieldsOf(child(root, "services"))].flatMap(([key, { node }]) => inService(node, `services.${key}`)),
+    ...["services", "jobs"].flatMap((section) =>
+      [...fieldsOf(child(root, section))].flatMap(([key, { node }]) => inService(node, `${section}.${key}`)),
+    ),
   ]
   return found.flatMap(({ message, node }) => (message === undefined ? [] : [errorAt("consistency", message, node.at)]))
 }
@@ -193,7 +195,7 @@ const checkService = (name: string, service: Service, at: Checking): void => {
     say(`healthcheck.test must start either by "CMD", "CMD-SHELL" or "NONE"`, "healthcheck", "test")
   }
   checkDependencies(name, service, at)
-  checkReferences(name, service, at)
+  for (const container of [service, ...(service.pre_start ?? [])]) checkReferences(name, container, at)
   checkLimits(name, service, at)
   for (const watch of service.develop?.watch ?? []) {
     if (watch.target !== undefined || watch.action === "rebuild" || watch.action === "restart") continue

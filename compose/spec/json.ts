@@ -7,6 +7,7 @@ import { service as serviceKey } from "../keys/service.ts"
 import { json } from "../print/json.ts"
 import type { Printable } from "../print/scalar.ts"
 import { asPrintable, byName } from "../print.ts"
+import { jobsIn, servicesIn } from "./jobs.ts"
 import { escapeDollars, mapValues, withPaths } from "./print.ts"
 import type { Network, Project, Service, Ulimits, Volume } from "./types.ts"
 
@@ -76,6 +77,7 @@ export const hashedService = ({
 export const projectJson = (project: Project): string => {
   const same = (value: object) => value
   const sections: ReadonlyArray<readonly [string, ReadonlyMap<string, object>]> = [
+    ["jobs", mapValues(jobsIn(project), completeService)],
     ["networks", mapValues(project.networks, completeNetwork)],
     ["volumes", mapValues(project.volumes, same)],
     ["secrets", mapValues(project.secrets, same)],
@@ -84,7 +86,7 @@ export const projectJson = (project: Project): string => {
   ]
   const root = new Map<string, Printable>([
     ["name", project.name],
-    ["services", asPrintable(mapValues(project.services, completeService))],
+    ["services", asPrintable(mapValues(servicesIn(project), completeService))],
     ...sections.flatMap(([name, map]) => (map.size === 0 ? [] : [[name, asPrintable(map)] as const])),
     ...byName(project.extensions),
   ])

@@ -15,10 +15,12 @@ import type { SourceFile } from "../parse.ts"
 import { checkProject } from "./check.ts"
 import { normaliseProject } from "./defaults.ts"
 import { resolveEnvironment, resolveLabels } from "./environment.ts"
+import { withJobsApart, withJobsAsServices, withOwnLabelsMoved } from "./jobs.ts"
 import { LoadFailure } from "./load-failure.ts"
-import { changeField, child, fieldsOf, has, mappingNode } from "./nodes.ts"
+import { changeField, child, fieldsOf, has, itemsOf, mappingNode } from "./nodes.ts"
 import { nameIn, parsedFile, type ReadContext, readModel } from "./read.ts"
-import type { Project, Service } from "./types.ts"
+import { withStepServices } from "./step-services.ts"
+import type { Project, Service, Step } from "./types.ts"
 import { takeVariableValues, type VariableValues } from "./variables.ts"
 
 export interface ProjectInput {
@@ -143,7 +145,7 @@ const only = <T>(all: ReadonlyMap<string, T>, used: ReadonlySet<string>): Readon
 
 /** What no service uses is left out. */
 const withoutUnused = (project: Project): Project => {
-  const services = [...project.services.values()]
+  const services = [...project.services.values()].flatMap((service) => [service, ...(service.pre_start ?? [])])
   const sources = (pick: (service: Service) => ReadonlyArray<{ readonly source?: string }> | undefined) =>
     new Set(services.flatMap((service) => (pick(service) ?? []).map((one) => one.source ?? "")))
   const keys = (pick: (service: Service) => ReadonlyMap<string, unknown> | undefined) =>
@@ -213,16 +215,26 @@ const withFilesRead = (
   }
   const services = [...project.services].map(([name, service]): [string, Service] => {
     const node = child(child(root, "services"), name)
+    const withStepFiles = (step: Step, index: number): Step => {
+      const { env_file, label_file, ...others } = step
+      if (!env_file && !label_file) return step
+      const own = itemsOf(child(node, "pre_start"))[index]
+      return defined<Step>({
+        ...others,
+        environment: resolveEnvironment(step, own, files),
+        labels: resolveLabels(step, own, files),
+      })
+    }
     const { env_file, environment, label_file: _labelFile, ...rest } = service
     const variables =
       input.resolveEnvironment === false
         ? { env_file, environment }
-        : { environment: resolveEnvironment(service, node, files) }
+        : { environment: resolveEnvironment(service, node, files), pre_start: service.pre_start?.map(withStepFiles) }
     return [
       name,
       inOrder<Service>(serviceKey, {
         ...rest,
-        ...defined({ ...variables, labels: resolveLabels(service, node, files) }),
+        ...defined<Service>({ ...variables, labels: resolveLabels(service, node, files) }),
       }),
     ]
   })
@@ -287,7 +299,8 @@ const readContextOf = (input: ProjectInput, env: Environment): ReadContext => ({
 const readAll = (input: ProjectInput, name: string, env: Environment, readContext: ReadContext): LoadedModel => {
   const model = readModel(input.files, { directory: input.directory, env, open: input.paths.slice(0, 1) }, readContext)
   if (model.fields.size === 0) throw plainFailure("empty compose file")
-  const { root, variables } = takeVariableValues(model)
+  const merged = withJobsAsServices(model)
+  const { root, variables } = takeVariableValues(input.forSwarm ? withStepServices(merged, name) : merged)
   const whole = input.normalise === false ? root : normaliseProject(root, name, lookupIn(env))
   return { name, root: whole, variables, env, warnings: readContext.warnings, read: readContext.read }
 }
@@ -317,7 +330,8 @@ const load = (input: ProjectInput): LoadedProject => {
   }
   const selected = withSelected(input.consistency === false ? decoded : withReplicas(decoded), input)
   const used = input.allResources === true ? selected.project : withoutUnused(selected.project)
-  const project = withFilesRead(used, root, input, model)
+  const read = withFilesRead(used, root, input, model)
+  const project = input.forSwarm ? withOwnLabelsMoved(read) : read
   const whole = { ...decoded.project, services: new Map([...decoded.project.services, ...decoded.disabled]) }
   return { ...model, ...selected, project, directory: input.directory, whole, read: [...new Set(model.read)] }
 }
@@ -341,5 +355,8 @@ export const loadModel = (input: ProjectInput): Result.Result<LoadedModel, Reado
     const name = projectName(input)
     const env: Environment = { ...input.env, COMPOSE_PROJECT_NAME: name }
     const model = readAll(input, name, env, readContextOf(input, env))
-    return input.services?.length ? { ...model, root: withSelectedNodes(model.root, input.services) } : model
+    return {
+      ...model,
+      root: withJobsApart(input.services?.length ? withSelectedNodes(model.root, input.services) : model.root),
+    }
   })

@@ -1,6 +1,7 @@
 import { plainFields } from "../decoder.ts"
 import { json } from "../print/json.ts"
 import { asPrintable, byName, printEntry } from "../print.ts"
+import { jobsIn, servicesIn } from "./jobs.ts"
 import type { LoadedModel } from "./load.ts"
 import type { Project, Service } from "./types.ts"
 
@@ -23,7 +24,8 @@ export const projectYaml = (project: Project): string => {
   return escapeDollars(
     [
       project.name === "" ? "" : printEntry("name", project.name, ""),
-      printEntry("services", asPrintable(mapValues(project.services, withPaths)), ""),
+      printEntry("services", asPrintable(mapValues(servicesIn(project), withPaths)), ""),
+      section("jobs", mapValues(jobsIn(project), withPaths)),
       section("networks", project.networks),
       section("volumes", project.volumes),
       section("secrets", project.secrets),

@@ -186,7 +186,7 @@ const includedEnvironment = (
   return withEnvFiles(scope.env, texts, (message) => failureAt("include", message, at))
 }
 
-const sections = ["services", "volumes", "networks", "secrets", "configs", "models"]
+const sections = ["services", "jobs", "volumes", "networks", "secrets", "configs", "models"]
 
 /** Adds what another project has. As in Compose 5, what is there already overrides it. */
 const importInto = (root: MappingNode, included: Node): MappingNode => {

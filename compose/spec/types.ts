@@ -5,7 +5,7 @@ import type { build, hook } from "../keys/build.ts"
 import type { deploy, device, limits, reservations, ulimits } from "../keys/deploy.ts"
 import type { fileObject, model, network, volume } from "../keys/file.ts"
 import type { InProject } from "../keys/key.ts"
-import type { service } from "../keys/service.ts"
+import type { preStartHook, service } from "../keys/service.ts"
 
 /*
  * A project by the Compose Specification, loaded: every short syntax written out, every path absolute, every variable resolved. Keys are
@@ -15,6 +15,7 @@ import type { service } from "../keys/service.ts"
 export interface Service extends InProject<typeof service> {}
 export interface Build extends InProject<typeof build> {}
 export interface Hook extends InProject<typeof hook> {}
+export interface Step extends InProject<typeof preStartHook> {}
 export interface Dependency extends InProject<typeof dependency> {}
 export interface Mount extends InProject<typeof mount> {
   readonly target?: ContainerPath

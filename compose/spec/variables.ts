@@ -31,11 +31,11 @@ export const withVariables = (root: MappingNode, lookup: Lookup): MappingNode =>
       ? object
       : withField(object, valueKey, scalarNode(object.at, value))
   }
-  const services = mapSection(root, "services", (service) =>
+  const withNamed = (service: MappingNode): Node =>
     changeField(service, "environment", (all) =>
       all.kind === "sequence" ? sequenceNode(all.at, all.items.map(named)) : all,
-    ),
-  )
+    )
+  const services = mapSection(mapSection(root, "services", withNamed), "jobs", withNamed)
   return mapSection(mapSection(services, "secrets", withValue), "configs", withValue)
 }
 

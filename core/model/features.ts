@@ -256,6 +256,7 @@ export const features = {
     shownBy: "nothing",
     what: "the warning that a check often fails",
   },
+  jobs: { since: "0.9.0", on: "the managers", shownBy: "offer", what: "a project's [`jobs`](jobs.md)" },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
   alerts: {
     since: "0.9.0",

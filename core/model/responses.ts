@@ -13,6 +13,7 @@ import type {
   UpdateStatus,
   Version,
 } from "./index.ts"
+import type { JobRuns } from "./job-runs.ts"
 
 /* Objects as the Engine API returns them, where that differs from how the store keeps them. */
 
@@ -25,6 +26,8 @@ export interface ApiService extends Meta {
   readonly JobStatus?: JobStatus
   /** Only Drydock sends it, while the service waits for others. */
   readonly Hold?: Hold
+  /** Only Drydock sends it, for a job with triggers. */
+  readonly Runs?: JobRuns
   readonly ServiceStatus?: {
     readonly RunningTasks?: number
     readonly DesiredTasks?: number

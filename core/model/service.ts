@@ -20,6 +20,7 @@ import type { Hold } from "./carried/dependencies.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
 import type { Deploy } from "./history.ts"
+import type { JobRuns } from "./job-runs.ts"
 import type { RollbackCopy } from "./rollback-copy.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
@@ -122,6 +123,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly RollbackRun?: Version
   /** For the tasks of that iteration (not shown by the Engine API). */
   readonly CopyFirst?: ReadonlyArray<RollbackCopy>
+  /** Only for a job with triggers. */
+  readonly Runs?: JobRuns
   /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
   readonly Hostnames?: Readonly<Record<string, string>>
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */

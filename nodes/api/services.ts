@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import { atLeast } from "../../core/api-version.ts"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import { jobActions } from "../../core/model/job-runs.ts"
 import { serviceNetworks } from "../../core/model/network.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { NetworkAttachmentConfig } from "../../core/model/task-spec.ts"
@@ -15,6 +16,11 @@ import { type Call, fromAnswer, type Route, route } from "./route.ts"
 
 /** /services. */
 export const serviceRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
+  ...jobActions.map((action) =>
+    route("POST", `/drydock/jobs/:name/${action}`, (call) =>
+      Effect.map(ask(gateway, { op: "job.control", name: call.param("name"), action }), (answer) => json(answer)),
+    ),
+  ),
   route("GET", "/services", (call) =>
     Effect.gen(function* () {
       const filters = yield* fromAnswer(call.filters())

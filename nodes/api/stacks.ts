@@ -99,6 +99,7 @@ const Stack = struct("Stack", {
   Configs: always(listOf(struct("Config", { ...ConfigSpec.members, Digest: text }))),
   Services: always(listOf(ServiceSpec)),
   Skipped: listOf(text),
+  Retired: listOf(text),
   /** The value of X-Registry-Auth for each service that has one. */
   Logins: always(texts),
 })

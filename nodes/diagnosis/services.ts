@@ -1,6 +1,7 @@
 import { counted } from "../../core/counted.ts"
 import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, minutes } from "../../core/instant.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { checkKindOf } from "../../core/model/check.ts"
 import { isSpared } from "../../core/model/health.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
@@ -9,13 +10,15 @@ import type { Task } from "../../core/model/task.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
-import { isDesiredRunning } from "../../scheduler/tasks.ts"
+import { isDesiredRunning, mayBeAlive } from "../../scheduler/tasks.ts"
+import { taskOfRun } from "../../scheduler/triggers/runs.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
 import { failingService } from "./failures.ts"
+import { composeCommandFor, jobProblems } from "./jobs.ts"
 import { examinePlacement } from "./placement.ts"
 import type { Room } from "./room.ts"
 import { examineVolumeWait } from "./volumes.ts"
@@ -28,6 +31,7 @@ const preparing_ms_max = minutes(10)
 
 export function* examineService(facts: ClusterFacts, room: Room, service: Service): Work<ReadonlyArray<Finding>> {
   const { reader, now } = facts
+  if (hasTriggers(service.Spec)) return [...jobProblems(reader, service), ...(yield* examineRun(facts, room, service))]
   if (isStopped(service.Spec) || service.Spec.Labels?.[oneOffLabel] !== undefined) return []
   const tasks = reader.find("tasks", "service", service.ID)
   if (yield* isPlainlyWell(facts, service, tasks)) return []
@@ -47,6 +51,21 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
     ...unallocated(service, next),
     ...slowStart(facts, service, next),
     ...(checkKindOf(service.Spec) === "script" ? [] : yield* failingService(facts, service, condition)),
+  ]
+}
+
+/** What keeps the current run of a job with triggers from starting, or from being seen to end. */
+function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<ReadonlyArray<Finding>> {
+  const task = job.Runs?.Current && taskOfRun(facts.reader, job)
+  if (task === undefined) return []
+  if (task.NodeID && mayBeAlive(task) && isLost(facts, task.NodeID)) {
+    const text = `${job.Spec.Name} has a run there, and starts no other until that ends. To give it up: ${composeCommandFor("kill", job)}`
+    return [{ nodeId: task.NodeID, service: job.Spec.Name, text }]
+  }
+  return [
+    ...(yield* examinePending(facts, room, job, [task])),
+    ...unallocated(job, [task]),
+    ...slowStart(facts, job, [task]),
   ]
 }
 

@@ -1,5 +1,6 @@
 import { type ApiError, apiError } from "../../core/errors.ts"
-import { features, releaseFor, releaseOf, type StoredFeature, supports } from "../../core/model/features.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { type Feature, features, releaseFor, releaseOf, supports } from "../../core/model/features.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
 import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {
@@ -72,6 +73,14 @@ export function keepError(reader: Reader): ApiError | undefined {
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
+/** An older leader would start no run. */
+export function jobsError(reader: Reader): ApiError | undefined {
+  const older = managersOf(reader).filter((node) => hasRegistered(node) && !supports(node, "jobs"))
+  return older.length > 0
+    ? apiError(400, `jobs need ${releaseFor("jobs")} on all managers; ${remedyFor(older)}`)
+    : undefined
+}
+
 /** An older node would hand them to its engine as plain archives. Any node may get a task, also one that is down now. */
 export function compressedLayersError(reader: Reader): ApiError | undefined {
   // A joining manager may run any release. That matters only for the switch: an older one gets no entries after it.
@@ -129,6 +138,7 @@ function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undef
 /** Refuses a request that needs a newer format. The manager that takes it does this: an older leader would not know the request. */
 export function formatError(reader: Reader, request: ControlRequest): ApiError | undefined {
   if (request.op.startsWith("stack.") || request.op.startsWith("image.")) return releasesError(reader, request)
+  if (request.op === "job.control") return jobsError(reader)
   if (needsHomes(reader, request)) return homesError(reader, "managers")
   const feature = historyRequests[request.op]
   if (feature === undefined || recordsHistory(reader)) return undefined
@@ -143,6 +153,8 @@ export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiE
   if (!isPromotion || release === undefined || !recordsHistory(reader)) return undefined
   if (storesCompressedLayers(reader) && !supports(node, "compressed-layers"))
     return tooOldError(node, "compressed-layers")
+  if (!supports(node, "jobs") && [...reader.all("services")].some(({ Spec }) => hasTriggers(Spec)))
+    return tooOldError(node, "jobs")
   const lacksReleases = keepsReleases(reader) && !supports(node, "releases")
   if (supports(node, "history") && !lacksReleases) {
     const isEarlier = recordsVolumes(reader) && !supports(node, "volumes")
@@ -152,7 +164,7 @@ export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiE
   return tooOldError(node, lacksReleases ? "releases" : "history")
 }
 
-function tooOldError(node: Node, feature: StoredFeature): ApiError {
+function tooOldError(node: Node, feature: Feature): ApiError {
   const needed = `managers of this swarm need ${features[feature].since} or later`
   return apiError(400, `${nodeName(node)} runs Drydock ${releaseOf(node)}, and ${needed}: upgrade it first`)
 }

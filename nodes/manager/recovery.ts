@@ -3,6 +3,7 @@ import { type Node, unknownDescription } from "../../core/model/node.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { MemberId } from "../../raft/index.ts"
+import { pauseSchedules } from "../../scheduler/triggers/runs.ts"
 import { unconfirmHomes } from "../../scheduler/volumes/recovery.ts"
 import { clusterOf } from "./controlapi/swarm.ts"
 import { demote } from "./role-manager.ts"
@@ -34,6 +35,7 @@ export const isBeforeRecovery = (reader: Reader, recoveredAt: number | undefined
 export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId): void {
   unconfirmHomes(tx, tx.find("nodes", "group", "member").length)
   retireManagers(tx, nodeId)
+  pauseSchedules(tx)
   const node = tx.get("nodes", nodeId)
   if (node) tx.update("nodes", { ...node, Role: "manager", RaftID, Spec: { ...node.Spec, Role: "manager" } })
 }

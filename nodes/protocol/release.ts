@@ -43,6 +43,8 @@ export interface WantedStack {
   readonly Services: ReadonlyArray<ServiceSpec>
   /** Names of the files' other services, which this deploy leaves as they are. */
   readonly Skipped?: ReadonlyArray<string>
+  /** Jobs with triggers that the files no longer have, in any profile. */
+  readonly Retired?: ReadonlyArray<string>
 }
 
 export interface PlanOptions {

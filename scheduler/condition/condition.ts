@@ -1,6 +1,7 @@
 import { scan, type Work } from "../../core/files/work.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import { waitOf } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Node } from "../../core/model/node.ts"
@@ -67,6 +68,10 @@ export function* conditionOf<T extends SeenTask>(
   tasks: Iterable<T>,
   facts: Facts<T>,
 ): Work<ServiceCondition<T>> {
+  // Nothing waits for such a job. Its failed runs are problems: see nodes/diagnosis/jobs.ts.
+  if (hasTriggers(service.Spec))
+    return { state: "completed", reasons: [], desired: 0, running: 0, completed: 0, slots: [] }
+
   const slots = yield* slotsOf(service, tasks, facts)
   const counts = {
     slots,

@@ -1,5 +1,6 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { type Dependency, dependenciesOf, otherServices, type Wait } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isSpared } from "../../core/model/health.ts"
 import { nodeName } from "../../core/model/node.ts"
@@ -50,6 +51,7 @@ function* obstacleTo(reader: Reader, dependency: Dependency, sawUpdate: boolean)
     const failed = service.Hold.For.find(({ HasFailed }) => HasFailed)
     return failed ? failure(`it needs ${failed.Service}`) : {}
   }
+  if (hasTriggers(service.Spec)) return failure("only its triggers run it: deploy both together")
   const isJob = isJobMode(modeOf(service.Spec))
   if (dependency.Condition === "service_completed_successfully" && !isJob) return failure("it is not a job")
   // Only an automatic rollback leaves no previous spec.

@@ -1,5 +1,6 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -122,6 +123,8 @@ function addWithDependants(reader: Reader, service: Service | undefined, due: Se
 
 /** Whether a write asks for other tasks. An automatic rollback, which leaves no previous spec, never waits. */
 function isRollout(before: Service | undefined, after: Service): boolean {
+  // As in Compose, the `depends_on` of such a job counts only for `compose run`.
+  if (hasTriggers(after.Spec)) return false
   if (before === undefined || isNewRun(before, after)) return true
   if (isStopped(before.Spec) && !isStopped(after.Spec)) return true
   if (after.JobStatus) return false

@@ -1,5 +1,6 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { dependenciesOf, describeHold, type Hold, isRunOnce, type Wait } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import type { Version } from "../../core/model/common.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Service, UpdateStatus } from "../../core/model/service.ts"
@@ -18,7 +19,7 @@ import { isDesiredRunning, recordSpec, stopTask } from "../tasks.ts"
 
 /** Why the new tasks of a service may not be placed yet. */
 export function holdReason({ Hold, Spec }: Service): string | undefined {
-  if (isStopped(Spec)) return stoppedReason
+  if (isStopped(Spec) && !hasTriggers(Spec)) return stoppedReason
   return Hold && !Hold.Serving ? describeHold(Hold) : undefined
 }
 

@@ -1,4 +1,5 @@
 import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { rollbackLabel } from "../../core/model/rollback-label.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
@@ -57,6 +58,7 @@ function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): bool
  * deploy updates all services of its stack.
  */
 export function keepsRun(reader: Reader, before: Service, after: Service): boolean {
+  if (hasTriggers(after.Spec)) return true
   // The label is added to protect a dump, which another run would overwrite.
   if (policyOf(reader).honoursComposeKeys && changesOnlyRollbackLabel(before.Spec, after.Spec))
     return !hasJobFailed(reader, before)

@@ -1,6 +1,7 @@
 import { each, scan, type Work } from "../../core/files/work.ts"
 import { earliest, type Instant, type Millis, minutes } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Cause } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
@@ -95,7 +96,7 @@ export class RestartSupervisor implements ControlLoop {
     const verdict = decide(service, task, node && withoutDrainDuringMove(turn.tx, task, node))
     if (verdict === "keep") return
     // A migration on a drained or unreachable node may still run, or have completed. Another one must not start.
-    if (!isTerminal(task.Status.State) && runsOnce(turn.tx, service)) return
+    if (!isTerminal(task.Status.State) && (runsOnce(turn.tx, service) || hasTriggers(service.Spec))) return
     // A task that failed during its restart delay is replaced only after that delay. This prevents a tight restart
     // loop.
     if (verdict === "restart" && this.#starts.has(task.ID)) return

@@ -1,4 +1,5 @@
 import { each, type Work } from "../../core/files/work.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { awaitsClient, isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
@@ -28,7 +29,7 @@ export class Stops implements ControlLoop {
     for (const { table, id, before, after } of first ? [...tx.steps] : changes) {
       if (table !== "services" || !before || !after) continue
       const service = tx.get("services", id)
-      if (service && isStopped(before.Spec) !== isStopped(after.Spec))
+      if (service && !hasTriggers(service.Spec) && isStopped(before.Spec) !== isStopped(after.Spec))
         yield* each(tx.find("tasks", "service", id), (task) => this.#replace(turn, service, task))
       if (after.JobStatus && awaitsClient(before.Spec) && !awaitsClient(after.Spec))
         yield* each(tx.find("tasks", "service", id), ({ ID }) => setDesiredState(tx, ID, "complete"))

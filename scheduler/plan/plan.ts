@@ -123,7 +123,7 @@ class Rehearsal {
 
   constructor(store: ClusterStore, now: Instant, random: Random) {
     this.#store = store
-    this.#plane = new ControlPlane({ random })
+    this.#plane = new ControlPlane({ random, isPreview: true })
     this.#now = now
     this.#since = now
     this.#index = store.index

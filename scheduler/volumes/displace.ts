@@ -1,3 +1,4 @@
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { type Cause, type Incident, isForVolume } from "../../core/model/history.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -100,6 +101,8 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
 export function replace(turn: CycleInput, starts: DelayedStarts, service: Service, task: Task, cause: Cause): void {
   const { tx, now } = turn
   stopTask(tx, task.ID, "shutdown", cause)
+  // The run may have begun, and must not begin twice.
+  if (hasTriggers(service.Spec) && mayBeAlive(task)) return
   // A move is no failure of the task, so its restart policy has no say.
   if (!isForVolume(cause) && !mayRestart(tx, task)) return
   // The orchestrator decides on which nodes a global service runs.

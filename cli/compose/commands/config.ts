@@ -17,6 +17,7 @@ import {
   projectYaml,
   variablesOf,
 } from "../../../compose/index.ts"
+import { servicesIn } from "../../../compose/spec/jobs.ts"
 import { child, fieldsOf } from "../../../compose/spec/nodes.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
@@ -68,7 +69,7 @@ const hashes: Listing = ({ project }, { hash }) =>
 
 /** What may be asked for in the place of the whole, and whether services may be named with it; the first that is asked for is answered. */
 const listings: ReadonlyArray<readonly [flag: keyof Flags, list: Listing, ofServices: boolean]> = [
-  ["services", ({ project }) => selectedServices(project), false],
+  ["services", ({ project }) => selectedServices({ ...project, services: servicesIn(project) }), false],
   ["volumes", ({ project }) => sortedKeys(project.volumes), false],
   ["networks", ({ project }) => sortedKeys(project.networks), false],
   ["models", ({ project }) => [...project.models.values()].flatMap(({ model }) => model ?? []).sort(), false],
@@ -160,7 +161,7 @@ const withDigests = async (cli: Cli, project: Project, only: boolean): Promise<P
   const services = new Map<string, Service>()
   for (const [name, service] of project.services) {
     const image = service.image === undefined ? {} : { image: await pinned(cli, service.image) }
-    services.set(name, only ? image : { ...service, ...image })
+    services.set(name, only ? { ...image, ...(service.triggers && { triggers: {} }) } : { ...service, ...image })
   }
   const none = new Map()
   return only

@@ -1,19 +1,38 @@
-import { restartServices } from "../../../client/compose/bring-up.ts"
+import { notAService, restartServices } from "../../../client/compose/bring-up.ts"
 import { execute } from "../../../client/compose/execute.ts"
 import { checkServices, onEach, startServices } from "../../../client/compose/lifecycle.ts"
-import { chosenContainers } from "../../../client/compose/open.ts"
+import { chosenContainers, type OpenProject } from "../../../client/compose/open.ts"
 import { allContainers, stateOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
 import type { Service } from "../../../client/types.ts"
 import { planStop } from "../../../compose/engine/plan.ts"
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
+import { triggeredJobs } from "../../../compose/spec/jobs.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
 import { askFirst, noteTimeout, refuseFlags, yesFlag } from "../deployed/checks.ts"
-import { chosenServices, findDeployed, keyOf } from "../deployed/find.ts"
-import { finishedAmong, restartDeployed, startDeployed, stopDeployed, withDependencies } from "../deployed/lifecycle.ts"
-import { openNamed, openOnEngine } from "../open.ts"
+import { chosenServices, findDeployed, keyOf, serviceNamed } from "../deployed/find.ts"
+import { cancelJob } from "../deployed/jobs.ts"
+import {
+  finishedAmong,
+  restartDeployed,
+  resumeSchedules,
+  startDeployed,
+  stopDeployed,
+  withDependencies,
+} from "../deployed/lifecycle.ts"
+import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
+
+/** A job that another one depends on has left a container, which must not run again. */
+function withoutJobs(opened: OpenProject, named: ReadonlyArray<string>): OpenProject {
+  const jobs = triggeredJobs(opened.project)
+  const job = named.find((key) => jobs.includes(key))
+  if (job !== undefined) throw notAService(job)
+  const services = new Map([...opened.project.services].filter(([key]) => !jobs.includes(key)))
+  return { ...opened, project: { ...opened.project, services } }
+}
 
 export const start = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",
@@ -25,15 +44,22 @@ export const start = composeCommand({
     const deployed = await findDeployed(cli, opened, { starts: true })
     if (deployed) {
       const services = chosenServices(deployed, args)
-      const finished = args.length > 0 ? await finishedAmong(cli, services) : []
+      const finished =
+        args.length > 0
+          ? await finishedAmong(
+              cli,
+              services.filter(({ Spec }) => !hasTriggers(Spec)),
+            )
+          : []
       const { noteDifferences } = await import("../deployed/checkout.ts")
       await noteDifferences(cli, deployed, services, "restart")
       await startDeployed(cli, deployed, withDependencies(deployed, services), flags["wait-timeout"])
+      await resumeSchedules(cli, deployed, services, args.length > 0)
       // A script or a job runs again only if it is named.
       if (finished.length > 0) await restartDeployed(cli, deployed, finished)
       return
     }
-    await startServices(cli, opened, args, { wait: flags.wait, waitTimeout: flags["wait-timeout"] })
+    await startServices(cli, withoutJobs(opened, args), args, { wait: flags.wait, waitTimeout: flags["wait-timeout"] })
   },
 })
 
@@ -68,6 +94,8 @@ export const restart = composeCommand({
       refuseFlags(changed, ["no-deps"])
       noteTimeout(cli, changed)
       const services = chosenServices(deployed, args)
+      const job = args.find((key) => hasTriggers(serviceNamed(deployed, key).Spec))
+      if (job !== undefined) throw notAService(job)
       const finished = args.length > 0 ? [] : await finishedAmong(cli, services)
       const isMeant = (service: Service): boolean =>
         args.length > 0 || !(service.JobStatus || finished.includes(service))
@@ -76,7 +104,12 @@ export const restart = composeCommand({
       return restartDeployed(cli, deployed, services.filter(isMeant))
     }
     checkServices(opened, args)
-    await restartServices(cli, opened, { services: args, noDependencies: flags["no-deps"] }, flags.timeout)
+    await restartServices(
+      cli,
+      withoutJobs(opened, args),
+      { services: args, noDependencies: flags["no-deps"] },
+      flags.timeout,
+    )
   },
 })
 
@@ -90,7 +123,15 @@ export const kill = composeCommand({
   examples: [["drydock compose kill web", "Kill the containers of a service"]],
   async run(cli, input) {
     const { flags, args } = input
-    const opened = await openOnEngine(cli, flags, args)
+    const opened = await openNamed(cli, flags, args)
+    const deployed = await findDeployed(cli, opened)
+    if (deployed) {
+      const jobs = chosenServices(deployed, args)
+      if (args.length === 0 || !jobs.every(({ Spec }) => hasTriggers(Spec))) throw notOnEngine(opened)
+      refuseFlags(input.changed, ["signal"])
+      for (const job of opened.progress.isDry ? [] : jobs) await cancelJob(cli, job)
+      return
+    }
     const query = { signal: flags.signal }
     const isMeant = (service: string) =>
       args.length > 0 ? args.includes(service) : opened.project.services.has(service) || removesOrphans(opened, input)

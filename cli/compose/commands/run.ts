@@ -146,6 +146,8 @@ function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
   }
 }
 
+const overrides = ["entrypoint", "env", "env-from-file", "label", "labels", "name", "user", "workdir"]
+
 function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<void> {
   const { flags, changed, args } = input
   const [key = "", ...command] = args
@@ -157,6 +159,10 @@ function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<vo
     ...flags,
     quiet: flags.quiet || flags["quiet-build"],
     command,
+    hasOverrides:
+      command.length > 0 ||
+      overrides.some((flag) => changed.has(flag)) ||
+      (changed.has("interactive") && flags.interactive),
     entrypoint: changed.has("entrypoint") ? orFail(splitWords(flags.entrypoint)) : undefined,
     environment: environmentOf(cli, deployed.opened, input),
     labels: withValues(assignments([...flags.label, ...flags.labels], {})),

@@ -1,10 +1,12 @@
 // stop, start and restart of a deployed project. Each is an update of its services.
 
 import * as api from "../../../client/api/index.ts"
+import { notAService } from "../../../client/compose/bring-up.ts"
 import { CliError, isOutOfSequence } from "../../../client/errors.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers, isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { keepLabel } from "../../../core/model/kept-volumes.ts"
 import { isStopped, stoppedLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -13,6 +15,7 @@ import { conditionOf } from "../../../scheduler/condition/condition.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import type { Deployed } from "./find.ts"
+import { keyOf } from "./find.ts"
 import { tasksOf } from "./tasks.ts"
 
 export const poll_ms = 200
@@ -64,7 +67,7 @@ export function withDependencies({ services }: Deployed, chosen: ReadonlyArray<S
 }
 
 /** Each wave depends only on earlier ones. */
-function inWaves(services: ReadonlyArray<Service>): ReadonlyArray<ReadonlyArray<Service>> {
+export function inWaves(services: ReadonlyArray<Service>): ReadonlyArray<ReadonlyArray<Service>> {
   const later = services.filter((service) => services.some((other) => dependsOn(service, other)))
   if (later.length === services.length) return [services]
   return [services.filter((service) => !later.includes(service)), ...inWaves(later)]
@@ -85,6 +88,10 @@ async function reported(
 export async function stopDeployed(cli: Cli, deployed: Deployed, services: ReadonlyArray<Service>): Promise<void> {
   await keepVolumes(cli, deployed, services)
   const stop = async (service: Service): Promise<void> => {
+    if (hasTriggers(service.Spec) && !isStopped(service.Spec))
+      await reported(deployed, service, ["Pausing", "Paused"], () =>
+        changeService(cli, service.ID, (spec) => withLabel(spec, stoppedLabel)),
+      )
     if (service.JobStatus) {
       const isAtWork = (await tasksOf(cli, service)).some(({ Status }) => !isTerminal(Status.State))
       if (isAtWork) cli.err(`${service.Spec.Name} is a job, and is left to finish\n`)
@@ -107,7 +114,29 @@ export async function startDeployed(
 ): Promise<void> {
   const start = (service: Service): Promise<void> =>
     reported(deployed, service, ["Starting", "Started"], () => startService(cli, service, (spec) => spec, timeout_s))
-  for (const wave of inWaves(services)) await Promise.all(wave.filter(({ Spec }) => isStopped(Spec)).map(start))
+  for (const wave of inWaves(services))
+    await Promise.all(wave.filter(({ Spec }) => isStopped(Spec) && !hasTriggers(Spec)).map(start))
+}
+
+/** Lets the jobs among these services run on their schedules again. It starts no run. */
+export async function resumeSchedules(
+  cli: Cli,
+  deployed: Deployed,
+  services: ReadonlyArray<Service>,
+  areNamed: boolean,
+): Promise<void> {
+  for (const job of services.filter(({ Spec }) => hasTriggers(Spec))) {
+    const { ID, Spec, Runs } = job
+    if (isRetired(Spec)) {
+      if (areNamed) throw new CliError(`${Spec.Name} was removed from the project's file. Put it back, and deploy`)
+    } else if (isStopped(Spec) || Runs?.IsRecovered)
+      await reported(deployed, job, ["Resuming", "Resumed"], async () => {
+        if (isStopped(Spec)) await changeService(cli, ID, (spec) => withoutLabel(spec, stoppedLabel))
+        if (Runs?.IsRecovered) await api.controlJob(cli.engine, ID, "resume")
+      })
+    else if (areNamed && triggersOf(Spec).Cron === undefined) throw notAService(keyOf(deployed, job))
+    else if (areNamed) cli.err(`${Spec.Name} is not paused. To run it now, use 'drydock compose run'\n`)
+  }
 }
 
 /** Replaces the tasks in a rolling update, and runs jobs again. */

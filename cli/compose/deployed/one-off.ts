@@ -1,6 +1,7 @@
 import { quoted } from "../../../client/deploy/variables.ts"
 import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { runOnceLabel } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { dataFolderLabel } from "../../../core/model/kept-volumes.ts"
 import { attachingLabel, oneOffLabel } from "../../../core/model/lifecycle.ts"
 import { createPathLabel } from "../../../core/model/project-labels.ts"
@@ -34,6 +35,10 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
   const optOuts = Object.entries(service.Labels ?? {}).filter(
     ([label, value]) => label.startsWith(volumeLabel) && value === "per-node",
   )
+  // A job with triggers may never have run, so its own volumes may have no home yet.
+  const policies = Object.entries(service.Labels ?? {}).filter(
+    ([label]) => hasTriggers(service) && label.startsWith(volumeLabel),
+  )
   const folders = Object.entries(service.Labels ?? {}).filter(
     ([label]) => label.startsWith(createPathLabel) || label.startsWith(dataFolderLabel),
   )
@@ -54,7 +59,7 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
   return {
     Name: options.name || `${service.Name.slice(0, 50)}-run-${randomBytes(4).toString("hex")}`,
     Labels: {
-      ...Object.fromEntries([...optOuts, ...folders]),
+      ...Object.fromEntries([...optOuts, ...policies, ...folders]),
       ...mark,
       [runOnceLabel]: "1",
       ...(!options.detach && { [attachingLabel]: "true" }),

@@ -8,34 +8,56 @@ import { CliError, interrupted } from "../../../client/errors.ts"
 import { registryAuth } from "../../../client/registry-auth.ts"
 import { runInTask } from "../../../client/task-exec.ts"
 import type { Task } from "../../../client/types.ts"
+import { hasTriggers, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { attachingLabel, deployedImageLabel } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import { type Deployed, serviceNamed } from "./find.ts"
-import { changeService, poll_ms, startDeployed, withDependencies, withoutLabel } from "./lifecycle.ts"
+import { runJob } from "./jobs.ts"
+import { changeService, inWaves, poll_ms, startDeployed, withDependencies, withoutLabel } from "./lifecycle.ts"
 import { type OneOff, oneOffSpec } from "./one-off.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
 
 /** How long the job may wait for a node. Pulling its image has no limit. */
 const placement_ms = 60_000
 
-export async function runDeployed(
-  cli: Cli,
-  deployed: Deployed,
-  key: string,
-  options: OneOff & ImageWish & { readonly noDependencies: boolean; readonly quiet: boolean },
-): Promise<void> {
+interface RunOptions extends OneOff, ImageWish {
+  readonly noDependencies: boolean
+  readonly quiet: boolean
+  /** The command line changes the container. A job then runs as a copy too, whose result is not recorded. */
+  readonly hasOverrides: boolean
+}
+
+export async function runDeployed(cli: Cli, deployed: Deployed, key: string, options: RunOptions): Promise<void> {
   const service = serviceNamed(deployed, key)
   const wantsNewImage = options.build || options.pull !== ""
+  const needed = options.noDependencies ? [] : withDependencies(deployed, [service]).slice(1)
+  const earlierJobs = inWaves(needed).flatMap((wave) => wave.filter(({ Spec }) => hasTriggers(Spec)))
+  const isScheduled = triggersOf(service.Spec).Cron !== undefined
+  const readsInput = !isScheduled && service.Spec.TaskTemplate.ContainerSpec?.OpenStdin === true
+  const isChanged = options.hasOverrides || wantsNewImage || readsInput
+  const barred = [...earlierJobs, service].find(({ Spec }) => hasTriggers(Spec) && !triggersOf(Spec).Manual)
+  if (barred) throw new CliError(`job ${barred.Spec.Name} cannot be run by hand: it has triggers.manual: false`)
+  if (isScheduled && isChanged)
+    throw new CliError(
+      `job ${key} has a schedule, so it runs as it was deployed. To change it, edit the file and deploy`,
+    )
+
   await requireUpgrade(cli, [], wantsNewImage ? "run-images" : "compose-commands")
   // A project on the engine has no need of the code of a deploy.
   const { noteDifferences, withNewImage } = await import("./checkout.ts")
   await noteDifferences(cli, deployed, [service], wantsNewImage ? "new image" : "run")
   const { isDry } = deployed.opened.progress
   const spec = wantsNewImage && !isDry ? await withNewImage(cli, deployed, service, options) : service.Spec
-  if (!options.noDependencies) await startDeployed(cli, deployed, withDependencies(deployed, [service]).slice(1))
+  await startDeployed(cli, deployed, needed)
   if (isDry) return
+  for (const earlier of earlierJobs) await runJob(cli, earlier)
+  if (hasTriggers(service.Spec) && !isChanged) {
+    if (!cli.console?.isTerminal && !options.quiet && !options.detach)
+      cli.err(`Running the job ${service.Spec.Name}, which gets no standard input\n`)
+    return runJob(cli, service, options.detach)
+  }
 
   const last = (await tasksOf(cli, service))
     .toSorted(newestFirst)

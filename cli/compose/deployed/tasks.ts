@@ -8,8 +8,10 @@ import { stackFilter } from "../../../client/release/namespace.ts"
 import type { ContainerSummary, Service, Task } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { humanDuration } from "../../../core/go/units.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { checkKindOfTask } from "../../../core/model/check.ts"
 import { isSpared } from "../../../core/model/health.ts"
+import { describeLastRun, describeNextRun } from "../../../core/model/job-runs.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
@@ -46,32 +48,56 @@ export async function deployedContainers(cli: Cli, deployed: Deployed): Promise<
   const hosts = new Map((await api.listNodes(cli.engine)).map(({ ID, Description }) => [ID, Description.Hostname]))
 
   return deployed.services.flatMap((service) =>
-    slotsOf(service, tasks).flatMap((slot): ReadonlyArray<PlacedContainer> => {
-      const wanted = isStopped(service.Spec) ? [] : slot.filter(({ DesiredState }) => isToRun(DesiredState))
-      const last = slot.find(({ Status }) => Status.ContainerStatus?.ContainerID)
-      const task = wanted.find(({ Status }) => Status.State === "running") ?? wanted[0] ?? last ?? slot[0]
-      if (task === undefined) return []
+    (hasTriggers(service.Spec) ? [[latestRun(service, tasks)]] : slotsOf(service, tasks)).flatMap(
+      (slot): ReadonlyArray<PlacedContainer> => {
+        const wanted = isStopped(service.Spec) ? [] : slot.filter(({ DesiredState }) => isToRun(DesiredState))
+        const last = slot.find(({ Status }) => Status.ContainerStatus?.ContainerID)
+        const task = wanted.find(({ Status }) => Status.State === "running") ?? wanted[0] ?? last ?? slot[0]
+        if (task === undefined) return []
 
-      const { Image = "", Command = [], Args = [], Labels } = task.Spec.ContainerSpec ?? {}
-      const Node = hosts.get(task.NodeID ?? "") ?? ""
-      const state = stateOf(task, last, engineNow(cli))
-      const ports = state.State === "running" ? portsOf(service, task) : []
-      return [
-        {
-          Id: task.Status.ContainerStatus?.ContainerID || task.ID,
-          Names: [`/${service.Spec.Name}.${task.Slot ?? Node}`],
-          Image,
-          ImageID: "",
-          Command: [...Command, ...Args].join(" "),
-          Created: Math.floor(Date.parse(task.CreatedAt) / 1000),
-          Labels: { ...Labels, [labels.project]: deployed.stack, [labels.service]: keyOf(deployed, service) },
-          Ports: ports,
-          Node,
-          ...state,
-        },
-      ]
-    }),
+        const { Image = "", Command = [], Args = [], Labels } = task.Spec.ContainerSpec ?? {}
+        const Node = hosts.get(task.NodeID ?? "") ?? ""
+        const state = hasTriggers(service.Spec)
+          ? stateOfJob(service, task, engineNow(cli))
+          : stateOf(task, last, engineNow(cli))
+        const ports = state.State === "running" ? portsOf(service, task) : []
+        return [
+          {
+            Id: task.Status.ContainerStatus?.ContainerID || task.ID,
+            Names: [`/${service.Spec.Name}${hasTriggers(service.Spec) ? "" : `.${task.Slot ?? Node}`}`],
+            Image,
+            ImageID: "",
+            Command: [...Command, ...Args].join(" "),
+            Created: Math.floor(Date.parse(task.CreatedAt) / 1000),
+            Labels: { ...Labels, [labels.project]: deployed.stack, [labels.service]: keyOf(deployed, service) },
+            Ports: ports,
+            Node,
+            ...state,
+          },
+        ]
+      },
+    ),
   )
+}
+
+/** A job that has never run is listed as a container that was only created. */
+function latestRun(job: Service, tasks: ReadonlyArray<Task>): Task {
+  const { ID, Version, CreatedAt, UpdatedAt, Spec, JobStatus } = job
+  const task = slotsOf(job, tasks)[0]?.find(({ JobIteration }) => JobIteration?.Index === JobStatus?.JobIteration.Index)
+  const Status = { Timestamp: CreatedAt, State: "new" } as const
+  return (
+    task ?? { ID, Version, CreatedAt, UpdatedAt, ServiceID: ID, Spec: Spec.TaskTemplate, Status, DesiredState: "ready" }
+  )
+}
+
+function stateOfJob(job: Service, task: Task, now: number): Pick<ContainerSummary, "State" | "Status"> {
+  const { State, Status } = stateOf(task, undefined, now)
+  // A run that was rejected or cut short has no exit code to show it.
+  const { Current, Last } = job.Runs ?? {}
+  const hasNoCode =
+    !Current && Last !== undefined && Last.Result !== "succeeded" && !task.Status.ContainerStatus?.ExitCode
+  const shown = hasNoCode ? `Exited (1), ${describeLastRun(job)}` : Status.replace(" (health: starting)", "")
+  return { State: hasNoCode ? "exited" : State, Status: `${shown}; ${describeNextRun(job)}` }
 }
 
 /** The tasks of each slot, the newest first. */

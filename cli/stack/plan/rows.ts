@@ -1,5 +1,6 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
+import { hasTriggers, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
@@ -110,6 +111,12 @@ function describeStep(
   }
 }
 
+function describeJob(spec: ServiceSpec): string {
+  if (!hasTriggers(spec)) return "a job"
+  const { Cron, Timezone = "UTC" } = triggersOf(spec)
+  return Cron === undefined ? "a job for 'drydock compose run'" : `a job at "${Cron}" (${Timezone})`
+}
+
 function describeCreated(spec: ServiceSpec | undefined, isFolded: boolean): string {
   if (spec === undefined) return "is created"
   const { Image = "", Secrets = [] } = spec.TaskTemplate.ContainerSpec ?? {}
@@ -120,7 +127,7 @@ function describeCreated(spec: ServiceSpec | undefined, isFolded: boolean): stri
   return [
     shownImage(Image),
     ...(isCheck(spec) ? ["a check"] : []),
-    ...(isJobMode(mode) && !isCheck(spec) ? ["a job"] : []),
+    ...(isJobMode(mode) && !isCheck(spec) ? [describeJob(spec)] : []),
     ...(mode.startsWith("global") ? ["on every node"] : []),
     ...(mode === "replicated" && replicasOf(spec) !== 1 ? [`${replicasOf(spec)} replicas`] : []),
     ...named(

@@ -6,6 +6,7 @@ import {
   reportStartLabel,
   runOnceLabel,
 } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { ServiceMode, ServiceSpec } from "../../../core/model/service.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
@@ -46,6 +47,7 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
   const awaited = new Map<string, Array<readonly [ServiceSpec, Dependency]>>()
   for (const spec of specs) {
     for (const dependency of dependenciesOf(spec)) {
+      if (hasTriggers(spec) && dependency.Condition !== "service_completed_successfully") continue
       const others = awaited.get(dependency.Service) ?? []
       awaited.set(dependency.Service, others)
       others.push([spec, dependency])
@@ -56,11 +58,12 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
     const members = new Set([job])
     for (const { Name } of members)
       for (const [spec, { Condition }] of awaited.get(Name) ?? [])
-        if (Condition === "service_completed_successfully") members.add(spec)
+        if (Condition === "service_completed_successfully" && !hasTriggers(spec)) members.add(spec)
     const templates = [...members].slice(1).map(({ Name, TaskTemplate }) => [Name, TaskTemplate])
     return createHash("sha256").update(JSON.stringify(templates)).digest("hex").slice(0, 16)
   }
   return specs.map((spec) => {
+    if (hasTriggers(spec)) return spec
     const conditions = new Set(awaited.get(spec.Name)?.map(([, { Condition }]) => Condition))
     const labelled = conditions.has("service_started")
       ? { ...spec, Labels: { ...spec.Labels, [reportStartLabel]: "true" } }

@@ -4,11 +4,13 @@ import { asksForCheck } from "../../../core/model/check.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ProjectSource, ReadFile } from "../../load.ts"
+import { triggeredJobs } from "../../spec/jobs.ts"
 import { startOrder } from "../../spec/start-order.ts"
 import { type ConvertContext, descope, scope } from "../context.ts"
 import { withContainerKeys } from "./container-keys.ts"
 import { withDependencies, withRoles } from "./dependencies.ts"
 import { withHooks, withInitJobs } from "./hooks.ts"
+import { withTriggers } from "./jobs.ts"
 import { withMountOptions } from "./mount-options.ts"
 import { checkNetworks } from "./restrictions.ts"
 import { type Remarks, ServiceKeys } from "./service-keys.ts"
@@ -34,6 +36,7 @@ export function withProjectKeys(
   const remarks: Remarks = { dropped: [], notes: [] }
   const readFile: ReadFile = (path) => context.readFile(absolutePath(directory, path))
   const byName = new Map(specs.map((spec) => [spec.Name, spec]))
+  const jobs = triggeredJobs(project)
   const labelled = startOrder(config).flatMap((name) => {
     const plain = byName.get(scope(namespace, name))
     const service = project.services.get(name)
@@ -45,7 +48,10 @@ export function withProjectKeys(
     for (const network of service.networks?.keys() ?? [])
       if (project.networks.get(network)?.enable_ipv4 === false)
         keys.refuse(`networks.${network}.enable_ipv4`, "an overlay network always has IPv4")
-    return withInitJobs(withDependencies(spec, keys, { namespace, project, target }), keys, target)
+    const ordered = withDependencies(spec, keys, { namespace, project, target })
+    return jobs.includes(name)
+      ? withTriggers(ordered, name, service, context, target)
+      : withInitJobs(ordered, keys, target)
   })
   const services = withRoles(labelled)
   for (const spec of services) {

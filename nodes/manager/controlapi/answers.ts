@@ -29,6 +29,7 @@ export interface ControlAnswers {
   "service.update": { readonly Warnings: ReadonlyArray<string> | null }
   "service.restore": { readonly Warnings: null }
   "service.remove": null
+  "job.control": { readonly Run?: number }
   "stack.deploy": Deployed
   "stack.rollback": Deployed
   "stack.history": StackHistory

@@ -9,6 +9,7 @@ import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
 import { announceImage, findImages, reportImage } from "./images.ts"
+import { controlJob } from "./jobs.ts"
 import { listVolumes } from "./list-volumes.ts"
 import { collectItems, type Listing } from "./listing.ts"
 import { createNetwork, inspectNetwork, listNetworks, removeNetwork } from "./networks.ts"
@@ -62,6 +63,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.update": (context, request) => updateService(context, request),
   "service.restore": (context, request) => restoreService(context, request),
   "service.remove": (context, request) => removeService(context, request.name),
+  "job.control": controlJob,
   "stack.deploy": releaseOrPreview,
   "stack.rollback": releaseOrPreview,
   "stack.history": (context, request) => stackHistory(context, request.name, request),

@@ -23,6 +23,7 @@ export function renderService(
     Endpoint: { Spec: {}, ...service.Endpoint },
     ...(service.UpdateStatus && { UpdateStatus: service.UpdateStatus }),
     ...(service.Hold && { Hold: { For: service.Hold.For } }),
+    ...(service.Runs && { Runs: service.Runs }),
     ...(more.status && { ServiceStatus: more.status }),
     ...(service.JobStatus && {
       JobStatus: { ...service.JobStatus, JobIteration: renderIteration(service.JobStatus.JobIteration) },

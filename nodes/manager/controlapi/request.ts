@@ -1,5 +1,6 @@
 import type { ClusterSpec } from "../../../core/model/cluster.ts"
 import type { Actor } from "../../../core/model/history.ts"
+import type { JobAction } from "../../../core/model/job-runs.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
 import type { Availability, NodeSpec } from "../../../core/model/node.ts"
 import type { JoinTokens, RootRotation } from "../../../core/model/root-ca.ts"
@@ -54,6 +55,7 @@ export type ControlRequest =
   | ({ readonly op: "service.remove"; readonly name: string } & Attributed)
   /** Rolls a service back to one of the specs that the cluster keeps. */
   | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
+  | { readonly op: "job.control"; readonly name: string; readonly action: JobAction }
   | ({ readonly op: "stack.deploy"; readonly stack: WantedStack } & PlanOptions & Releasing)
   | ({ readonly op: "stack.rollback"; readonly name: string; readonly to?: number } & Releasing)
   | ({ readonly op: "stack.history"; readonly name: string } & HistoryOptions)

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { type Answer, type ApiError, outOfSequence, refuse, refuseRpc, rpcError } from "../../../core/errors.ts"
 import { newId } from "../../../core/id.ts"
 import { toRfc3339 } from "../../../core/instant.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Actor } from "../../../core/model/history.ts"
 import { renewedLogins, withInheritedLogin, withNewestLogin } from "../../../core/model/logins.ts"
@@ -29,11 +30,14 @@ import {
   withNewSpec,
 } from "../../../scheduler/orchestrator/spec-versions.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { startRun } from "../../../scheduler/triggers/runs.ts"
+import { jobsError } from "../cluster-format.ts"
 import { forgetEmptyStack, releasesOf } from "../stacks/records.ts"
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
 import { unheldImageError } from "./images.ts"
+import { manualRunError } from "./jobs.ts"
 import { type Listing, listing } from "./listing.ts"
 import { renderService, serviceStatus, withDefaults } from "./render-service.ts"
 import type { Filters } from "./request.ts"
@@ -126,6 +130,7 @@ function needsError(
     sctpError(spec, before) ??
     volumeLabelsError(reader, spec, before) ??
     carriedLabelsError(reader, spec) ??
+    (hasTriggers(spec) && !before && !isRollback ? jobsError(reader) : undefined) ??
     // An older leader may have stored a wrong label, which must not keep a rollback from restoring that release.
     (isRollback ? undefined : jobLabelError(reader, spec, before)) ??
     (isRelease ? undefined : portError(reader, spec, serviceId)) ??
@@ -172,9 +177,14 @@ export function updateService(
   const after = update.rollback ? rolledBack(service, context.now) : updated(context, service, spec)
   if (!after) return refuseRpc("FailedPrecondition", `service ${service.ID} does not have a previous spec`)
   if (update.version !== service.Version.Index) return Result.fail(outOfSequence)
+  const isForced = (spec.TaskTemplate.ForceUpdate ?? 0) > (service.Spec.TaskTemplate.ForceUpdate ?? 0)
+  const asksForRun = hasTriggers(spec) && isForced && !update.rollback
+  const obstacle = asksForRun ? manualRunError(after) : undefined
+  if (obstacle) return Result.fail(obstacle)
   const how = { Action: update.rollback ? "rollback" : "update", ...(update.by && { By: update.by }) } as const
   const revised = withRevision(context.tx, service, withNextIteration(context, service, after), how)
-  context.tx.update("services", { ...revised, ...loginsToStore(context.tx, service, update.spec) })
+  const stored = context.tx.update("services", { ...revised, ...loginsToStore(context.tx, service, update.spec) })
+  if (asksForRun) startRun(context, stored)
   if (stackNameOf(after.Spec) !== stackNameOf(service.Spec)) forgetEmptyStack(context.tx, stackNameOf(service.Spec))
   return Result.succeed({ Warnings: volumeWarnings(context.tx, after) })
 }

@@ -3,17 +3,24 @@ import { type ApiError, rpcError } from "../../../core/errors.ts"
 import { containerKeysOf, containerLabel, isAddressOf } from "../../../core/model/carried/container-keys.ts"
 import { dependenciesOf, dependsOnLabel, isRunOnce, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
+import { triggersLabel } from "../../../core/model/carried/triggers.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { rollbackLabelError } from "../../../core/model/label-errors.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { isIngressPort } from "../../../scheduler/allocator/ports.ts"
+import { triggersError } from "./jobs.ts"
 
 /** Checks the labels that carry keys of a compose file. One that could not take effect is refused, never ignored. */
 export function carriedLabelsError(reader: Reader, spec: ServiceSpec): ApiError | undefined {
   if (!policyOf(reader).honoursComposeKeys) return undefined
-  const error = malformedError(spec) ?? misplacedError(spec) ?? conflictError(spec) ?? cycleError(reader, spec)
+  const error =
+    malformedError(spec) ??
+    misplacedError(spec) ??
+    conflictError(spec) ??
+    triggersError(spec) ??
+    cycleError(reader, spec)
   return error === undefined ? undefined : rpcError("InvalidArgument", error)
 }
 
@@ -29,6 +36,7 @@ function malformedError({ Labels, TaskTemplate }: ServiceSpec): string | undefin
     containerLabel.read(own),
     hooksLabel.read(own),
     dependsOnLabel.read(Labels),
+    triggersLabel.read(Labels),
   ]
   return all.find(Result.isFailure)?.failure
 }

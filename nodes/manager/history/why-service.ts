@@ -1,6 +1,8 @@
 import { each, type Work } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { describeHold } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
+import { describeLastRun, describeNextRun, minuteText } from "../../../core/model/job-runs.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
@@ -46,7 +48,8 @@ export function* whyService(
   now: Instant,
   problems: ReadonlyArray<Problem>,
 ): Work<ReadonlyArray<WhyStatement>> {
-  const tasks = yield* slotsIn(reader, service)
+  // No deploy and no incident has caused a job's run.
+  const tasks = hasTriggers(service.Spec) ? [] : yield* slotsIn(reader, service)
   const groups = yield* groupByCause(reader, tasks)
   const statements = [
     ...(yield* summaryOf(reader, service, now)),
@@ -104,6 +107,7 @@ function* slotsIn(reader: Reader, service: Service): Work<ReadonlyArray<Task>> {
 
 /** A service's condition, and what concerns it as a whole. */
 export function* summaryOf(reader: Reader, service: Service, now: Instant): Work<ReadonlyArray<WhyStatement>> {
+  if (hasTriggers(service.Spec)) return [summaryOfJob(service)]
   const left = leftVolumesOf(reader, service)
     .flatMap((record) => withoutData(reader, record))
     .find(({ Service }) => Service === service.Spec.Name)
@@ -120,6 +124,17 @@ export function* summaryOf(reader: Reader, service: Service, now: Instant): Work
     ...(crashed && { CrashedTask: crashed.ID }),
   }
   return [summary, ...updateOf(reader, service).map(main)]
+}
+
+function summaryOfJob(job: Service): WhyStatement {
+  const { Current, Last } = job.Runs ?? {}
+  const parts = [
+    ...(Current ? [`running since ${minuteText(Current.StartedAt)}`] : []),
+    describeLastRun(job) + (Last ? ` (${minuteText(Last.StartedAt)})` : ""),
+    describeNextRun(job),
+  ]
+  const Level = Last?.Result === "failed" ? "warning" : "info"
+  return { What: `job ${job.Spec.Name}: ${parts.join("; ")}`, Level, Depth: 0, State: "completed" }
 }
 
 /** The volumes whose data a task has left behind. With `slot`, only those that this slot mounts. */

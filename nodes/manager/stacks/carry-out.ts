@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import type { Work } from "../../../core/files/work.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Release, ReleaseRecord, Trial } from "../../../core/model/stack.ts"
@@ -132,7 +133,7 @@ export function* takeSteps(
     const isStopped = request.stopMigrations && running.some(isItsRun)
     // An update of a job's labels may have kept its run.
     const needsRun = request.rerunJobs && step.Action === "update" && written?.JobStatus && !hasNewRun(tx, written)
-    if (written && (isStopped || needsRun)) retryService(context, written.ID, by)
+    if (written && !hasTriggers(written.Spec) && (isStopped || needsRun)) retryService(context, written.ID, by)
 
     const service = serviceOf(step)
     if (service === undefined) continue

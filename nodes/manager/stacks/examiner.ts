@@ -1,6 +1,7 @@
 import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
 import { isOptionalJob } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
@@ -152,7 +153,7 @@ export class Examiner {
 
     const seen: Array<Seen> = []
     for (const spec of record.Services) {
-      if (isCheck(spec)) continue
+      if (isCheck(spec) || hasTriggers(spec)) continue
       // A deploy of some services leaves the others stopped.
       if (isStopped(spec) && record.Release.Action !== "found") continue
       const [service] = tx.find("services", "name", spec.Name)

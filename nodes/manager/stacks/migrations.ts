@@ -1,6 +1,7 @@
 // A release lets a running migration finish, and a rollback runs none again.
 
 import { isRunOnce, stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -22,7 +23,7 @@ export interface Migration {
 export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean): ReadonlyArray<Migration> =>
   reader
     .find("services", "stack", stack)
-    .filter((job) => job.JobStatus && !isCheck(job.Spec) && (anyJob || runsOnce(reader, job)))
+    .filter((job) => job.JobStatus && !isCheck(job.Spec) && !hasTriggers(job.Spec) && (anyJob || runsOnce(reader, job)))
     .flatMap((job) =>
       reader
         .find("tasks", "service", job.ID)
@@ -55,7 +56,8 @@ export function awaitMigrations(
   running: ReadonlyArray<Migration>,
 ): void {
   const After = running.filter((migration) => delays(migration, service.Spec.Name)).map(({ task }) => task.ID)
-  if (getsNewTasks(service, before) && After.length > 0) tx.update("services", { ...service, After })
+  if (!hasTriggers(service.Spec) && getsNewTasks(service, before) && After.length > 0)
+    tx.update("services", { ...service, After })
 }
 
 /** Whether a service is a job whose latest run has no task yet. */

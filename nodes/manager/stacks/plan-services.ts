@@ -3,6 +3,7 @@ import { type ApiError, rpcError } from "../../../core/errors.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { taggedImage } from "../../../core/image-name.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
+import { hasTriggers, retiredLabel } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { rollbackLabelError, volumeLabelError } from "../../../core/model/label-errors.ts"
@@ -46,17 +47,18 @@ export function* planServices(
       continue
     }
     const stored = normalizeSpec(resolved.success, Name)
+    const runsInDeploys = isJobMode(modeOf(Spec)) && !hasTriggers(Spec)
     let step: ServiceStep = { Action: "create", Kind: "service", Name, Spec }
     if (present) {
       const Changes = diffSpecs(present.Spec, stored, (id) => networks.get(id) ?? id)
       if (Changes.length > 0) remarks.Unapplied.push(...keptVolumeOptions(present.Spec, Spec))
-      const unchanged = state.stuck.has(present.ID) || (rerunJobs && isJobMode(modeOf(Spec))) ? "retry" : "keep"
+      const unchanged = state.stuck.has(present.ID) || (rerunJobs && runsInDeploys) ? "retry" : "keep"
       const changed = changesRole(present.Spec, Spec) ? "replace" : "update"
       step = { ...step, Action: Changes.length > 0 ? changed : unchanged, ID: present.ID, Changes }
     }
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
-    if (step.Action === "keep" && isJobMode(modeOf(Spec)) && !isRunOnce(Spec) && !isCheck(Spec))
+    if (step.Action === "keep" && runsInDeploys && !isRunOnce(Spec) && !isCheck(Spec))
       remarks.Warnings.push(
         `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,
       )
@@ -65,12 +67,19 @@ export function* planServices(
   return steps
 }
 
+/** Pauses the schedule of a job that the file has lost. */
+export function retirement({ ID, Spec: present }: PresentService): ServiceStep {
+  const Spec = { ...present, Labels: { ...present.Labels, [retiredLabel]: "true" } }
+  return { Action: "update", Kind: "service", Name: Spec.Name, ID, Spec, Changes: diffSpecs(present, Spec, (id) => id) }
+}
+
 /** Checking and comparing a spec, in the units of WorkMeter. */
 export const specWork = 50
 
 /** A service becomes a job when others begin to wait for it to complete or it becomes a script that checks, and the other way round. */
 const changesRole = (present: ServiceSpec, wanted: ServiceSpec): boolean =>
-  modeOf(present) !== modeOf(wanted) && [present, wanted].some((spec) => isRunOnce(spec) || isCheck(spec))
+  hasTriggers(present) !== hasTriggers(wanted) ||
+  (modeOf(present) !== modeOf(wanted) && [present, wanted].some((spec) => isRunOnce(spec) || isCheck(spec)))
 
 /** An engine reads the driver and options of a volume only when it creates it. */
 function keptVolumeOptions(present: ServiceSpec, wanted: ServiceSpec): ReadonlyArray<string> {

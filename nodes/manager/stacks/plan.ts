@@ -1,5 +1,6 @@
 import type { Work } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
+import { isRetired } from "../../../core/model/carried/triggers.ts"
 import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
@@ -11,7 +12,7 @@ import { creationOrder, hasPlainVolume } from "../../../scheduler/volumes/claims
 import { changesStack, type PlanOptions, type StackPlan, type WantedStack } from "../../protocol/release.ts"
 import { planFiles } from "./plan-files.ts"
 import { planNetworks } from "./plan-networks.ts"
-import { planServices, portRefusals } from "./plan-services.ts"
+import { planServices, portRefusals, retirement } from "./plan-services.ts"
 import type { ClusterState, PresentService } from "./state.ts"
 import type { Remarks, Step } from "./steps.ts"
 
@@ -26,8 +27,14 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
     .filter(({ Spec }) => stackNameOf(Spec) === wanted.Name && !names.has(Spec.Name))
     .sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1))
   const pruned = new Set(options.prune ? leftOver : [])
-  for (const { Spec } of options.prune ? [] : leftOver)
-    remarks.Warnings.push(`service ${descope(wanted.Name, Spec.Name)} is not in the files; use --prune to remove it`)
+  const retired = options.prune ? [] : leftOver.filter(({ Spec }) => wanted.Retired?.includes(Spec.Name))
+  for (const service of options.prune ? [] : leftOver) {
+    const key = descope(wanted.Name, service.Spec.Name)
+    const fact = retired.includes(service)
+      ? `job ${key} is not in the files, so it is paused`
+      : `service ${key} is not in the files`
+    remarks.Warnings.push(`${fact}; use --prune to remove it`)
+  }
   const staying = state.services.filter((service) => !pruned.has(service))
   const own = staying.map(({ Spec }) => Spec).filter((spec) => stackNameOf(spec) === wanted.Name)
   const Findings = [...checkWriters(wanted, staying, remarks), ...dataFindings(wanted.Services, own, state.data)]
@@ -41,7 +48,8 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   remarks.Refusals.push(...(yield* portRefusals(services, staying, state.isAtomic)))
 
   const removals = [...pruned].map(({ ID, Spec }): Step => ({ Action: "remove", Kind: "service", Name: Spec.Name, ID }))
-  const Steps = [...removals, ...networks, ...files.steps, ...services]
+  const retirements = retired.filter(({ Spec }) => !isRetired(Spec)).map(retirement)
+  const Steps = [...removals, ...networks, ...files.steps, ...services, ...retirements]
   // Old versions wait for a deploy that changes something else, so that a repeated deploy stays empty.
   return { Steps: Steps.some(changesStack) ? [...Steps, ...files.obsolete] : Steps, ...remarks, Findings }
 }

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { collect, type Work } from "../../../core/files/work.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -237,7 +238,7 @@ function* releasedServices(
   for (const Name of [...names.filter((name) => !checks.includes(name)), ...(request.skipChecks ? [] : checks)]) {
     yield specWork
     const spec = byName.get(Name)
-    if (spec)
+    if (spec && !hasTriggers(spec))
       services.push({ ID: reader.find("services", "name", Name)[0]?.ID ?? Name, Name, Digest: specDigest(spec) })
   }
   return services

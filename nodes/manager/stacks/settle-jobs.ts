@@ -1,6 +1,7 @@
 // Applies the rule of rollback-jobs.ts to the store.
 
 import { collect, type Work } from "../../../core/files/work.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
@@ -34,7 +35,7 @@ export function* settleJobs(
   const { tx, stack } = context
   const jobs = servicesWith(steps, "create", "update", "replace", "retry", "keep")
     .flatMap((name) => tx.find("services", "name", name))
-    .filter((job) => hasNewRun(tx, job) && !isCheck(job.Spec))
+    .filter((job) => hasNewRun(tx, job) && !isCheck(job.Spec) && !hasTriggers(job.Spec))
   const changed = servicesWith(steps, "create", "update", "replace")
   const released = releasesOf(tx, stack)
     .toReversed()
@@ -77,7 +78,7 @@ export function* rollbackNotes(
   const notes: Array<RollbackNote> = []
   for (const { Spec, JobStatus } of own) {
     if (JobStatus) yield specWork + facts.services.length
-    const Text = isCheck(Spec) ? undefined : forecastFor(Spec, facts)
+    const Text = isCheck(Spec) || hasTriggers(Spec) ? undefined : forecastFor(Spec, facts)
     if (Text === undefined) continue
     const IsNew = !earlier.some((note) => note.Service === Spec.Name && note.Text === Text)
     notes.push({ Service: Spec.Name, Text, IsNew })

@@ -1,3 +1,4 @@
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
@@ -13,7 +14,7 @@ import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 /** Whether a service gets no further by itself, and a deploy of the same spec should try it again. */
 export function isStuck(tx: Transaction, service: Service): boolean {
   // A service that waits goes on when its dependencies do, and a check is started by its release.
-  if (service.Hold || isCheck(service.Spec)) return false
+  if (service.Hold || isCheck(service.Spec) || hasTriggers(service.Spec)) return false
   if (service.JobStatus) return hasJobFailed(tx, service)
   if (isPaused(service)) return hasRecovered(tx, service)
   // After an automatic rollback, dependants wait until a deploy accepts the old spec.

@@ -10,6 +10,7 @@ import type { Random } from "../../../core/random.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { checksum, none, type Save } from "../../../raft/index.ts"
+import { pauseSchedules } from "../../../scheduler/triggers/runs.ts"
 import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
@@ -109,6 +110,7 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const raftId = retireManagers(tx)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx, members.length)
+  pauseSchedules(tx)
 
   const index = store.index + 1
   store.apply(tx.changeSet(), index)

@@ -80,6 +80,7 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "service.update": { ...changed, ...attributed, rollback: "plain", authFrom: "plain" },
   "service.restore": { ...named, ...attributed, revision: "plain" },
   "service.remove": { ...named, ...attributed },
+  "job.control": { ...named, action: "plain" },
   "stack.deploy": { ...releasing, stack: "text", prune: "plain", rotate: "plain", keepImages: "plain" },
   "stack.rollback": { ...releasing, ...named, to: "plain" },
   "stack.history": { ...named, undone: "plain", verdicts: "plain", waiter: "plain", failsFast: "plain" },

@@ -138,6 +138,35 @@ volumes: { log: }
     },
   )
 
+  it.skipIf(missing)("gives a step its own keys, and runs jobs only by hand", async () => {
+    writeFileSync(join(folder, "step.env"), "WHO=step")
+    writeFileSync(
+      join(folder, "jobs.yaml"),
+      `
+name: jobs
+services:
+  app:
+    image: busybox
+    command: sleep 1d
+    stop_signal: SIGKILL
+    volumes: ["log:/log:ro"]
+    pre_start: [{ entrypoint: [sh, -c], command: ["echo $$WHO >>/log/all"], env_file: step.env, volumes: ["log:/log", "own:/own"] }]
+jobs:
+  first: { image: busybox, command: "sh -c 'sleep 1; echo first >>/log/all'", volumes: ["log:/log"], triggers: { manual: true } }
+  show: { image: busybox, command: cat /log/all, volumes: ["log:/log"], depends_on: [first], triggers: { schedule: ["0 3 * * *"] } }
+volumes: { log: {}, own: {} }
+`,
+    )
+    const own = (...args: ReadonlyArray<string>) => compose("-f", "jobs.yaml", ...args)
+    expect((await own("up", "--wait")).stderr).toContain("job show will not run on its schedule")
+    expect((await own("up", "--detach", "first")).stderr).toContain("first is a job")
+    expect((await own("run", "--rm", "-T", "show")).stdout).toBe("step\nfirst\n")
+    expect(await own("restart")).toMatchObject({ code: 0 })
+    expect(await own("start")).toMatchObject({ code: 0 })
+    expect((await own("run", "--rm", "-T", "show")).stdout).toBe("step\nfirst\nfirst\n")
+    await own("down", "--volumes")
+  })
+
   it.skipIf(missing)("brings a project up, changes only what changed, and takes it down", async () => {
     const dry = await compose("up", "--dry-run", "--detach")
     expect(dry).toMatchObject({ code: 0 })

@@ -5,6 +5,7 @@ import { seconds } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { encodeHeader } from "../../../nodes/node/backup/format.ts"
+import type { Simulation } from "../../../sim/cluster/simulation.ts"
 import { Cluster, type ClusterOptions } from "../../../sim/index.ts"
 
 /** A service on the workers with the volume `Source` at /data. */
@@ -102,14 +103,14 @@ export const sidecar = (name: string): ServiceSpec =>
   withTask(withVolume(name, undefined), { ContainerSpec: { Image: "busybox:1", Command: ["sleep", "86400"] } })
 
 /** Returns a function that restores the backup on the manager's host, while the workers keep running. */
-export function backUp(cluster: Cluster) {
+export function backUp(cluster: Simulation) {
   const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
   const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
   return (wait = seconds(60)) => {
-    cluster.isolate("manager1")
-    cluster.leave("manager1", { force: true })
+    cluster.act({ do: "isolate", host: "manager1" })
+    cluster.act({ do: "leave", host: "manager1", force: true })
     cluster.apply({ type: "restore", host: "manager1", request: { listenAddr: "", advertiseAddr: "" }, backup })
-    cluster.heal()
+    cluster.act({ do: "heal" })
     cluster.run(wait)
   }
 }

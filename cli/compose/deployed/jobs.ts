@@ -1,0 +1,102 @@
+// Runs and cancels the jobs of a deployed project. The leader starts each run, so that none meets a scheduled one.
+
+import * as api from "../../../client/api/index.ts"
+import { at } from "../../../client/engine-client.ts"
+import { CliError, ifAnswered, interrupted } from "../../../client/errors.ts"
+import { linesOf, printStream } from "../../../client/output.ts"
+import type { Service, Task } from "../../../client/types.ts"
+import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.ts"
+import type { Cli } from "../../cli.ts"
+import { poll_ms } from "./lifecycle.ts"
+import { newestFirst, tasksOf } from "./tasks.ts"
+
+/** How long the managers may be out of reach, as during an election. */
+const silence_ms_max = 60_000
+
+/** Prints the run's output, and throws its exit code. Ctrl-C cancels the run. */
+export async function runJob(cli: Cli, job: Service, detach = false): Promise<void> {
+  const { Name, TaskTemplate } = job.Spec
+  const { Run = 0 } = await api.controlJob(cli.engine, job.ID, "run")
+  if (detach) return cli.out(`${Name}\n`)
+
+  const over = new AbortController()
+  const { signal } = over
+  const forget = cli.onInterrupt(() => over.abort())
+  try {
+    const started = await awaitTask(
+      cli,
+      job,
+      Run,
+      signal,
+      ({ Status }) => stateRank(Status.State) >= stateRank("running"),
+    )
+    let isOutputLost = false
+    if (started.Status.ContainerStatus?.ContainerID && TaskTemplate.LogDriver?.Name !== "none") {
+      const logs = cli.engine.stream(at("tasks", started.ID, "/logs"), {
+        query: { follow: 1, stdout: 1, stderr: 1 },
+        signal,
+      })
+      isOutputLost = !(await ifAnswered(
+        printStream(cli, logs, TaskTemplate.ContainerSpec?.TTY === true).then(() => true),
+      ))
+    }
+
+    const { Status } = await awaitTask(cli, job, Run, signal, (task) => isTerminal(task.Status.State))
+    const code = Status.State === "failed" ? Status.ContainerStatus?.ExitCode : undefined
+    if (code) throw new CliError("", code)
+    const { Last } = (await api.inspectService(cli.engine, job.ID)).Runs ?? {}
+    if (Last?.Number === Run ? Last.Result !== "succeeded" : Status.State !== "complete")
+      throw new CliError(`job ${Name} did not finish: ${Status.Err ?? "it was stopped"}`)
+    if (isOutputLost) throw new CliError(`job ${Name} has succeeded, but some of its output is missing here`)
+  } catch (error) {
+    if (!signal.aborted) throw error
+    if ((await currentRun(cli, job)) === Run) await api.controlJob(cli.engine, job.ID, "cancel")
+    throw new CliError("", interrupted)
+  } finally {
+    forget()
+  }
+}
+
+const currentRun = async (cli: Cli, { ID }: Service): Promise<number | undefined> =>
+  (await api.inspectService(cli.engine, ID)).Runs?.Current?.Number
+
+/** Says what the task waits for. It also returns once the run is over. */
+async function awaitTask(
+  cli: Cli,
+  job: Service,
+  run: number,
+  signal: AbortSignal,
+  isWanted: (task: Task) => boolean,
+): Promise<Task> {
+  const { Name } = job.Spec
+  const look = async () => ({ isOver: (await currentRun(cli, job)) !== run, tasks: await tasksOf(cli, job) })
+  let said: string | undefined
+  for (let answeredAt = cli.now(); ; await cli.sleep(poll_ms)) {
+    signal.throwIfAborted()
+    const seen = await (cli.now() - answeredAt < silence_ms_max ? ifAnswered(look()) : look())
+    if (seen === undefined) continue
+    answeredAt = cli.now()
+
+    const task = seen.tasks
+      .filter(({ JobIteration, DesiredState }) => JobIteration?.Index === run && DesiredState !== "remove")
+      .sort(newestFirst)[0]
+    if (task && (seen.isOver || isWanted(task))) return task
+    if (seen.isOver) throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${Name}'`)
+    if (task?.Status.Err && task.Status.Err !== said) cli.err(linesOf([`${Name} waits: ${task.Status.Err}`]))
+    said = task?.Status.Err
+  }
+}
+
+/** Returns when the run no longer keeps the next one from starting. */
+export async function cancelJob(cli: Cli, job: Service): Promise<void> {
+  const { Run } = await api.controlJob(cli.engine, job.ID, "cancel")
+  if (Run === undefined) return cli.err(`${job.Spec.Name} is not running\n`)
+  while ((await currentRun(cli, job)) === Run) await cli.sleep(poll_ms)
+
+  const isLeft = (await tasksOf(cli, job)).some(
+    ({ JobIteration, Status }) => JobIteration?.Index === Run && isOnNode(Status.State),
+  )
+  cli.err(
+    `${job.Spec.Name} was cancelled${isLeft ? ". Its node is down, so the container may run until that is back" : ""}\n`,
+  )
+}

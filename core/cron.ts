@@ -1,0 +1,52 @@
+// The schedules of Compose's jobs. Source: docs.docker.com/reference/compose-file/jobs/.
+
+import * as Cron from "effect/Cron"
+import * as Result from "effect/Result"
+import { type Instant, minutes } from "./instant.ts"
+
+/** The first due time after a moment. */
+export type NextDue = (after: Instant) => Instant
+
+const fieldNames = ["minute", "hour", "day of the month", "month", "day of the week"]
+
+/** The library also takes seconds, names and `5/10`, which Compose does not promise. */
+const listItem = /^(\d+|(\*|\d+-\d+)(\/\d+)?)$/
+
+export function cronError(expression: string): string | undefined {
+  const fields = expression.trim().split(/\s+/)
+  if (fields.length !== 5) return `it needs five fields, such as "0 3 * * *": ${fieldNames.join(", ")}`
+
+  for (const [index, field] of fields.entries()) {
+    const wrong = `the ${fieldNames[index]} cannot be ${JSON.stringify(field)}`
+    if (!field.split(",").every((item) => listItem.test(item)))
+      return `${wrong}: write numbers, lists (1,15), ranges (1-5) or steps (*/10)`
+    const alone = Cron.parse(fields.map((_, other) => (other === index ? field : "*")).join(" "), "UTC")
+    if (Result.isFailure(alone)) return `${wrong}: ${alone.failure.message.toLowerCase()}`
+  }
+  const first = Result.try(() => Cron.next(Cron.parseUnsafe(expression, "UTC"), 0))
+  return Result.isFailure(first) ? "no such day exists" : undefined
+}
+
+export const isTimeZone = (name: string): boolean =>
+  /^[a-z]/i.test(name) && Result.isSuccess(Cron.parse("* * * * *", name))
+
+/**
+ * When daylight saving time changes, a time that is left out is due an hour later, and one that is repeated is due
+ * once. As in Vixie's cron, an expression for every hour goes on through the repeated hour.
+ */
+export function parseSchedule(expression: string, zone = "UTC"): Result.Result<NextDue, string> {
+  const error = cronError(expression)
+  if (error !== undefined) return Result.fail(`invalid cron expression ${JSON.stringify(expression)}: ${error}`)
+  if (!isTimeZone(zone)) return Result.fail(`unknown time zone ${JSON.stringify(zone)}: write one such as Europe/Paris`)
+
+  const cron = Cron.parseUnsafe(expression, zone)
+  const byLibrary: NextDue = (after) => Cron.next(cron, Math.floor(after)).getTime()
+  if (zone === "UTC" || cron.hours.size > 0) return Result.succeed(byLibrary)
+
+  // The library leaves out the repeated hour, so the coming hour is searched first.
+  return Result.succeed((after) => {
+    const minute = Math.floor(after / minutes(1))
+    for (let next = minute + 1; next <= minute + 60; next++) if (Cron.match(cron, minutes(next))) return minutes(next)
+    return byLibrary(after)
+  })
+}

@@ -1,0 +1,80 @@
+// What the leader remembers of a job with triggers. All times are by its wall clock.
+
+import type { Instant } from "../instant.ts"
+import { isRetired, triggersOf } from "./carried/triggers.ts"
+import type { Labels } from "./common.ts"
+import type { Incident } from "./history.ts"
+import { isStopped } from "./lifecycle.ts"
+
+export interface JobRuns {
+  /** The next due time. Absent without a schedule, and while that is paused. */
+  readonly Next?: Instant
+  /** The expression and time zone that gave it. */
+  readonly Schedule?: string
+  /** No due time in these spans starts again. */
+  readonly Started?: ReadonlyArray<Span>
+  /** A due time that waits for the current run. */
+  readonly Queued?: Instant
+  readonly Current?: JobRun
+  readonly Last?: EndedRun
+  /** Until a later run has succeeded. */
+  readonly Missed?: MissedRun
+  /** The cluster has gone on from an earlier state, so nobody knows what has run since. */
+  readonly IsRecovered?: true
+}
+
+export type Span = readonly [first: Instant, last: Instant]
+
+export interface JobRun {
+  /** The `JobIteration` of its task. */
+  readonly Number: number
+  readonly StartedAt: Instant
+  /** Absent for a manual run. */
+  readonly Due?: Instant
+  readonly IsCancelled?: true
+}
+
+export interface EndedRun extends JobRun {
+  readonly Result: "succeeded" | "failed" | "cancelled"
+  readonly Failure?: Incident
+}
+
+export interface MissedRun {
+  readonly Due: Instant
+  readonly Because: "overlap" | "outage"
+  /** The number of the latest run at that time. */
+  readonly After: number
+}
+
+export const jobActions = ["run", "cancel", "resume"] as const
+export type JobAction = (typeof jobActions)[number]
+
+interface Job {
+  readonly Spec: { readonly Labels?: Labels }
+  readonly Runs?: JobRuns
+}
+
+/** Why a job's schedule starts nothing. Undefined if it does, or if there is none. */
+export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped" | undefined {
+  if (triggersOf(Spec).Cron === undefined) return undefined
+  if (isRetired(Spec)) return "retired"
+  if (Runs?.IsRecovered) return "recovered"
+  return isStopped(Spec) ? "stopped" : undefined
+}
+
+/** "2027-01-31 03:00 UTC" */
+export const minuteText = (at: Instant): string => `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`
+
+export function describeNextRun(job: Job): string {
+  const pause = pauseOf(job)
+  if (pause === "retired") return "paused, because the project's file no longer has it"
+  if (pause !== undefined) return "paused until 'drydock compose start'"
+  if (job.Runs?.Queued !== undefined) return "next run when this one has ended"
+  if (job.Runs?.Next !== undefined) return `next run at ${minuteText(job.Runs.Next)}`
+  return triggersOf(job.Spec).Manual ? "runs with 'drydock compose run'" : "nothing starts it"
+}
+
+export function describeLastRun({ Runs: { Last } = {} }: Job): string {
+  if (Last === undefined) return "no result yet"
+  return `last run ${Last.Result === "cancelled" ? "was cancelled" : Last.Result}`
+}

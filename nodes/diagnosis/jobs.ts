@@ -1,0 +1,78 @@
+import { isRetired, triggersOf } from "../../core/model/carried/triggers.ts"
+import { releaseFor, supports } from "../../core/model/features.ts"
+import { type EndedRun, type MissedRun, minuteText, pauseOf } from "../../core/model/job-runs.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
+import { nodeName } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import { descope, stackNameOf } from "../../core/model/stack.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { commandLine } from "./commands.ts"
+import { about, ofService } from "./facts.ts"
+import { describeEnd } from "./task-end.ts"
+
+/** Of a job with triggers. Only the user knows whether a run is safe to repeat, so no key repairs these. */
+export function jobProblems(reader: Reader, job: Service): ReadonlyArray<Problem> {
+  const { Last, Missed } = job.Runs ?? {}
+  if (isStopped(job.Spec) || isRetired(job.Spec)) return []
+  return [
+    ...(pauseOf(job) === "recovered" ? [pausedSchedule(job)] : unkeptSchedule(reader, job)),
+    ...(Last?.Result === "failed" ? [failedRun(reader, job, Last)] : []),
+    ...(Missed ? [missedRun(job, Missed)] : []),
+  ]
+}
+
+export const composeCommandFor = (verb: string, { Spec }: Service): string =>
+  `'${commandLine(["compose", verb], descope(stackNameOf(Spec) ?? "", Spec.Name))}'`
+
+const pausedSchedule = (job: Service): Problem => ({
+  ...about("task", ofService(job), "paused"),
+  Cause: `the schedule of ${job.Spec.Name} is paused, because the cluster was recovered from an earlier state`,
+  Advice: `check that its data is right, and that no other cluster runs it. Then run ${composeCommandFor("start", job)}`,
+})
+
+/** A manager may have been downgraded, or may know fewer time zones than the one that accepted the job. */
+function unkeptSchedule(reader: Reader, job: Service): ReadonlyArray<Problem> {
+  if (triggersOf(job.Spec).Cron === undefined) return []
+  const older = reader
+    .find("nodes", "role", "manager")
+    .filter((node) => node.Description.Hostname && !supports(node, "jobs"))
+  if (older.length === 0 && job.Runs?.Next !== undefined) return []
+  const leader = older.map(nodeName).join(" or ") || "the present leader"
+  return [
+    {
+      ...about("task", ofService(job), "unkept"),
+      Cause: `the schedule of ${job.Spec.Name} starts nothing under ${leader}`,
+      Advice: `run ${releaseFor("jobs")} or later on all managers, with a Node that knows its time zone`,
+    },
+  ]
+}
+
+function failedRun(reader: Reader, job: Service, { Number: number, StartedAt, Failure }: EndedRun): Problem {
+  const task = reader.find("tasks", "service", job.ID).findLast(({ JobIteration }) => JobIteration?.Index === number)
+  const end = Failure && describeEnd(reader, job, Failure, task)
+  const again = triggersOf(job.Spec).Manual
+    ? `run it again with ${composeCommandFor("run", job)}`
+    : "wait for its next run"
+  const isOwn = end && ["exit", "error", "pull-failed"].includes(Failure.Type)
+  return {
+    ...about("task", ofService(job)),
+    ...end,
+    Cause: `the job ${job.Spec.Name} has failed${end ? `: ${end.Cause}` : ""}`,
+    Evidence: [`the run began at ${minuteText(StartedAt)}`, ...(end?.Evidence ?? [])],
+    Advice: isOwn ? `${end.Advice}. Then ${again}` : `check how far it got, and ${again}`,
+  }
+}
+
+function missedRun(job: Service, { Due, Because }: MissedRun): Problem {
+  const isOverlap = Because === "overlap"
+  const reason = isOverlap ? "an earlier run had not ended" : "the cluster had no leader, or its clock was set forward"
+  return {
+    ...about("task", ofService(job), "missed"),
+    Level: "warning",
+    Cause: `the job ${job.Spec.Name} has missed its run at ${minuteText(Due)}: ${reason}`,
+    Advice: isOverlap
+      ? `if a run hangs, end it with ${composeCommandFor("kill", job)}. Otherwise run the job less often`
+      : "this lasts until a run succeeds. With missed_fires: one, such a run is made up",
+  }
+}

@@ -1,0 +1,113 @@
+import * as Result from "effect/Result"
+import { type NextDue, parseSchedule } from "../../core/cron.ts"
+import { scan, type Work } from "../../core/files/work.ts"
+import type { Instant } from "../../core/instant.ts"
+import { hasTriggers, triggersOf } from "../../core/model/carried/triggers.ts"
+import { type MissedRun, pauseOf } from "../../core/model/job-runs.ts"
+import type { Service } from "../../core/model/service.ts"
+import { Timers } from "../../core/timers.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
+import { changeRuns, followRun, startRun } from "./runs.ts"
+
+/** Working out a due time, in the units of WorkMeter. */
+const scheduleWork = 200
+
+/**
+ * Runs jobs on their schedules, and records the result of each run.
+ *
+ * - A due time is stored in the transaction that creates its task, so no leader and no clock starts it again.
+ * - A job has one run at a time. A run on a node that is cut off counts until the node reports it, or a user cancels it.
+ * - A run is never repeated, because nobody knows how far it got.
+ * - The times that pass while a schedule is paused are not made up.
+ */
+export class JobTimer implements ControlLoop {
+  readonly name = "run jobs"
+  /** The IDs of the jobs with triggers. */
+  readonly #jobs = new Set<string>()
+  readonly #timers = new Timers()
+
+  nextWake(): Instant | undefined {
+    return this.#timers.next()
+  }
+
+  *turn(turn: CycleInput): Work<void> {
+    const { tx, now, first, changes } = turn
+    const toSchedule = new Set(this.#timers.due(now))
+    const toFollow = new Set<string>()
+    if (first) yield* scan(tx.all("services"), ({ ID, Spec }) => hasTriggers(Spec) && toSchedule.add(ID))
+
+    yield* scan(changes, ({ table, id, before, after }) => {
+      if (table === "services" && (this.#jobs.has(id) || (after && hasTriggers(after.Spec)))) toSchedule.add(id)
+      if (this.#jobs.size === 0) return
+      if (table === "tasks" && before && this.#jobs.has(before.ServiceID)) toFollow.add(before.ServiceID)
+      if (table === "nodes" && before?.Status.State !== after?.Status.State)
+        for (const job of this.#jobs) toFollow.add(job)
+      // Timers do not follow the wall clock.
+      if (table === "clusters" && before?.ClockStepSum !== after?.ClockStepSum)
+        for (const job of this.#jobs) toSchedule.add(job)
+    })
+
+    for (const id of new Set([...toSchedule, ...toFollow])) {
+      yield toSchedule.has(id) ? scheduleWork : 1
+      this.#visit(turn, id, toSchedule.has(id))
+    }
+  }
+
+  #visit(turn: CycleInput, id: string, mayBeDue: boolean): void {
+    const { tx, now } = turn
+    const stored = tx.get("services", id)
+    if (stored === undefined || !hasTriggers(stored.Spec)) {
+      this.#jobs.delete(id)
+      this.#timers.clear(id)
+      return
+    }
+    this.#jobs.add(id)
+
+    const job = startQueued(turn, followRun(turn, stored))
+    if (!mayBeDue) return
+    const next = keepSchedule(turn, job).Runs?.Next
+    if (next === undefined) this.#timers.clear(id)
+    else this.#timers.set(id, now + Math.ceil(next - tx.wallTime))
+  }
+}
+
+function startQueued(turn: CycleInput, job: Service): Service {
+  const { Queued, Current } = job.Runs ?? {}
+  if (Queued === undefined || Current || pauseOf(job)) return job
+  return startRun(turn, changeRuns(turn.tx, job, { Queued: undefined }), Queued)
+}
+
+function keepSchedule(turn: CycleInput, job: Service): Service {
+  const { tx } = turn
+  const { Cron, Timezone = "UTC" } = triggersOf(job.Spec)
+  const nextDue = Cron === undefined || pauseOf(job) ? undefined : Result.getOrUndefined(parseSchedule(Cron, Timezone))
+  if (nextDue === undefined) return changeRuns(tx, job, { Next: undefined, Queued: undefined, Missed: undefined })
+
+  const Schedule = `${Cron} ${Timezone}`
+  const planned = job.Runs?.Schedule === Schedule ? job.Runs.Next : undefined
+  const fired = planned === undefined ? job : fire(turn, job, nextDue, planned)
+  const upcoming = nextUnstarted(nextDue, fired.Runs?.Started ?? [], tx.wallTime)
+  // A time that daylight saving has put off is found only from before the change.
+  const Next = planned !== undefined && planned > tx.wallTime ? Math.min(planned, upcoming) : upcoming
+  return changeRuns(tx, fired, { Schedule, Next })
+}
+
+function fire(turn: CycleInput, given: Service, nextDue: NextDue, planned: Instant): Service {
+  const { tx } = turn
+  const { Concurrency = "forbid", MissedFires = "one" } = triggersOf(given.Spec)
+  const { Started = [], Current, Queued } = given.Runs ?? {}
+  const { onTime, late } = dueTimes(nextDue, Started, planned, tx.wallTime)
+  const miss = (job: Service, Due: Instant, Because: MissedRun["Because"]): Service =>
+    changeRuns(tx, job, { Missed: { Due, Because, After: job.JobStatus?.JobIteration.Index ?? 0 } })
+
+  const job = late !== undefined && MissedFires === "skip" ? miss(given, late, "outage") : given
+  const due = onTime ?? (MissedFires === "one" ? late : undefined)
+  if (due === undefined) return job
+
+  // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
+  const mayWait = Queued === undefined && (Concurrency === "queue" || (late !== undefined && MissedFires === "one"))
+  if (Current && !mayWait) return miss(job, due, "overlap")
+  const taken = changeRuns(tx, job, { Started: withStarted(nextDue, Started, due), ...(Current && { Queued: due }) })
+  return Current ? taken : startRun(turn, taken, due)
+}

@@ -1,0 +1,101 @@
+// The writes that start, end and cancel a run of a job with triggers. A run is one iteration with one task.
+
+import type { Instant } from "../../core/instant.ts"
+import { triggersOf } from "../../core/model/carried/triggers.ts"
+import type { EndedRun, JobRuns } from "../../core/model/job-runs.ts"
+import type { Service } from "../../core/model/service.ts"
+import { isTerminal, stateRank, type Task } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { endOf } from "../causes.ts"
+import { isNodeDown } from "../condition/in-store.ts"
+import {
+  isDesiredRunning,
+  isOfIteration,
+  mayBeAlive,
+  type NewTaskContext,
+  newestOf,
+  newTask,
+  stopTask,
+} from "../tasks.ts"
+
+/** Undefined removes a field. Nothing is written if nothing changes. */
+export function changeRuns(
+  tx: Transaction,
+  job: Service,
+  change: { readonly [Field in keyof JobRuns]?: JobRuns[Field] | undefined },
+): Service {
+  const Runs: JobRuns = Object.fromEntries(
+    Object.entries({ ...job.Runs, ...change }).filter(([, value]) => value !== undefined),
+  )
+  return JSON.stringify(Runs) === JSON.stringify(job.Runs ?? {}) ? job : tx.update("services", { ...job, Runs })
+}
+
+/** The task of the latest run. */
+export const taskOfRun = (reader: Reader, job: Service): Task | undefined =>
+  newestOf(
+    reader
+      .find("tasks", "service", job.ID)
+      .filter((task) => isOfIteration(task, job) && task.DesiredState !== "remove"),
+  )
+
+export function startRun(context: NewTaskContext, job: Service, Due?: Instant): Service {
+  const { tx } = context
+  const Index = (job.JobStatus?.JobIteration.Index ?? 0) + 1
+  const started = changeRuns(
+    tx,
+    { ...job, JobStatus: { JobIteration: { Index }, LastExecution: tx.timestamp } },
+    { Current: { Number: Index, StartedAt: Math.floor(tx.wallTime), ...(Due !== undefined && { Due }) } },
+  )
+  newTask(context, started, { Slot: 0 }, job.Deploy?.Revision, "complete")
+  return started
+}
+
+export function cancelRun(tx: Transaction, job: Service): Service {
+  const current = job.Runs?.Current
+  if (current === undefined) return job
+  stopTask(tx, taskOfRun(tx, job)?.ID ?? "", "shutdown", undefined)
+  return changeRuns(tx, job, { Current: { ...current, IsCancelled: true } })
+}
+
+/** Records the result of a run that has ended. One that has no node yet gets the latest spec, which may fit on one. */
+export function followRun(context: NewTaskContext, job: Service): Service {
+  const { tx } = context
+  const { Current, Missed } = job.Runs ?? {}
+  if (Current === undefined) return job
+
+  const task = taskOfRun(tx, job)
+  const node = tx.get("nodes", task?.NodeID ?? "")
+  if (task && isDesiredRunning(task) && !isTerminal(task.Status.State)) {
+    const isOutdated = task.SpecVersion.Index !== job.SpecVersion.Index || (task.NodeID !== undefined && !node)
+    if (!mayBeAlive(task) && isOutdated) {
+      stopTask(tx, task.ID, "remove", job.Deploy?.Revision)
+      newTask(context, job, { Slot: 0 }, job.Deploy?.Revision, "complete")
+    }
+    return job
+  }
+  // Only a user can say that a task on an unreachable node no longer counts.
+  if (task && mayBeAlive(task) && !(Current.IsCancelled && isNodeDown(node))) return job
+
+  // A program may also exit with 0 because its engine has stopped it.
+  const hasSucceeded = task?.Status.State === "complete" && task.Status.Failure === undefined
+  const Failure = typeof task?.StopCause === "object" ? task.StopCause : task && endOf(task, node)
+  const Last: EndedRun = hasSucceeded
+    ? { ...Current, Result: "succeeded" }
+    : {
+        ...Current,
+        ...(Current.IsCancelled ? { Result: "cancelled" } : { Result: "failed", ...(Failure && { Failure }) }),
+      }
+  const isMadeUp = hasSucceeded && Missed !== undefined && Missed.After < Current.Number
+  return changeRuns(tx, job, { Current: undefined, Last, ...(isMadeUp && { Missed: undefined }) })
+}
+
+/** For a cluster that goes on from an earlier state. A run that was about to start then may have taken place since. */
+export function pauseSchedules(tx: Transaction): void {
+  for (const job of [...tx.all("services")]) {
+    const task = job.Runs?.Current && taskOfRun(tx, job)
+    const settled = task && stateRank(task.Status.State) < stateRank("running") ? cancelRun(tx, job) : job
+    if (triggersOf(job.Spec).Cron !== undefined)
+      changeRuns(tx, settled, { IsRecovered: true, Next: undefined, Queued: undefined })
+  }
+}
