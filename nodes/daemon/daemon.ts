@@ -160,18 +160,15 @@ export const startDaemon: (
       const described = yield* runner.describe
       const identity = live?.node.identity
       const address = identity && (yield* findMovedAddress(identity))
-      const own = {
-        ...(address && { [dataPathAddrLabel]: address }),
-        ...(config.onProblem && { [onProblemLabel]: "true" }),
-      }
-      if (Object.keys(own).length === 0) return described
-      const Labels = { ...described.Engine.Labels, ...own }
+      if (address === undefined) return described
+      const Labels = { ...described.Engine.Labels, [dataPathAddrLabel]: address }
       return { ...described, Engine: { ...described.Engine, Labels } }
     })
     const description = yield* keepDescription({
       describe,
       nodeName,
       allowed: config.allowed ?? [],
+      labels: config.onProblem ? { [onProblemLabel]: "true" } : undefined,
       changed: () => guarded(() => live?.node.runtime.describe()),
     })
     const ingress = new NodeIngress(yield* Effect.scope, (nodeId) =>

@@ -15,6 +15,8 @@ export interface DescriptionOptions {
   readonly describe: EngineRunner["describe"]
   readonly nodeName: string
   readonly allowed: ReadonlyArray<Allowance>
+  /** Engine labels that describe the daemon, and so hold without an engine too. */
+  readonly labels: Readonly<Record<string, string>> | undefined
   readonly changed: () => void
 }
 
@@ -22,13 +24,17 @@ export interface DescriptionOptions {
 export const keepDescription: (
   options: DescriptionOptions,
 ) => Effect.Effect<() => NodeDescription, never, Scope.Scope> = Effect.fnUntraced(function* (options) {
-  const { describe, nodeName, allowed, changed } = options
+  const { describe, nodeName, allowed, labels, changed } = options
+  const withOwn = (description: NodeDescription): NodeDescription => {
+    const Engine = { ...description.Engine, ...(labels && { Labels: { ...description.Engine.Labels, ...labels } }) }
+    return withAllowances({ ...description, Hostname: nodeName, Engine }, allowed)
+  }
   let known: NodeDescription | undefined
   const refresh = Effect.match(describe, {
     onFailure: () => {},
     onSuccess: (description) => {
       const before = known
-      known = withAllowances({ ...description, Hostname: nodeName }, allowed)
+      known = withOwn(description)
       if (!isDeepStrictEqual(known, before)) changed()
     },
   })
@@ -39,5 +45,5 @@ export const keepDescription: (
   )
   yield* Effect.forkScoped(Effect.forever(again))
   // Also without an engine: a node that stops allowing something loses the tasks that need it.
-  return () => known ?? withAllowances(describeSystem(nodeName), allowed)
+  return () => known ?? withOwn(describeSystem(nodeName))
 })

@@ -28,6 +28,8 @@ export const reportProblems: (options: Options) => Effect.Effect<never> = Effect
   const now = Effect.clockWith((clock) => Effect.sync(() => Number(clock.monotonicTimeNanosUnsafe() / 1_000_000n)))
   const deliver = Effect.fnUntraced(function* (alert: Alert) {
     const error = yield* runCommand(options, alert).pipe(
+      // `spawn` throws some errors, such as a lack of memory.
+      Effect.catchDefect((defect) => Effect.succeed(String(defect))),
       Effect.timeoutOrElse({
         duration: 1_000 * timeout_s,
         orElse: () => Effect.succeed(`it was killed after ${timeout_s} s`),
@@ -39,10 +41,17 @@ export const reportProblems: (options: Options) => Effect.Effect<never> = Effect
     alerts.sent(yield* now, alert, error === undefined)
   })
 
+  const look = options.status.pipe(
+    Effect.map((status) => status.problems?.map((problem) => redacted(problem, status))),
+    Effect.orElseSucceed(() => undefined),
+    Effect.catchDefect((defect) => Effect.sync(() => reportUnless("cannot look for problems", defect))),
+  )
   while (true) {
     yield* Effect.sleep(alertLook_ms)
-    const status = yield* Effect.orElseSucceed(options.status, () => undefined)
-    alerts.see(status?.problems?.map((problem) => redacted(problem, status)) ?? [], options.isLeader())
+    const problems = yield* look
+    // Not knowing of a problem does not end it.
+    if (problems === undefined) continue
+    alerts.see(problems, options.isLeader())
     for (const alert of alerts.take(yield* now)) yield* Effect.forkChild(deliver(alert))
   }
 })

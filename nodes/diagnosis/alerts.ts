@@ -1,8 +1,9 @@
 // Which problems a manager reports to `--on-problem`, and when.
 //
 // - A problem is reported once it has been seen for 30 s in all, and is over once it has been absent for as long. So a crash loop is one problem.
+// - It is not over while its subject has another failure, which may only hide it: a node whose full disk has stopped its engine.
 // - The leader reports. Followers keep count too, so that a new leader can say that its predecessor's problem is over.
-// - Every manager reports a lost quorum itself. Meanwhile its store is out of date, and all other problems stand still.
+// - Every manager reports a missing quorum or leader itself. Meanwhile its store is out of date, and all other problems stand still.
 
 import { type Instant, type Millis, minutes, seconds } from "../../core/instant.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -30,7 +31,9 @@ interface Watched {
   retryAt: Instant
 }
 
-const isLostQuorum = ({ Kind, Level }: Problem): boolean => Kind === "quorum" && Level === "failure"
+const isAboutQuorum = ({ Kind }: Problem): boolean => Kind === "quorum"
+
+const subjectOf = ({ Subject }: Problem): string => `${Subject.Kind} ${Subject.ID}`
 
 export class Alerts {
   readonly #watched = new Map<string, Watched>()
@@ -39,13 +42,15 @@ export class Alerts {
   /** Call it every `alertLook_ms`. */
   see(problems: ReadonlyArray<Problem>, isLeader: boolean): void {
     this.#isLeader = isLeader
-    const isStale = problems.some(isLostQuorum) && !isLeader
+    const isStale = problems.some(isAboutQuorum) && !isLeader
     const present = new Map(problems.map((problem) => [problem.ID, problem]))
+    const failing = new Set(problems.filter(({ Level }) => Level === "failure").map(subjectOf))
     for (const [id, watched] of this.#watched) {
-      if (isStale && watched.problem.Kind !== "quorum") continue
+      if (isStale && !isAboutQuorum(watched.problem)) continue
       const problem = present.get(id)
       watched.problem = problem ?? watched.problem
       watched.present_ms += problem ? alertLook_ms : 0
+      if (watched.present_ms >= lasting_ms && failing.has(subjectOf(watched.problem))) watched.absent_ms = 0
       watched.absent_ms = problem ? 0 : watched.absent_ms + alertLook_ms
       if (watched.absent_ms >= lasting_ms && !watched.isSending && this.#owed(watched) === undefined)
         this.#watched.delete(id)
@@ -84,7 +89,7 @@ export class Alerts {
   }
 
   #owed({ problem, present_ms, absent_ms, reported }: Watched): Alert["state"] | undefined {
-    const isOwn = this.#isLeader || isLostQuorum(problem) || (problem.Kind === "quorum" && reported === "failure")
+    const isOwn = this.#isLeader || isAboutQuorum(problem)
     if (!isOwn || present_ms < lasting_ms) return undefined
     if (absent_ms >= lasting_ms) return "resolved"
     return absent_ms === 0 && reported !== "failure" && reported !== problem.Level ? "firing" : undefined

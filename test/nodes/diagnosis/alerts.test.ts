@@ -3,8 +3,8 @@ import { isNearlyFull } from "../../../nodes/daemon/low-space.ts"
 import { Alerts, alertLook_ms } from "../../../nodes/diagnosis/alerts.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
-const crash = { ID: "crash", Kind: "task", Level: "failure" } as Problem
-const quorum = { ID: "quorum", Kind: "quorum", Level: "failure" } as Problem
+const crash = { ID: "crash", Kind: "task", Level: "failure", Subject: { ID: "web" } } as Problem
+const quorum = { ID: "quorum", Kind: "quorum", Level: "failure", Subject: { ID: "managers" } } as Problem
 
 type Phase = readonly [seconds: number, role: "leader" | "follower", ...problems: Array<Problem>]
 
@@ -33,6 +33,8 @@ it.each<[string, Array<Phase>, Array<string>]>([
   ["a new leader reports the end of an earlier problem", [[100, "follower", crash], [90, "leader"]], ["125 resolved crash"]],
   ["a warning is repeated when it becomes a failure", [[50, "leader", { ...crash, Level: "warning" }], [50, "leader", crash]], ["30 firing crash", "50 firing crash"]],
   ["a follower reports a lost quorum, and its return", [[100, "follower", quorum, crash], [90, "follower"]], ["30 firing quorum", "125 resolved quorum"]],
+  ["a follower reports an election that never ends", [[100, "follower", { ...quorum, Level: "warning" }], [90, "follower"]], ["30 firing quorum", "125 resolved quorum"]],
+  ["a problem does not end while its subject fails in another way", [[50, "leader", crash], [100, "leader", { ...crash, ID: "pending" }], [90, "leader"]], ["30 firing crash", "80 firing pending", "170 resolved crash", "175 resolved pending"]],
   ["no problem ends without a quorum", [[50, "leader", crash], [100, "follower", quorum], [10, "leader", crash]], ["30 firing crash", "80 firing quorum"]],
 ])("%s", (_, phases, expected) => {
   expect(attempts(phases)).toEqual(expected)
