@@ -13,7 +13,7 @@ export function withProjectHint(errors: Errors, { files, workingDir: directory, 
   if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return errors
   const paths = files.map(({ path }) => absolutePath(directory, withSlashes(path).replace(/.*\//, "")))
   const input: ProjectInput = { files, paths, directory, env, readFile, name: "project", profiles: [], forSwarm: true }
-  if (!isProject(input, errors)) return errors
+  if (!isProject(input, errors) || isValueInvalidInBoth(input, errors)) return errors
 
   const keys = [...new Set([...refusedKeys(input), ...ignoredKeys(errors)])].join(", ")
   const advice = keys ? `no stack supports its ${keys}` : "use 'drydock deploy', or deploy it with --compat spec"
@@ -38,7 +38,7 @@ function ignoredKeys(errors: Errors): ReadonlyArray<string> {
 
 /** Whether the Compose Specification allows what `docker stack` has refused. */
 function isProject(input: ProjectInput, errors: Errors): boolean {
-  if (Result.isSuccess(loadModel(input))) return !isValueInvalidInBoth(input, errors)
+  if (Result.isSuccess(loadModel(input))) return true
   // A project is still one while a variable that it requires is unset.
   const isAboutKeys = errors.some(({ kind }) => kind === "schema" || kind === "forbidden" || kind === "version")
   return isAboutKeys && Result.isSuccess(loadModel({ ...input, interpolate: false }))
@@ -47,7 +47,9 @@ function isProject(input: ProjectInput, errors: Errors): boolean {
 /** `loadModel` decodes no values, so it accepts one that both dialects refuse, such as `memory: 512Mi`. */
 function isValueInvalidInBoth(input: ProjectInput, errors: Errors): boolean {
   const invalid = Result.match(loadProject(input), { onSuccess: () => [], onFailure: (found) => found })
+  // A missing file or variable is not the line's fault.
+  const values = invalid.filter(({ kind, message }) => kind === "decode" || message.includes("failed to cast"))
   return errors.every(({ kind, location }) =>
-    invalid.some((other) => other.kind === "decode" && (kind === "decode" || other.location.line === location.line)),
+    values.some((other) => (kind === "decode" && other.kind === kind) || other.location.line === location.line),
   )
 }

@@ -3,6 +3,7 @@
 
 import * as Result from "effect/Result"
 import { parseSize } from "../../core/go/units.ts"
+import { withoutHub } from "../../core/image-name.ts"
 import { defaultLimits, defaultTiming } from "../../raft/settings.ts"
 import type { HostSize } from "../docker/engine/description.ts"
 import { ImageSettings } from "../docker/engine/image.ts"
@@ -53,8 +54,10 @@ const warnOfKeys = (place: string, options: object | undefined, known: ReadonlyA
 export function readOptions({ as, images, size, sizes, ...rest }: ClusterOptions): SimulationOptions {
   const { orchestrator = as, raftLimits, raftTiming, nodes = [] } = rest
   warnOfUnknown("the orchestrator", [orchestrator], ["drydock", "swarm"])
+  if (as && as !== orchestrator) warnOnce(`the option as is ignored, because orchestrator is ${orchestrator}`)
   warnOfKeys("raftLimits", raftLimits, Object.keys(defaultLimits))
   warnOfKeys("raftTiming", raftTiming, Object.keys(defaultTiming))
+  if (!Array.isArray(nodes)) throw new TypeError("nodes is a list of names and roles; set cpus and memory in sizes")
   for (const node of nodes) {
     warnOfKeys("nodes", node, ["name", "role"])
     warnOfUnknown("in nodes, the role", [node.role], ["manager", "worker"])
@@ -75,6 +78,7 @@ function readImage(image: ImageOptions): ImageBehaviour {
   const { startup, healthcheck, ...rest } = image
   const check = typeof healthcheck === "boolean" ? { Test: healthcheck ? ["CMD", "true"] : [] } : healthcheck
   warnOfKeys("images", image, imageNames)
+  warnOfRepository(image.repository)
   warnOfKeys("an image's healthcheck", check, healthcheckNames)
   warnOfKeys("an image's settings", image.settings, Object.keys(ImageSettings.fields))
   warnOfUnknown("in images, the defect", [image.defect], ["exits", "hangs"])
@@ -83,6 +87,13 @@ function readImage(image: ImageOptions): ImageBehaviour {
     ...rest,
     ...(healthcheck && check && { healthcheck: check }),
   }
+}
+
+/** Images are looked up by their short names. */
+function warnOfRepository(repository: unknown): void {
+  if (typeof repository !== "string") warnOnce("in images, an entry without a repository is ignored")
+  else if (withoutHub(repository) !== repository)
+    warnOnce(`in images, ${repository} is ignored; write ${withoutHub(repository)}`)
 }
 
 export function readSize(method: string, size: SizeOptions): HostSize {

@@ -86,11 +86,18 @@ describe("the options of a cluster", () => {
     [{ images: [{ repository: "a", startUp: "1s" }] }, "startUp is unknown; did you mean startup?"],
     [{ images: { a: { healthcheck: { Tests: [] } } } }, "did you mean Test?"],
     [{ images: { a: { defect: "hang" } } }, "did you mean hangs?"],
+    [{ images: { "docker.io/acme/api": { defect: "hangs" } } }, "is ignored; write acme/api"],
+    [{ images: [{ defect: "hangs" }] }, "without a repository"],
+    [{ as: "swarm", orchestrator: "drydock" }, "as is ignored"],
     [{ sizes: { manger1: {} } }, "did you mean manager1?"],
     [{ orchestrator: "docker" }, "there are drydock, swarm"],
     [{ raftTiming: { heartbeat: 1 } }, "heartbeat is unknown"],
   ])("get a warning for %j", (options, text) => {
     expect(start(options).warnings()).toContain(text)
+  })
+
+  it("point to sizes for the nodes of a rehearsal file", () => {
+    expect(() => start({ nodes: { worker1: { cpus: 2 } } })).toThrow("in sizes")
   })
 
   it("may have the names of a rehearsal file", () => {

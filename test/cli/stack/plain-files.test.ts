@@ -147,6 +147,13 @@ describe("a plain deploy", () => {
     expect(() => deploy(text)).toThrow(/hint: write M instead of Mi: .*1024$/)
   })
 
+  it.each(["cpus: 500m", "scale: many", "ports: ['80:80:80:80']"])(
+    "does not point there for %s, which both refuse",
+    (line) => {
+      expect(() => deploy(app(line))).toThrow(/^(?!.*--compat)/s)
+    },
+  )
+
   it("names the variable that leaves an image without its tag", () => {
     const text = `services: { app: { image: "\${REPO:-nginx}:\${TAG}", hostname: $NAME } }`
     expect(() => deploy(text)).toThrow(/invalid reference format.*hint: check the value of TAG: an unset/s)
