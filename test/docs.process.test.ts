@@ -72,8 +72,8 @@ describe("the documentation", () => {
     expect(readFileSync(`examples/testing/${file}`, "utf8")).toContain(shown ?? expect.unreachable("no such example"))
   })
 
-  it.each(["compose.yaml", "conf/Caddyfile"])("shows %s of the HTTPS example as it is", (file) => {
-    const withoutTitle = readFileSync(`examples/https/${file}`, "utf8").replace(/^#.*\n/, "")
+  it("shows the HTTPS example as it is", () => {
+    const withoutTitle = readFileSync("examples/https/compose.yaml", "utf8").replace(/^#.*\n/, "")
     expect(readFileSync("docs/https.md", "utf8")).toContain(withoutTitle)
   })
 

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs"
 import type { Dockerd } from "./dockerd.ts"
 
 /** What tools/real-images.sh makes. */
-const names = ["postgres", "traefik", "nginx", "node", "caddy", "redis", "python", "php"] as const
+const names = ["postgres", "traefik", "nginx", "node", "caddy-2.11", "redis", "python", "php"] as const
 const archive = (name: (typeof names)[number]): string => `/opt/drydock-testbed/images/${name}.tar`
 export const pebbleProgram = "/opt/drydock-testbed/images/pebble"
 export const compose5Program = "/opt/drydock-testbed/images/docker-compose"

@@ -4,7 +4,7 @@
 #   traefik.tar    Traefik, from conda-forge
 #   nginx.tar      nginx, from Debian
 #   node.tar       this system's Node
-#   caddy.tar      Caddy, from Debian
+#   caddy-2.11.tar Caddy, from conda-forge
 #   redis.tar      Redis, from Debian
 #   python.tar     Python with its client for Redis, from Debian
 #   php.tar        PHP with its client for Redis, from Debian
@@ -39,6 +39,15 @@ add() {
   for library in $(LD_LIBRARY_PATH=$work/packages/usr/lib/$triplet:$work/packages/lib/$triplet ldd "$1" 2>/dev/null | grep -o '/[^ ]*'); do
     install -D "$library" "$root/${library#"$work/packages/"}"
   done
+}
+
+# Adds a version of a program from conda-forge, and the loader, which ldd does not report for it.
+add_from_conda() {
+  micromamba create -y -q -p "$work/conda-$1" -c conda-forge "$1=$2" >/dev/null
+  add "$work/conda-$1/bin/$1"
+  local loader
+  loader=$(ldd /bin/sh | grep -o '/[^ ]*/ld-linux[^ ]*')
+  install -D "$loader" "$root/$loader"
 }
 
 # Unpacks packages, and those of their dependencies that this system lacks.
@@ -76,12 +85,8 @@ if [ ! -f "$folder/postgres.tar" ]; then
 fi
 
 if [ ! -f "$folder/traefik.tar" ]; then
-  micromamba create -y -q -p "$work/conda" -c conda-forge "traefik=$traefik_version" >/dev/null
   begin traefik
-  add "$work/conda/bin/traefik"
-  # It needs the loader, which ldd does not report for it.
-  loader=$(ldd /bin/sh | grep -o '/[^ ]*/ld-linux[^ ]*')
-  install -D "$loader" "$root/$loader"
+  add_from_conda traefik "$traefik_version"
   finish
 fi
 
@@ -102,11 +107,9 @@ if [ ! -f "$folder/node.tar" ]; then
   finish
 fi
 
-if [ ! -f "$folder/caddy.tar" ]; then
-  (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download caddy)
-  dpkg-deb --extract "$work"/caddy_*.deb "$work/packages"
-  begin caddy
-  add "$work/packages/usr/bin/caddy"
+if [ ! -f "$folder/caddy-2.11.tar" ]; then
+  begin caddy-2.11
+  add_from_conda caddy 2.11
   mkdir -p "$root"/{config,data,etc}/caddy
   finish
 fi

@@ -1,202 +1,223 @@
-import { readFileSync, rmSync } from "node:fs"
+// One cluster goes through all scenarios, in order. Times are reported and not checked: they depend on this machine.
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockIn, replaceIn } from "../../testbed/guestbook.ts"
 import { type Pebble, startPebble } from "../../testbed/https/pebble.ts"
-import { addSiteImages, copySite, siteDomain, visitSite } from "../../testbed/https/site.ts"
+import { addSiteImages, copyProjects, visitSite } from "../../testbed/https/site.ts"
+import { describeVisits, visitDuring } from "../../testbed/https/visitors.ts"
 import { cutPower, restorePower } from "../../testbed/power.ts"
 import { missingRealImages } from "../../testbed/real-images.ts"
-import { randomRuns } from "../support/runs.ts"
 
 const hosts = [0, 1, 2]
-const slowly = { every_ms: 300 }
-const rounds = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
+const without = (host: number) => hosts.filter((other) => other !== host)
 const report = (line: string) => process.stderr.write(`https: ${line}\n`)
+const guide = readFileSync("docs/https.md", "utf8")
+const isMissing = (missingDockerd() ?? missingRealImages()) !== undefined
 
-describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("examples/https on three real engines", () => {
+describe.skipIf(isMissing)("examples/edge in front of two copies of examples/https, on three real engines", () => {
   let fleet: Fleet
+  let lasting: Pebble
+  let shortLived: Pebble
+  /** The one of those two that Caddy uses. */
   let pebble: Pebble
-  let folder: string
+  const sites = ["site.test", "blog.test"]
+  /** Listed, but not visited before that host is dead. */
+  const spareName = (host: number) => `spare${host}.test`
+  const slowly = { every_ms: 500, timeout_ms: 200_000, context: () => pebble.log().slice(-2_000) }
   const node = (host: number) => fleet.cluster.nodes[host] ?? expect.unreachable()
   const engine = (host: number) => fleet.engines[host] ?? expect.unreachable()
-  const living = () => hosts.filter((host) => node(host).runs)
-  const firstLiving = () => node(living()[0] ?? expect.unreachable())
-  const visit = (host: number, ...options: string[]) => visitSite(fleet.outside, node(host).address, pebble, ...options)
-  /** The hosts that have a certificate. */
-  const certified = new Set<number>()
-  let deletedCertificates = 0
+  const path = (name = "") => join(fleet.cluster.folder, "projects", name)
+  const caddyfile = () => path("edge/conf/Caddyfile")
+  const addSite = (domain: string, project: string) =>
+    appendFileSync(caddyfile(), `import site ${domain} ${project}_app:3000\n`)
 
   beforeAll(async () => {
     fleet = await startFleet({ managers: 3, workers: 0 })
-    pebble = await startPebble(fleet.outside)
-    pebble.setRecord(siteDomain, node(0).address)
-    await addSiteImages(engine(0), pebble)
-    folder = join(fleet.cluster.folder, "site")
-    copySite(folder, pebble)
+    lasting = await startPebble(fleet.outside)
+    shortLived = await startPebble(fleet.lan.add(), { validity_s: 45 })
+    pebble = lasting
+    for (const authority of [lasting, shortLived]) {
+      for (const domain of [...sites, "unlisted.test"]) authority.setRecord(domain, node(0).address)
+      for (const host of hosts) authority.setRecord(spareName(host), node((host + 1) % 3).address)
+    }
+    await addSiteImages(engine(0), lasting, shortLived)
+    copyProjects(path(), pebble)
+    cpSync(path("site"), path("blog"), { recursive: true })
+    replaceIn(path("blog/compose.yaml"), "name: site", "name: blog")
+    replaceIn(path("blog/app/server.mjs"), "Hello", "Blog")
   })
 
   afterAll(async () => {
-    report(`${pebble?.log().match(/order \S+ set INVALID/g)?.length ?? 0} orders failed`)
-    await pebble?.stop()
+    await Promise.all([lasting?.stop(), shortLived?.stop()])
     await fleet?.end()
   })
 
-  async function drydock(...args: string[]) {
-    const env = { DOCKER_HOST: `unix://${firstLiving().socketPath}`, DOCKER_CONFIG: fleet.cluster.folder }
-    const { code, text } = await drydockIn(folder, env, ...args)
+  async function drydock(command: string, host = 0) {
+    const env = { DOCKER_HOST: `unix://${node(host).socketPath}`, DOCKER_CONFIG: fleet.cluster.folder }
+    const args = command.replace(/^deploy/, "deploy --build-on manager").split(" ")
+    const { code, text } = await drydockIn(path(), env, ...args)
     if (code !== 0) throw new Error(`exit code ${code}: ${text}`)
     return text
   }
 
-  const deploy = () => drydock("deploy", "--build-on", "manager")
-  const setAvailability = (host: number, to: string) => drydock("node", "update", "--availability", to, node(host).name)
+  const deploy = (project: string) => drydock(`deploy -f ${project}/compose.yaml`)
 
-  async function healthyContainers(service: string) {
-    const filters = ["--filter", `name=site_${service}`, "--filter", "health=healthy"]
-    const lists = living().map(async (host) => {
-      const ids = (await engine(host).docker("ps", "--quiet", ...filters)).split("\n").filter(Boolean)
-      return ids.map((id) => ({ host, id }))
-    })
-    return (await Promise.all(lists)).flat()
+  /** Rejects if the wrong project answers. It is a POST request, which neither curl nor Caddy sends twice. */
+  async function visit(host: number, domain: string, ...options: string[]) {
+    const page = await visitSite(fleet.outside, node(host).address, domain, pebble, "--data", "x", ...options)
+    expect(page).toMatch(domain === "blog.test" ? /^Blog/ : /^Hello/)
+    return page
   }
 
-  /** Waits until exactly the project's replicas run, and returns Caddy's. */
-  function settled() {
+  /** A host passes connections to the Caddys in turn, so without other visitors these reach all of them. */
+  const visitEveryCaddy = (host: number, domain: string, ...options: string[]) =>
+    Promise.all([...hosts, ...hosts].map(() => visit(host, domain, ...options)))
+
+  async function healthy(host: number, name: string) {
+    const ids = await engine(host).docker("ps", "--quiet", "--filter", `name=${name}`, "--filter", "health=healthy")
+    return ids.split("\n").filter(Boolean)
+  }
+
+  function settled(on = hosts) {
     const check = async () => {
-      const [caddy, ...more] = await healthyContainers("caddy")
-      return more.length === 0 && (await healthyContainers("app")).length === 2 && (caddy ?? false)
+      for (const host of on) expect(await healthy(host, "edge_caddy")).toHaveLength(1)
+      expect((await Promise.all(on.map((host) => healthy(host, "_app")))).flat()).toHaveLength(4)
     }
-    return eventually("one Caddy and two apps run", check, slowly)
+    return eventually("each host has a Caddy, and all apps run", check, slowly)
   }
 
-  function everyHostAnswers() {
-    // On a slow machine a challenge can time out, and Caddy orders again after one minute, and then after two.
-    const options = { ...slowly, timeout_ms: 300_000, context: () => pebble.log().slice(-2_000) }
-    const answers = (host: number) =>
-      eventually(`${node(host).name} serves the site`, () => visit(host, "--connect-timeout", "1"), options)
-    return Promise.all(living().map(answers))
+  async function failuresDuring(what: string, work: () => Promise<unknown>, through = hosts, ...options: string[]) {
+    const requests = sites.flatMap((domain) => through.map((host) => () => visit(host, domain, ...options)))
+    const visits = await visitDuring(requests, work)
+    report(`${what}: ${describeVisits(visits)}`)
+    return visits.flatMap(({ error }) => error ?? [])
   }
 
-  /** Let's Encrypt issues only five a week. */
-  async function expectOneCertificateForEachHost() {
-    certified.add((await settled()).host)
-    expect(pebble.issued()).toBe(certified.size + deletedCertificates)
-  }
+  it("takes over the certificate of a project's own Caddy with the guide's commands", async () => {
+    cpSync("testbed/https/own-caddy", path("site"), { recursive: true })
+    writeFileSync(path("site/.env"), `DOMAIN=site.test\nACME_CA=${pebble.directory}\n`)
+    await deploy("site")
+    await eventually("the old Caddy serves", () => visit(0, "site.test"), slowly)
+    expect(pebble.issued()).toBe(1)
 
-  async function deleteCertificate(host: number) {
-    const volume = await engine(host).docker("volume", "inspect", "--format", "{{.Mountpoint}}", "site_certificates")
-    rmSync(join(volume, "caddy"), { recursive: true })
-    certified.delete(host)
-    deletedCertificates++
-  }
-
-  /** The errors of one visitor for each host. They send POST requests, which neither curl nor Caddy sends twice. */
-  async function failuresDuring(what: string, work: Promise<unknown>) {
-    const done = work.then(settled).then(() => true)
-    const failures: Array<string> = []
-    let requests = 0
-    const keepVisiting = async (host: number) => {
-      do {
-        requests++
-        await visit(host, "--data", "x").catch((error) => failures.push(String(error)))
-      } while (!(await Promise.race([done, pause(100)])))
+    cpSync("examples/https/compose.yaml", path("site/compose.yaml"))
+    replaceIn(path("edge/compose.yaml"), /certificates:$/m, /certificates: \{.*/.exec(guide)?.[0] ?? "")
+    const follow = async () => {
+      for (const [command] of guide.matchAll(/(?<=^drydock ).*/gm)) await drydock(command)
     }
-    await Promise.all(hosts.map(keepVisiting))
-    report(`${what}: ${failures.length} of ${requests} requests failed`)
-    return failures
-  }
+    report(`the takeover: ${describeVisits(await visitDuring([() => visit(0, "site.test")], follow))}`)
+    for (const host of hosts) await visitEveryCaddy(host, "site.test")
+    expect(pebble.issued()).toBe(3)
+  })
 
-  /** The time is reported and not checked, because it depends on the speed of this machine. */
-  async function surviveDeathOf(victim: number) {
-    const roles = [
-      (await settled()).host === victim && "Caddy",
-      (await healthyContainers("app")).some(({ host }) => host === victim) && "app",
-      (await fleet.cluster.leader()) === node(victim) && "leader",
-    ].filter(Boolean)
-    const issued = pebble.issued()
-    // Only a new certificate needs DNS to leave the dead host.
-    const inDns = certified.size === hosts.length ? victim : (victim + 1) % hosts.length
-    pebble.setRecord(siteDomain, node(inDns).address)
-
-    const began = performance.now()
-    await cutPower(fleet, victim)
-    await everyHostAnswers()
-    const seconds = ((performance.now() - began) / 1_000).toFixed(1)
-    const certificate = pebble.issued() > issued ? "a new certificate" : "an existing certificate"
-    report(`${node(victim).name} (${roles.join(", ")}) died: both others answered in ${seconds} s, with ${certificate}`)
+  it("serves a second project with the same service names after one more line", async () => {
+    addSite("blog.test", "blog")
+    for (const host of hosts) addSite(spareName(host), "site")
+    await deploy("blog")
+    await deploy("edge")
     await settled()
+    const ordered = () => eventually("each Caddy has ordered", () => pebble.issued() === 6, slowly)
+    expect(await failuresDuring("the first visits", ordered)).toEqual([])
+  })
 
-    await restorePower(fleet, victim)
-    const allReady = async () => (await drydock("node", "ls")).match(/Ready +Active +(Leader|Reachable)/g)?.length === 3
-    await eventually("the host is back", allReady, slowly)
-    await everyHostAnswers()
-  }
-
-  it("gets a certificate, and every host serves the site", async () => {
-    expect(await deploy()).not.toContain("If its node is lost")
-    await everyHostAnswers()
-    await expectOneCertificateForEachHost()
+  it("orders nothing for a name that is not listed", async () => {
+    const before = pebble.orders()
+    for (const host of hosts) await expect(visit(host, "unlisted.test")).rejects.toThrow("curl: (35)")
+    expect(before).toBeGreaterThan(0)
+    expect(pebble.orders()).toBe(before)
   })
 
   it("gives the app the visitor's address, and not one that the visitor claims", async () => {
-    for (const host of hosts)
-      expect(await visit(host, "--header", "X-Forwarded-For: 192.0.2.1")).toBe(`Hello, ${fleet.outside.address}\n`)
+    for (const page of await visitEveryCaddy(1, "site.test", "--header", "X-Forwarded-For: 192.0.2.1"))
+      expect(page).toBe(`Hello, ${fleet.outside.address}\n`)
   })
 
-  it("returns on a host without a certificate when Caddy's host dies", async () => {
-    await surviveDeathOf((await settled()).host)
-    await expectOneCertificateForEachHost()
-    expect(certified.size).toBe(2)
+  it("loses no request in a deploy of an app", async () => {
+    replaceIn(path("site/app/server.mjs"), "Hello", "Hello again")
+    expect(await failuresDuring("a deploy of an app", () => deploy("site").then(() => settled()))).toEqual([])
+    expect(await visit(0, "site.test")).toContain("Hello again")
   })
 
-  describe.each(rounds(randomRuns(2)))("round %i", (round) => {
-    it("loses no request in a deploy of the app", async () => {
-      replaceIn(join(folder, "app/server.mjs"), /Hello\d*/, `Hello${round}`)
-      expect(await failuresDuring("a deploy of the app", deploy())).toEqual([])
-      expect(await visit(0)).toContain(`Hello${round},`)
-    })
-
-    it("loses no request in a deploy of the Caddyfile", async () => {
-      replaceIn(join(folder, "conf/Caddyfile"), /Cache-Control .*/, `Cache-Control max-age=${round}`)
-      expect(await failuresDuring("a deploy of the Caddyfile", deploy())).toEqual([])
-      expect(await visit(0, "--head")).toContain(`max-age=${round}`)
-    })
-
-    it("loses no request in a drain, which takes Caddy to the host that has had a certificate", async () => {
-      const { host } = await settled()
-      expect(await failuresDuring("a drain", drydock("node", "drain", node(host).name))).toEqual([])
-      expect((await settled()).host).not.toBe(host)
-      expect(pebble.issued()).toBe(2)
-      await setAvailability(host, "active")
-    })
+  it("loses no request and no certificate in deploys of an invalid and a valid Caddyfile", async () => {
+    const deployBoth = async () => {
+      replaceIn(caddyfile(), "\t\ttls {", "\t\theadr Release two\n\t\ttls {")
+      await expect(deploy("edge")).rejects.toThrow(/^exit code 4.*headr/s)
+      replaceIn(caddyfile(), "headr", "header")
+      await deploy("edge")
+      await settled()
+    }
+    expect(await failuresDuring("deploys of the Caddyfile", deployBoth)).toEqual([])
+    expect(await visit(0, "site.test", "--write-out", "%header{release}")).toMatch(/two$/)
+    expect(pebble.issued()).toBe(6)
   })
 
-  it("loses no request in a deploy of an invalid Caddyfile", async () => {
-    replaceIn(join(folder, "conf/Caddyfile"), "reverse_proxy", "revers_proxy")
-    const rolledBack = expect(deploy()).rejects.toThrow(/^exit code 4.*revers_proxy/s)
-    expect(await failuresDuring("an invalid Caddyfile", rolledBack)).toEqual([])
-    replaceIn(join(folder, "conf/Caddyfile"), "revers_proxy", "reverse_proxy")
+  it("loses no request in a drain", async () => {
+    expect(await failuresDuring("a drain", () => drydock(`node drain ${node(2).name}`))).toEqual([])
+    expect(await healthy(2, "edge_caddy")).toEqual([])
   })
 
-  it("gives the last host a certificate with the guide's commands", async () => {
-    const { name } = node(hosts.find((host) => !certified.has(host)) ?? expect.unreachable())
-    const [, move = ""] = /^drydock (service update .*)/m.exec(readFileSync("docs/https.md", "utf8")) ?? []
-    await drydock(...move.replace("host2", name).split(" "))
-    await everyHostAnswers()
-    await deploy()
-    await expectOneCertificateForEachHost()
-    expect(certified.size).toBe(3)
+  it("loses no request when a node is replaced by one without certificates", async () => {
+    const { name, address } = node(2)
+    const replace = async () => {
+      await drydock(`node demote ${name}`)
+      await eventually("it has left", () => drydock("swarm leave", 2), slowly)
+      await drydock(`node rm --force ${name}`)
+      await eventually("its volume is deleted", () => engine(2).docker("volume", "rm", "site_certificates"), slowly)
+      const token = (await drydock("swarm join-token --quiet manager")).trim()
+      await drydock(`swarm join --advertise-addr ${address} --token ${token} ${node(0).address}:2377`, 2)
+      await eventually("it has ordered", () => pebble.issued() === 8, slowly)
+    }
+    expect(await failuresDuring("a replaced node", replace, without(2))).toEqual([])
+    await visitEveryCaddy(2, "site.test")
   })
 
-  // With the one above, these are ten deaths in the full level. Caddy's host is the worst to lose, so it dies most often.
-  it.each(rounds(randomRuns(10) - 1))("survives the death of a host (%i)", async (round) => {
-    const { host } = await settled()
-    if (round > 6) for (const other of certified) if (other !== host) await deleteCertificate(other)
-    await surviveDeathOf([4, 5].includes(round) ? (host + round) % hosts.length : host)
-    await expectOneCertificateForEachHost()
+  it("replaces a Caddy that accepts connections, but is silent", async () => {
+    const [id = ""] = await healthy(1, "edge_caddy")
+    const pid = Number(await engine(1).docker("inspect", "--format", "{{.State.Pid}}", id))
+    expect(pid).toBeGreaterThan(1)
+    const freeze = async () => {
+      process.kill(pid, "SIGSTOP")
+      await eventually("it is unhealthy", async () => !(await healthy(1, "edge_caddy")).includes(id), slowly)
+      await settled()
+    }
+    expect(await failuresDuring("a frozen Caddy", freeze, hosts, "--max-time", "5")).not.toEqual([])
+    for (const host of hosts) await visitEveryCaddy(host, "site.test")
+  })
+
+  it.each(hosts)("serves, and orders certificates beside the silent peer, when host %i dies", async (victim) => {
+    const [others, survivor] = [without(victim), (victim + 1) % 3]
+    const issued = pebble.issued()
+    const role = (await fleet.cluster.leader()) === node(victim) ? "the leader" : "a follower"
+    const what = `the death of ${role} with ${(await healthy(victim, "_app")).length} apps`
+    const order = async () => {
+      // The mesh avoids the dead host long before its Caddy leaves the peers' DNS name.
+      const answers = () => visitEveryCaddy(survivor, "site.test", "--connect-timeout", "1")
+      await eventually("the mesh avoids it", answers, slowly)
+      await visitEveryCaddy(survivor, spareName(victim))
+      await settled(others)
+    }
+    await failuresDuring(what, () => cutPower(fleet, victim).then(order), others, "--max-time", "5")
+
+    const restore = () => restorePower(fleet, victim).then(() => settled())
+    expect(await failuresDuring("its return", restore, others)).toEqual([])
+    await eventually("it serves again", () => visitEveryCaddy(victim, "blog.test"), slowly)
+    expect(pebble.issued()).toBe(issued + 2)
+  })
+
+  it("loses no request while every certificate is renewed twice, and the first ones expire", async () => {
+    report(`so far, ${pebble.orders()} orders gave ${pebble.issued()} certificates`)
+    pebble = shortLived
+    writeFileSync(path("edge/.env"), `ACME_CA=${pebble.directory}\n`)
+    // Caddy renews at once what expires within five of these intervals.
+    replaceIn(caddyfile(), "{\n", "{\n\trenew_interval 1s\n")
+    await deploy("edge")
+    await settled()
+    const renewed = () => eventually("all are renewed", () => pebble.issued() >= 3 * 6, slowly)
+    expect(await failuresDuring("renewals", renewed)).toEqual([])
+    report(`${pebble.orders()} more orders gave ${pebble.issued()} certificates`)
   })
 })

@@ -5,6 +5,7 @@ import { Cluster } from "../../sim/cluster/cluster.ts"
 /** The examples that are not stacks, and the tests that use them. */
 const elsewhere: Readonly<Record<string, string>> = {
   ci: "install/hosts/image",
+  edge: "live/https",
   guestbook: "cli/deploy/example.process",
   https: "live/https",
   prometheus: "nodes/daemon/cluster-metrics.process",

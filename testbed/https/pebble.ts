@@ -19,19 +19,23 @@ export interface Pebble {
   readonly apiCertificate: string
   /** The file with the root of the certificates that it issues, which visitors must trust. */
   readonly rootCertificate: string
-  /** Sets the only DNS record that it sees. It may cache the last one for 5 s. */
+  /** Sets a domain's only DNS record. It may cache the last one for 5 s. */
   readonly setRecord: (domain: string, address: string) => void
   /** How many certificates it has issued. */
   readonly issued: () => number
+  readonly orders: () => number
   readonly log: () => string
   readonly stop: () => Promise<void>
 }
 
-/** Starts it on a machine that the hosts' containers can reach. */
-export async function startPebble({ namespace, address }: Machine): Promise<Pebble> {
+/** Starts it on a machine that the hosts' containers can reach. Without `validity_s`, certificates last for years. */
+export async function startPebble(
+  { namespace, address }: Machine,
+  { validity_s }: { readonly validity_s?: number } = {},
+): Promise<Pebble> {
   const folder = mkdtempSync(join(tmpdir(), "drydock-pebble-"))
   const path = (name: string): string => join(folder, name)
-  await configure(folder, address)
+  await configure(folder, address, validity_s)
 
   // With its own copies of these files, it resolves names without a DNS server.
   writeFileSync(path("hosts"), "")
@@ -48,12 +52,17 @@ export async function startPebble({ namespace, address }: Machine): Promise<Pebb
   watchDaemon("pebble", child, path("log"))
 
   const log = (): string => readFileSync(path("log"), "utf8")
+  const records = new Map<string, string>()
   const pebble: Pebble = {
     directory: `https://${address}:14000/dir`,
     apiCertificate: path("api.pem"),
     rootCertificate: path("root.pem"),
-    setRecord: (domain, target) => writeFileSync(path("hosts"), `${target} ${domain}\n`),
+    setRecord: (domain, target) => {
+      records.set(domain, `${target} ${domain}\n`)
+      writeFileSync(path("hosts"), [...records.values()].join(""))
+    },
     issued: () => log().match(/Issued certificate serial/g)?.length ?? 0,
+    orders: () => log().match(/Added order/g)?.length ?? 0,
     log,
     stop: async () => {
       if (child.kill("SIGKILL")) await once(child, "exit")
@@ -72,7 +81,7 @@ export async function startPebble({ namespace, address }: Machine): Promise<Pebb
   }
 }
 
-async function configure(folder: string, address: string): Promise<void> {
+async function configure(folder: string, address: string, validity_s: number | undefined): Promise<void> {
   const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout api.key -out api.pem"
   const names = ["-subj", "/CN=pebble", "-addext", `subjectAltName=IP:${address}`]
   await run("openssl", [...request.split(" "), ...names], { cwd: folder })
@@ -84,6 +93,7 @@ async function configure(folder: string, address: string): Promise<void> {
     privateKey: "api.key",
     httpPort: 80,
     tlsPort: 443,
+    certificateValidityPeriod: validity_s,
   }
   writeFileSync(join(folder, "config.json"), JSON.stringify({ pebble }))
 }

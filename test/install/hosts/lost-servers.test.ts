@@ -1,8 +1,7 @@
-import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { eventually } from "../../../testbed/eventually.ts"
 import { type Pebble, startPebble } from "../../../testbed/https/pebble.ts"
-import { addSiteImages, copySite, siteDomain, visitSite } from "../../../testbed/https/site.ts"
+import { addSiteImages, copyProjects, siteDomain, visitSite } from "../../../testbed/https/site.ts"
 import { missingRealImages } from "../../../testbed/real-images.ts"
 import { lacksDebianHosts, released } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
@@ -28,7 +27,7 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
     laptop = cluster.laptop
     await cluster.boot()
     pebble = await startPebble(laptop.machine)
-    copySite(join(laptop.home, "site"), pebble)
+    copyProjects(laptop.home, pebble)
     await laptop.run(`ln -s ${released(".deb")} drydock.deb; echo swordfish >passphrase`)
   })
   afterAll(async () => {
@@ -54,7 +53,7 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
 
   async function expectSiteOn(...numbers: ReadonlyArray<number>): Promise<void> {
     for (const address of numbers.map(addressOf)) {
-      const visit = () => visitSite(laptop.machine, address, pebble, "--connect-timeout", "2")
+      const visit = () => visitSite(laptop.machine, address, siteDomain, pebble, "--connect-timeout", "10")
       expect(await eventually(`${address} serves the site`, visit, patiently)).toContain("Hello")
     }
   }
@@ -94,7 +93,8 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
 
     await Promise.all(cluster.hosts.map(pullImages))
     pebble.setRecord(siteDomain, addressOf(2))
-    await laptop.run("cd site; drydock deploy")
+    await laptop.run(`${drydock} network create --driver overlay edge`)
+    await laptop.run("cd edge; drydock deploy; cd ../site; drydock deploy")
     await expectSiteOn(1, 2, 3)
   })
 
@@ -125,7 +125,7 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
   })
 
   it("a manager without a quorum prevents a restore, and the printed command continues with it", async () => {
-    await laptop.run(`${drydock} swarm backup --passphrase-file passphrase swarm.backup; rm -r site`)
+    await laptop.run(`${drydock} swarm backup --passphrase-file passphrase swarm.backup; rm -r edge site`)
     await Promise.all([host(4).cutPower(), host(5).cutPower()])
     await pullImages(await cluster.addHost())
     expect(await refusalOf(create(6, `${restoring} --yes new1`))).toContain("a manager still answers: host2")
