@@ -216,8 +216,13 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
     replaceIn(caddyfile(), "{\n", "{\n\trenew_interval 1s\n")
     await deploy("edge")
     await settled()
-    const renewed = () => eventually("all are renewed", () => pebble.issued() >= 3 * 6, slowly)
+    await visitEveryCaddy(0, spareName(0))
+    const renewed = () => eventually("all are renewed", () => pebble.issued() >= 3 + 3 * 6, slowly)
     expect(await failuresDuring("renewals", renewed)).toEqual([])
     report(`${pebble.orders()} more orders gave ${pebble.issued()} certificates`)
+  })
+
+  it("serves a site whose certificates have expired while nobody visited it", async () => {
+    await visitEveryCaddy(0, spareName(0))
   })
 })
