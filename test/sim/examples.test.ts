@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
+import { deployProject } from "../../cli/library/index.ts"
 import { Cluster } from "../../sim/cluster/cluster.ts"
 
 /** The examples that are not stacks, and the tests that use them. */
@@ -40,3 +41,14 @@ it.each(["--path.rootfs=/host", "-c/etc/false", "--shell=/bin/sh", "http://web/t
     expect(cluster.world.hosts[0]?.engine.containers().map(({ State }) => State.Status)).toEqual(["running"])
   },
 )
+
+it.each([
+  [1, [], 1],
+  [5, ["manager4", "manager5"], 3],
+])("examples/edge on %i managers, without %j, runs %i Caddys", async (managers, excluded, count) => {
+  const cluster = new Cluster({ seed: 1, managers, workers: 2 })
+  for (const name of excluded) cluster.labelNode(name, { edge: "false" })
+  cluster.deploy({ text: "{ services: { a: { image: nginx } }, networks: { default: { name: edge } } }" }, "site")
+  await deployProject(cluster, { path: "examples/edge" })
+  expect(cluster.tasks("edge_caddy")).toHaveLength(count)
+})
