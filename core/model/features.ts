@@ -257,6 +257,12 @@ export const features = {
     what: "the warning that a check often fails",
   },
   jobs: { since: "0.9.0", on: "the managers", shownBy: "offer", what: "a project's [`jobs`](jobs.md)" },
+  patches: {
+    since: "0.9.0",
+    on: "the managers",
+    shownBy: "response",
+    what: "[uploading only changed files](shipped-images.md#how-an-image-travels)",
+  },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
   alerts: {
     since: "0.9.0",
