@@ -1,6 +1,6 @@
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isCheck, notRunMessage } from "../../core/model/check.ts"
-import { describeLastRun, describeNextRun, pauseOf } from "../../core/model/job-runs.ts"
+import { describeNextRun, pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { describeReason } from "../../nodes/manager/history/condition-words.ts"
@@ -57,7 +57,7 @@ function jobCondition(job: Service, problem: Problem | undefined): Condition {
   return {
     level: problem === undefined ? "good" : problem.Level === "failure" ? "bad" : "warn",
     state: Current ? "running" : pauseOf(job) ? "paused" : idle,
-    reason: `${describeLastRun(job)}; ${describeNextRun(job)}`,
+    reason: `${Last?.Result ?? "no result"}; ${describeNextRun(job)}`,
   }
 }
 

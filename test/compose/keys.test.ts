@@ -20,6 +20,8 @@ type Case = readonly [path: string, value: object, json: string]
 
 const casesWithin = (key: AnyKey): ReadonlyArray<Case> =>
   Object.entries(key.attributes.inner ?? {}).flatMap(([name, inner]): ReadonlyArray<Case> => {
+    // A step with further keys is converted as a service of its own.
+    if (name === "pre_start") return []
     const around = (value: unknown) =>
       name === "[]" ? [value] : name === "*" ? new Map([["default", value]]) : { [name]: value }
     const { target } = inner.attributes

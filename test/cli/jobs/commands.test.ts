@@ -1,4 +1,7 @@
 import { describe, expect, it } from "vitest"
+import { render } from "../../../cli/watch/app/render.ts"
+import { opening } from "../../../cli/watch/app/state.ts"
+import { plainText } from "../../../cli/watch/text.ts"
 import { backUp } from "../../sim/volumes/helper.ts"
 import { sleeper } from "../deploy/project.ts"
 import { JobShop, job, on } from "./shop.ts"
@@ -18,11 +21,13 @@ describe("a job", () => {
     expect(shop.started("tick")).toHaveLength(5)
     expect(await shop.says("compose ps --all")).toMatch(/Exited \(0\) .*; next run at 2026-01-01 10:20 UTC/)
     expect(await shop.says("compose ps --services")).toBe("db\n")
-    for (const view of ["why shop_tick", "watch --once"]) expect(await shop.says(view)).toMatch(/succeeded.*10:20/)
+    const screen = render(opening({ size: { columns: 80, rows: 24 }, unicode: true, status: shop.status() }))
+    for (const view of [await shop.says("why shop_tick"), screen.map(plainText).join("\n")])
+      expect(view).toMatch(/succeeded.*10:20/)
   })
 
   it("is neither run, stopped nor awaited by deploys and rollbacks", async () => {
-    const shop = new JobShop()
+    const shop = new JobShop({}, { servesMachines: true })
     await shop.push({ tick: job(tenth, "sleep 400", "one") })
     shop.until("09:11")
     await shop.push({ tick: job(tenth, "sleep 400", "two") }, { web: sleeper })
@@ -88,7 +93,7 @@ describe("a job", () => {
     shop.cluster.act({ do: "drain", host: "manager1" })
     await shop.push({ tick: { ...sleeper, triggers: tenth } })
     shop.until("09:11")
-    shop.cluster.act({ do: "isolate", host: shop.cluster.hostOf(shop.cluster.running("shop_tick")[0]) ?? "" })
+    shop.cluster.act({ do: "isolate", host: shop.cluster.hostOf(shop.cluster.tasks("shop_tick")[0]) ?? "" })
     shop.until("09:21")
     expect(shop.started("tick")).toHaveLength(1)
     expect(await shop.says("why shop_tick")).toContain("drydock compose kill tick")
