@@ -3,6 +3,7 @@ import { containerLabel } from "../core/model/carried/container-keys.ts"
 import { dependsOnLabel } from "../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../core/model/carried/hooks.ts"
 import { ignoresLabels, type Offering, offerOf } from "../core/model/carried/offer.ts"
+import { hasTriggers } from "../core/model/carried/triggers.ts"
 import { isCheck } from "../core/model/check.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../scheduler/placement/constraint.ts"
@@ -46,7 +47,7 @@ function targetNode(name: string, description: Offering): TargetNode {
 
 /** Whether a stack that was converted without a target has to be converted for its cluster. Most do not. */
 export const dependsOnTarget = ({ dropped = [], services }: StackSpecs): boolean =>
-  dropped.length > 0 || services.some(hasCarriedKeys) || services.some(isCheck)
+  dropped.length > 0 || services.some(hasCarriedKeys) || services.some(isCheck) || services.some(hasTriggers)
 
 function hasCarriedKeys({ Labels, TaskTemplate }: ServiceSpec): boolean {
   const own = TaskTemplate.ContainerSpec?.Labels

@@ -1,6 +1,7 @@
 import { basename } from "node:path"
 import { type LoadedStack, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import { isRunOnce } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers, triggersOf } from "../../core/model/carried/triggers.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
@@ -62,10 +63,15 @@ export function checkProject(input: ProjectCheckInput): Objections {
           : `the name ${name} will not resolve any more. If a file of yours uses it, make it an alias of ${serviceOf(container)} on their network`
       }),
       "'restart' has no effect in a swarm: tasks always restart, unless deploy.restart_policy says otherwise",
-      ...resting.map(
-        (spec) =>
-          `${spec.Name} does not run, and is kept from running until you deploy again${isRunOnce(spec) ? "" : ". If it is a job, give it deploy.mode: replicated-job first"}`,
-      ),
+      ...resting
+        .filter((spec) => triggersOf(spec).Cron)
+        .map(({ Name }) => `the schedule of ${Name} is paused until you deploy again`),
+      ...resting
+        .filter((spec) => !hasTriggers(spec))
+        .map(
+          (spec) =>
+            `${spec.Name} does not run, and is kept from running until you deploy again${isRunOnce(spec) ? "" : ". If it is a job, give it deploy.mode: replicated-job first"}`,
+        ),
     ],
   }
 }
@@ -102,7 +108,7 @@ function* containerRefusals(container: ProjectContainer, input: ProjectCheckInpu
   const { Config, Mounts = [] } = container
   const name = container.Name.slice(1)
   const spec = services.find(({ Name }) => Name === serviceOf(container))
-  if (spec === undefined || Config.Labels["com.docker.compose.oneoff"] === "True") {
+  if (spec === undefined || hasTriggers(spec) || Config.Labels["com.docker.compose.oneoff"] === "True") {
     yield `${name} is running, but is not a service in these files: stop it, or name its --profile`
     return
   }

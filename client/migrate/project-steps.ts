@@ -1,6 +1,8 @@
 import { namespaceLabel } from "../../compose/index.ts"
 import { dependenciesOf, dependsOnLabel } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import type { Labels } from "../../core/model/common.ts"
+import { stoppedLabel } from "../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
@@ -158,6 +160,7 @@ async function startServices(context: ProjectContext): Promise<void> {
   const services = specs.services
     .filter(({ Name }) => !there.has(Name))
     .map((spec): ServiceSpec => {
+      if (hasTriggers(spec)) return { ...spec, Labels: { ...spec.Labels, [stoppedLabel]: "true" } }
       const Image = plan.images[spec.Name]
       if (Image === undefined) return parked(spec)
       // What does not run under compose, such as a migration that has completed, is parked: it must not be waited for.

@@ -17,6 +17,8 @@ export interface JobRuns {
   readonly Queued?: Instant
   readonly Current?: JobRun
   readonly Last?: EndedRun
+  /** A failed run before the last one, if all since were cancelled. */
+  readonly Failed?: EndedRun
   /** Until a later run has succeeded. */
   readonly Missed?: MissedRun
   /** The cluster has gone on from an earlier state, so nobody knows what has run since. */
@@ -61,6 +63,10 @@ export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped
   if (Runs?.IsRecovered) return "recovered"
   return isStopped(Spec) ? "stopped" : undefined
 }
+
+/** The latest failure that no success has followed. */
+export const failedRunOf = ({ Runs: { Last, Failed } = {} }: Job): EndedRun | undefined =>
+  Last?.Result === "failed" ? Last : Failed
 
 /** "2027-01-31 03:00 UTC" */
 export const minuteText = (at: Instant): string => `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`

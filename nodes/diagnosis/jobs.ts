@@ -1,6 +1,6 @@
 import { isRetired, triggersOf } from "../../core/model/carried/triggers.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
-import { type EndedRun, type MissedRun, minuteText, pauseOf } from "../../core/model/job-runs.ts"
+import { type EndedRun, failedRunOf, type MissedRun, minuteText, pauseOf } from "../../core/model/job-runs.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -13,11 +13,12 @@ import { describeEnd } from "./task-end.ts"
 
 /** Of a job with triggers. Only the user knows whether a run is safe to repeat, so no key repairs these. */
 export function jobProblems(reader: Reader, job: Service): ReadonlyArray<Problem> {
-  const { Last, Missed } = job.Runs ?? {}
+  const { Missed } = job.Runs ?? {}
+  const failed = failedRunOf(job)
   if (isStopped(job.Spec) || isRetired(job.Spec)) return []
   return [
     ...(pauseOf(job) === "recovered" ? [pausedSchedule(job)] : unkeptSchedule(reader, job)),
-    ...(Last?.Result === "failed" ? [failedRun(reader, job, Last)] : []),
+    ...(failed ? [failedRun(reader, job, failed)] : []),
     ...(Missed ? [missedRun(job, Missed)] : []),
   ]
 }

@@ -34,7 +34,7 @@ export const startsTooEarly = faultRule(
   },
   function* ({ service, stack, as }) {
     const { calls, source, restarts, known, container, mode } = service
-    if (known.ports || known.state || /wait|until|dockerize/.test(commandOf(container))) return
+    if (source.isTriggered || known.ports || known.state || /wait|until|dockerize/.test(commandOf(container))) return
     for (const { name, known: other, hasHealthcheck } of stack.filter((one) => calls.includes(one.name))) {
       const condition = "which is harmless only if failed connections are retried"
       const isAwaited = source.waitsFor.get(name) === "service_healthy"

@@ -74,7 +74,9 @@ export function offsetOf(
   let node: unknown = document.contents
   let offset = 0
   let depth = 0
-  for (const key of path) {
+  // A loaded project has its jobs among its services.
+  const isOfJob = path[0] === "services" && document.hasIn(["jobs", path[1] ?? ""])
+  for (const key of isOfJob ? path.with(0, "jobs") : path) {
     const pair = isMap(node) ? entryOf(document, node, key)?.pair : undefined
     const isAssignment = (item: unknown): boolean => isScalar(item) && String(item.value).startsWith(`${key}=`)
     const found = isSeq(node) ? (node.items[Number(key)] ?? node.items.find(isAssignment)) : pair?.key

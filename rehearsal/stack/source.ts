@@ -7,6 +7,7 @@ import { mappingOf, type Node, nodeAt } from "../../compose/document.ts"
 import { descope, type LoadedStack, type Project, type ReadFile, type StackSpecs } from "../../compose/index.ts"
 import type { AnyKey, Runner } from "../../compose/keys/key.ts"
 import { service as serviceKey } from "../../compose/keys/service.ts"
+import { triggeredJobs } from "../../compose/spec/jobs.ts"
 import { itemsOf } from "../../compose/spec/nodes.ts"
 import { addressOfPort } from "../../compose/stack/ports.ts"
 import { withSlashes } from "../../core/client-path.ts"
@@ -40,6 +41,8 @@ export interface ServiceSource {
   readonly internalNetworks: ReadonlyArray<string>
   /** Configs and secrets that come from a file, and whose names never change. */
   readonly fixedNames: ReadonlyArray<string>
+  /** A job that does not start with the project. */
+  readonly isTriggered?: boolean
   readonly isBuilt?: boolean
   /** One of its environment files is not in the checkout. */
   readonly hasUnknownEnv?: boolean
@@ -93,6 +96,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
     ...services.flatMap(([name]) => composeNames(name)),
   ])
   const waits = [...(project?.services.values() ?? [])].flatMap(({ depends_on = [] }) => [...depends_on])
+  const triggered = project ? triggeredJobs(project) : []
   const nodesAt = (...path: ReadonlyArray<string>) => written.flatMap((root) => nodeAt(root, path) ?? [])
   const ofStack = {
     externalVolumes: [...config.volumes].flatMap(([key, { external, name = key }]) => (external ? name : [])),
@@ -106,7 +110,8 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
       const own = project?.services.get(name)
       const nodes = loaded.documents.flatMap(({ root }) => nodeAt(root, ["services", name]) ?? [])
       const files = filesOf(container, loaded, read)
-      const envFiles = nodesAt("services", name, "env_file").length
+      const section = own?.triggers ? "jobs" : "services"
+      const envFiles = nodesAt(section, name, "env_file").length
       const fixedNames = (["configs", "secrets"] as const).flatMap((kind) =>
         (config.services.get(name)?.[kind] ?? []).flatMap(({ source = "" }) => {
           const isRenamed = nodesAt(kind, source, "name").length > 0
@@ -127,7 +132,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
             ),
           ]),
         ],
-        templates: nodesAt("services", name).flatMap((node) => templatesIn(node, "")),
+        templates: nodesAt(section, name).flatMap((node) => templatesIn(node, "")),
         withoutValue: nodes
           .flatMap((node) => nodeAt(node, ["environment"]) ?? [])
           .flatMap(itemsOf)
@@ -147,6 +152,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
           return isWidened || isBound || isKept ? TargetPort : []
         }),
         fixedNames: isDeploy ? [] : fixedNames,
+        isTriggered: triggered.includes(name),
         isBuilt: (runner === "compose" || isDeploy) && own?.build !== undefined,
         hasUnknownEnv: envFiles > 0 && [...missing].some((path) => !isFileObject(loaded, path)),
         isAwaited: waits.some(([other, { condition }]) => other === name && condition?.includes("completed")),

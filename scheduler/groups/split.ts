@@ -1,5 +1,6 @@
 // Groups that are on several nodes, and what unites them. A move stops services, so as a rule the user starts it.
 
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -159,7 +160,10 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
     ),
   ]
   const advice = `To unite them, run ${Commands.map((command) => `'${command}'`).join(", then ")}`
-  return { Split: `${belong}, but ${state}. ${advice}`, Commands }
+  // No deploy starts such a job, so the gatherer acts when nobody is watching.
+  const job = away.find(({ service }) => hasTriggers(service.Spec))?.service.Spec.Name
+  const otherwise = job ? `. Otherwise the next run of ${job} may move the data, which stops its services` : ""
+  return { Split: `${belong}, but ${state}. ${advice}${otherwise}`, Commands }
 }
 
 /** Whether they could all run on the node if it had no other tasks. */

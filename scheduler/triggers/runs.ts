@@ -2,7 +2,7 @@
 
 import type { Instant } from "../../core/instant.ts"
 import { triggersOf } from "../../core/model/carried/triggers.ts"
-import type { EndedRun, JobRuns } from "../../core/model/job-runs.ts"
+import { type EndedRun, failedRunOf, type JobRuns, pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -67,6 +67,8 @@ export function followRun(context: NewTaskContext, job: Service): Service {
   const task = taskOfRun(tx, job)
   const node = tx.get("nodes", task?.NodeID ?? "")
   if (task && isDesiredRunning(task) && !isTerminal(task.Status.State)) {
+    // It may wait for days, and must not begin in the middle of what the pause is for.
+    if (!mayBeAlive(task) && Current.Due !== undefined && pauseOf(job)) return followRun(context, cancelRun(tx, job))
     const isOutdated = task.SpecVersion.Index !== job.SpecVersion.Index || (task.NodeID !== undefined && !node)
     if (!mayBeAlive(task) && isOutdated) {
       stopTask(tx, task.ID, "remove", job.Deploy?.Revision)
@@ -87,7 +89,8 @@ export function followRun(context: NewTaskContext, job: Service): Service {
         ...(Current.IsCancelled ? { Result: "cancelled" } : { Result: "failed", ...(Failure && { Failure }) }),
       }
   const isMadeUp = hasSucceeded && Missed !== undefined && Missed.After < Current.Number
-  return changeRuns(tx, job, { Current: undefined, Last, ...(isMadeUp && { Missed: undefined }) })
+  const Failed = Last.Result === "cancelled" ? failedRunOf(job) : undefined
+  return changeRuns(tx, job, { Current: undefined, Last, Failed, ...(isMadeUp && { Missed: undefined }) })
 }
 
 /** For a cluster that goes on from an earlier state. A run that was about to start then may have taken place since. */

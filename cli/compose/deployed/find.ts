@@ -143,6 +143,8 @@ export const keyOf = ({ stack }: Deployed, { Spec }: Service): string => descope
 export function serviceNamed(deployed: Deployed, key: string): Service {
   const found = deployed.services.find((service) => keyOf(deployed, service) === key)
   if (found) return found
+  if (deployed.opened.project.services.get(key)?.triggers)
+    throw new CliError(`job ${key} is not deployed: run 'drydock deploy ${key}' first`)
   const keys = deployed.services.map((service) => keyOf(deployed, service)).join(", ") || "none"
   throw new CliError(`service ${key} is not deployed: project ${deployed.stack} has ${keys}`)
 }

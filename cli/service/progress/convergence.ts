@@ -1,4 +1,5 @@
 import type { Node, Service, Task } from "../../../client/types.ts"
+import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { GlobalJobUpdater, ReplicatedJobUpdater } from "./jobs.ts"
 import type { Line } from "./line.ts"
 import type { Updater } from "./updater.ts"
@@ -36,6 +37,7 @@ export class Convergence {
 
   /** First of the two: what the service itself says of its update. */
   seeService(service: Service, now: number): ProgressUpdate {
+    if (hasTriggers(service.Spec)) return { lines: [], outcome: {} }
     const monitor = service.Spec.UpdateConfig?.Monitor ?? 0
     if (monitor !== 0) this.#monitorMs = monitor / 1e6
     this.#updater ??= updaterFor(service)

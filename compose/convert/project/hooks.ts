@@ -71,6 +71,9 @@ export function withInitJobs(
 ): ReadonlyArray<ServiceSpec> {
   const all = keys.service.pre_start ?? []
   const once = all.filter(({ per_replica }) => !per_replica)
+  // Steps with further keys are services already: see spec/step-services.ts.
+  if (dependenciesOf(spec).some(({ Service }) => Service.startsWith(`${spec.Name}-pre-start-`)))
+    noteOwnVolumes(spec, keys)
   if (once.length === 0 || (modeOf(spec) === "replicated" && replicasOf(spec) === 0)) return [spec]
   const nameOf = (index: number): string => `${spec.Name}-pre-start-${index + 1}`
   const isTooLong = nameOf(once.length - 1).length > limits.serviceNameLength
@@ -80,13 +83,7 @@ export function withInitJobs(
   if (steps === undefined) return [spec]
   if (all.slice(0, once.length).some(({ per_replica }) => per_replica))
     keys.note("runs its pre_start steps with per_replica after the others, not in the order of the file")
-  // The job and the service both run at the home of a volume that has one.
-  const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(
-    ({ Type, Source, ReadOnly, Target = "" }) =>
-      Source && !ReadOnly && (Type !== "volume" || (labelledPolicy(spec.Labels, Target) ?? "per-node") === "per-node"),
-  )
-  if (hasOwnFiles && keys.candidates.all.length > 1)
-    keys.note("runs pre_start on one node, and each node has its own volumes. To prepare them, set per_replica: true")
+  noteOwnVolumes(spec, keys)
   const after = (index: number) =>
     index < 0 ? [] : [{ Service: nameOf(index), Condition: "service_completed_successfully" } as const]
   const jobs = steps.map((step, index) => {
@@ -95,6 +92,16 @@ export function withInitJobs(
   })
   const Labels = dependsOnLabel.written(spec.Labels, [...dependenciesOf(spec), ...after(steps.length - 1)])
   return [...jobs, { ...spec, Labels }]
+}
+
+function noteOwnVolumes(spec: ServiceSpec, keys: ServiceKeys): void {
+  // The job and the service both run at the home of a volume that has one.
+  const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(
+    ({ Type, Source, ReadOnly, Target = "" }) =>
+      Source && !ReadOnly && (Type !== "volume" || (labelledPolicy(spec.Labels, Target) ?? "per-node") === "per-node"),
+  )
+  if (hasOwnFiles && keys.candidates.all.length > 1)
+    keys.note("runs pre_start on one node, and each node has its own volumes. To prepare them, set per_replica: true")
 }
 
 function initJob(spec: ServiceSpec, step: InitStep, Name: string): ServiceSpec {

@@ -37,7 +37,11 @@ function act(context: ControlContext, job: Service, action: JobAction): Service 
   }
 }
 
-export function manualRunError({ Spec, Runs }: Service): ApiError | undefined {
+/** The job has no completions to wait for, so Docker's client would report "job complete" before the run began. */
+export const forcedRunError = (job: Service): ApiError =>
+  manualRunError(job) ?? apiError(400, `no update runs the job ${job.Spec.Name}: use 'drydock compose run'`)
+
+function manualRunError({ Spec, Runs }: Service): ApiError | undefined {
   if (!triggersOf(Spec).Manual)
     return apiError(400, `job ${Spec.Name} cannot be run by hand: it has triggers.manual: false`)
   if (Runs?.Current === undefined) return undefined

@@ -30,14 +30,13 @@ import {
   withNewSpec,
 } from "../../../scheduler/orchestrator/spec-versions.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
-import { startRun } from "../../../scheduler/triggers/runs.ts"
 import { jobsError } from "../cluster-format.ts"
 import { forgetEmptyStack, releasesOf } from "../stacks/records.ts"
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
 import { unheldImageError } from "./images.ts"
-import { manualRunError } from "./jobs.ts"
+import { forcedRunError } from "./jobs.ts"
 import { type Listing, listing } from "./listing.ts"
 import { renderService, serviceStatus, withDefaults } from "./render-service.ts"
 import type { Filters } from "./request.ts"
@@ -178,13 +177,10 @@ export function updateService(
   if (!after) return refuseRpc("FailedPrecondition", `service ${service.ID} does not have a previous spec`)
   if (update.version !== service.Version.Index) return Result.fail(outOfSequence)
   const isForced = (spec.TaskTemplate.ForceUpdate ?? 0) > (service.Spec.TaskTemplate.ForceUpdate ?? 0)
-  const asksForRun = hasTriggers(spec) && isForced && !update.rollback
-  const obstacle = asksForRun ? manualRunError(after) : undefined
-  if (obstacle) return Result.fail(obstacle)
+  if (hasTriggers(spec) && isForced && !update.rollback) return Result.fail(forcedRunError(after))
   const how = { Action: update.rollback ? "rollback" : "update", ...(update.by && { By: update.by }) } as const
   const revised = withRevision(context.tx, service, withNextIteration(context, service, after), how)
-  const stored = context.tx.update("services", { ...revised, ...loginsToStore(context.tx, service, update.spec) })
-  if (asksForRun) startRun(context, stored)
+  context.tx.update("services", { ...revised, ...loginsToStore(context.tx, service, update.spec) })
   if (stackNameOf(after.Spec) !== stackNameOf(service.Spec)) forgetEmptyStack(context.tx, stackNameOf(service.Spec))
   return Result.succeed({ Warnings: volumeWarnings(context.tx, after) })
 }

@@ -12,7 +12,7 @@ import { isAtWork, runsOnce, skippedMessage } from "../../../scheduler/dependenc
 import { takesJobs } from "../../../scheduler/orchestrator/jobs.ts"
 import { isOfIteration, type NewTaskContext, newTask, type SlotOrNode } from "../../../scheduler/tasks.ts"
 import type { Refusal } from "../../protocol/release.ts"
-import type { Step } from "./steps.ts"
+import { type Step, servicesWith } from "./steps.ts"
 
 export interface Migration {
   readonly job: Service
@@ -24,12 +24,19 @@ export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean
   reader
     .find("services", "stack", stack)
     .filter((job) => job.JobStatus && !isCheck(job.Spec) && !hasTriggers(job.Spec) && (anyJob || runsOnce(reader, job)))
-    .flatMap((job) =>
-      reader
-        .find("tasks", "service", job.ID)
-        .filter(isAtWork)
-        .map((task) => ({ job, task })),
-    )
+    .flatMap((job) => runsOf(reader, job))
+
+const runsOf = (reader: Reader, job: Service): ReadonlyArray<Migration> =>
+  reader
+    .find("tasks", "service", job.ID)
+    .filter(isAtWork)
+    .map((task) => ({ job, task }))
+
+/** A job that loses its triggers, as when a service begins to wait for it, is removed and created again. */
+export const replacedRuns = (reader: Reader, steps: ReadonlyArray<Step>): ReadonlyArray<Migration> =>
+  servicesWith(steps, "replace")
+    .flatMap((name) => reader.find("services", "name", name))
+    .flatMap((job) => (hasTriggers(job.Spec) ? runsOf(reader, job) : []))
 
 /** A migration may need any service of its stack. Another job only delays its own next run. */
 const delays = ({ job }: Migration, name: string): boolean => isRunOnce(job.Spec) || job.Spec.Name === name

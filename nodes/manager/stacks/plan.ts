@@ -1,7 +1,8 @@
 import type { Work } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
-import { isRetired } from "../../../core/model/carried/triggers.ts"
+import { isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
+import { pauseOf } from "../../../core/model/job-runs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
 import { shareLabel } from "../../../core/model/volume-labels.ts"
@@ -28,13 +29,10 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
     .sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1))
   const pruned = new Set(options.prune ? leftOver : [])
   const retired = options.prune ? [] : leftOver.filter(({ Spec }) => wanted.Retired?.includes(Spec.Name))
-  for (const service of options.prune ? [] : leftOver) {
-    const key = descope(wanted.Name, service.Spec.Name)
-    const fact = retired.includes(service)
-      ? `job ${key} is not in the files, so it is paused`
-      : `service ${key} is not in the files`
-    remarks.Warnings.push(`${fact}; use --prune to remove it`)
-  }
+  for (const service of options.prune ? [] : leftOver)
+    remarks.Warnings.push(
+      `${describeLeftOver(wanted.Name, service, retired.includes(service))}; use --prune to remove it`,
+    )
   const staying = state.services.filter((service) => !pruned.has(service))
   const own = staying.map(({ Spec }) => Spec).filter((spec) => stackNameOf(spec) === wanted.Name)
   const Findings = [...checkWriters(wanted, staying, remarks), ...dataFindings(wanted.Services, own, state.data)]
@@ -88,4 +86,10 @@ function refuseWaitsForChecks({ Services }: WantedStack, staying: ReadonlyArray<
   for (const spec of checks.size > 0 ? specs.values() : [])
     for (const { Service } of dependenciesOf(spec))
       if (checks.has(Service)) remarks.Refusals.push({ Message: dependsOnCheckError(spec.Name, Service) })
+}
+
+function describeLeftOver(stack: string, { Spec }: PresentService, isRetiring: boolean): string {
+  const fact = `${descope(stack, Spec.Name)} is not in the files`
+  if (isRetiring) return `job ${fact}, so it is paused`
+  return triggersOf(Spec).Cron && !pauseOf({ Spec }) ? `job ${fact}, but keeps its schedule` : `service ${fact}`
 }

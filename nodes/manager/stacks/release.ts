@@ -26,7 +26,7 @@ import { renderNetwork } from "../controlapi/render-network.ts"
 import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
 import { recordOutsideChanges } from "./manual-changes.ts"
-import { removalRefusals } from "./migrations.ts"
+import { removalRefusals, replacedRuns } from "./migrations.ts"
 import { olderNodeWarnings } from "./older-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
@@ -136,7 +136,8 @@ function* commit(
   const { Steps, Restores } = plan
   if (plan.Refusals.length > 0 || plan.AlreadyUndone !== undefined) return plan
   const mayWait = !context.isPreview && !request.stopMigrations
-  const waits = mayWait ? removalRefusals(Steps, migrationsBefore(context, request)) : []
+  const running = mayWait ? [...migrationsBefore(context, request), ...replacedRuns(context.tx, Steps)] : []
+  const waits = removalRefusals(Steps, running)
   if (waits.length > 0) return { ...plan, Refusals: waits }
 
   const { Warnings, Refusals } = yield* carryOut(context, request, Steps, { ...origin, ...(Restores && { Restores }) })

@@ -1,0 +1,139 @@
+import { describe, expect, it } from "vitest"
+import { sleeper } from "../deploy/project.ts"
+import { JobShop, job, on } from "./shop.ts"
+
+const tenth = on("*/10 * * * *")
+const manual = { manual: true }
+
+describe("a run", () => {
+  it("may finish when a service begins to wait for its job", async () => {
+    const shop = new JobShop()
+    const jobs = { migrate: job(manual, "sleep 60") }
+    await shop.push(jobs)
+    await shop.says("compose run -d migrate")
+    shop.skip(5_000)
+    const web = { ...sleeper, depends_on: { migrate: { condition: "service_completed_successfully" } } }
+    await shop.push(jobs, { web })
+    expect([shop.lines().length, shop.lines("ends").length]).toEqual([2, 2])
+  })
+
+  it.each(["compose stop", "a deploy without its job"])(
+    "that waits for a node does not begin after %s",
+    async (how) => {
+      const shop = new JobShop()
+      await shop.push({ tick: job(tenth) })
+      shop.cluster.act({ do: "pause", host: "worker1" })
+      shop.until("09:12")
+      expect(await (how === "compose stop" ? shop.says("compose stop -y tick") : shop.push({}))).not.toContain(
+        "left to finish",
+      )
+      shop.cluster.act({ do: "activate", host: "worker1" })
+      shop.until("09:15")
+      await shop.push({ tick: job(tenth) })
+      shop.until("09:21")
+      expect(shop.lines()).toEqual(["run 09:20"])
+    },
+  )
+
+  it("that a reboot has ended stays a problem, also if the next one is cancelled", async () => {
+    const shop = new JobShop()
+    await shop.push({ tick: job(tenth, "sleep 200") })
+    shop.until("09:11")
+    shop.cluster.act({ do: "crash", host: "worker1" })
+    shop.cluster.act({ do: "start", host: "worker1" })
+    shop.until("09:21")
+    await shop.says("compose kill tick")
+    expect(await shop.says("why shop")).toContain("the job shop_tick has failed")
+    shop.until("09:35")
+    expect(await shop.says("why shop")).not.toContain("failed")
+    expect(shop.lines()).toEqual(["run 09:10", "run 09:20", "run 09:30"])
+  })
+
+  it("keeps its secret and its shipped files through deploys", async () => {
+    const shop = new JobShop()
+    const command = "sh -c 'sleep 300; cat /run/secrets/word /word | xargs'"
+    const tick = { ...sleeper, command, secrets: ["word"], volumes: ["./word:/word:ro"], triggers: tenth }
+    shop.save({}, { jobs: { tick }, secrets: { word: { file: "word" } } })
+    for (const word of ["one", "two", "three"]) {
+      shop.write("word", `${word}\n`)
+      await shop.deploys()
+      if (word === "one") shop.until("09:11")
+    }
+    shop.until("09:26")
+    expect(await shop.says("compose logs tick")).toMatch(/one one\n.*three three/)
+  })
+})
+
+it("service update never says that a job is complete", async () => {
+  const shop = new JobShop()
+  await shop.push({ tick: job(manual, "false") })
+  expect(await shop.says("service update --force shop_tick", 1)).toContain("drydock compose run")
+  expect(await shop.says("service update --env-add A=1 shop_tick")).not.toContain("complete")
+})
+
+it("compose run says how to deploy a job that has a profile", async () => {
+  const shop = new JobShop()
+  await shop.push({ tick: { ...job(manual), profiles: ["tools"] } })
+  expect(await shop.says("compose run tick", 1)).toContain("'drydock deploy tick'")
+  await shop.says("deploy tick")
+  await shop.says("compose run tick")
+  expect(shop.lines("ends")).toEqual(["run"])
+})
+
+describe("a deploy warns", () => {
+  it("that a job's first run will move a service's data", async () => {
+    const shop = new JobShop()
+    const services = { db: { ...sleeper, volumes: ["rows:/rows"] }, web: { ...sleeper, volumes: ["files:/files"] } }
+    const volumes = { rows: {}, files: {} }
+    shop.save(services, { volumes })
+    await shop.deploys()
+    const tick = { ...sleeper, volumes: ["rows:/rows:ro", "files:/files:ro"], triggers: tenth }
+    shop.save(services, { volumes, jobs: { tick } })
+    expect(await shop.deploys()).toContain("the next run of shop_tick may move the data")
+  })
+
+  it("that a pre_start step with further keys prepares only one node's volume", async () => {
+    const deploy = { mode: "global", labels: { "drydock.volume": "per-node" } }
+    const db = { ...sleeper, volumes: ["log:/log"], deploy, pre_start: [{ command: "true", init: true }] }
+    expect(await new JobShop().push({}, { db })).toContain("runs pre_start on one node")
+  })
+})
+
+describe("stack deploy --compat spec", () => {
+  const file = JSON.stringify({ jobs: { tick: { ...sleeper, triggers: tenth } } })
+
+  it("refuses a job that the managers would never run", async () => {
+    const shop = new JobShop()
+    shop.intercept = async (request, send) => {
+      const response = await send()
+      if (!new URL(request.url).pathname.endsWith("/nodes")) return response
+      return new Response((await response.text()).replaceAll("jobs", "none"), response)
+    }
+    expect((await shop.deploy(file)).text).toContain("the cluster would never run it")
+    expect(shop.objects().services).toEqual([])
+  })
+
+  it("says that a job of another file keeps its schedule", async () => {
+    const shop = new JobShop()
+    await shop.deploy(file)
+    expect((await shop.deploy(JSON.stringify({ services: { web: sleeper } }))).text).toContain("keeps its schedule")
+    shop.until("09:11")
+    expect(shop.ticking).toBe(1)
+  })
+})
+
+it("rehearse gives the line of a job's mistake, and does not expect the job to start with its database", async () => {
+  const shop = new JobShop()
+  const file = `services:
+  db: { image: "mongo:7", restart: always }
+jobs:
+  dump:
+    image: shop/dump:1
+    environment: { DB_URL: "mongodb://db:27018" }
+    triggers: { manual: true }
+`
+  shop.write("compose.yaml", file)
+  const { text } = await shop.run("rehearse", "--offline", `${shop.folder}/compose.yaml`)
+  expect(text).toContain("(line 6) [wrong-port]")
+  expect(text).not.toContain("starts-too-early")
+})
