@@ -152,7 +152,10 @@ function timelineOf(
     const service = Actor.Attributes[labels.service] ?? ""
     const what = Action === "die" ? `exits with ${Actor.Attributes.exitCode ?? "0"}` : events[Action]
     if (what === undefined || moments.has(`${service} ${what}`)) continue
-    const waits = [...(profiles.find(({ name }) => name === service)?.source.waitsFor ?? [])]
+    const source = profiles.find(({ name }) => name === service)?.source
+    // It runs here only so that its connections are tested.
+    if (source?.isTriggered) continue
+    const waits = [...(source?.waitsFor ?? [])]
     const after = waits.map(([other, condition]) => `${other} ${conditions[condition] ?? "has started"}`).join(", ")
     moments.set(`${service} ${what}`, { at: at - begun, service, what, ...(Action === "start" && after && { after }) })
   }

@@ -135,5 +135,5 @@ jobs:
   shop.write("compose.yaml", file)
   const { text } = await shop.run("rehearse", "--offline", `${shop.folder}/compose.yaml`)
   expect(text).toContain("(line 6) [wrong-port]")
-  expect(text).not.toContain("starts-too-early")
+  expect(text).not.toMatch(/starts-too-early|dump +starts/)
 })
