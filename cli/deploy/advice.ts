@@ -10,6 +10,7 @@ import type { ProjectPath } from "../../client/deploy/paths.ts"
 import { templatedVariables } from "../../client/deploy/variables.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import { humanSize } from "../../core/go/units.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
 import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
@@ -115,7 +116,8 @@ function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray
 function hostRows({ among, where }: News): ReadonlyArray<Row> {
   const created = among((spec) => hostPaths(spec, "created"))
   const needed = among((spec) => hostPaths(spec, "needed"))
-  const anchored = where((spec) => usesOf(spec).some(({ kind }) => kind === "anchor"))
+  const anchored = (areJobs: boolean) =>
+    where((spec) => hasTriggers(spec) === areJobs && usesOf(spec).some(({ kind }) => kind === "anchor"))
   return [
     ...rowFor(
       "host",
@@ -130,8 +132,13 @@ function hostRows({ among, where }: News): ReadonlyArray<Row> {
     ...rowFor("host", created, "the node's own, which is created empty if it is missing there"),
     ...rowFor(
       "host",
-      anchored,
+      anchored(false),
       "stays on its first node, with that folder. To choose the node, add the constraint node.hostname==NAME",
+    ),
+    ...rowFor(
+      "host",
+      anchored(true),
+      "stays on the node of its first run, with that folder. To choose the node, mount a volume of a service there",
     ),
   ]
 }

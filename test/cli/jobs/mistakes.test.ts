@@ -80,6 +80,15 @@ it("compose run says how to deploy a job that has a profile", async () => {
   expect(shop.lines("ends")).toEqual(["run"])
 })
 
+it.each(["worker1", "worker2"])("a job with a host folder gets to %s as the deploy advises", async (host) => {
+  const shop = new JobShop({ workers: 2 })
+  const db = { ...sleeper, volumes: ["log:/log"], deploy: { placement: { constraints: [`node.hostname==${host}`] } } }
+  const tick = { ...job(manual), command: "true", volumes: ["/srv/dumps:/dumps", "log:/log:ro"] }
+  expect(await shop.push({ tick }, { db })).toContain("mount a volume of a service there")
+  await shop.says("compose run tick")
+  expect(await shop.says("compose ps --all tick")).toContain(host)
+})
+
 describe("a deploy warns", () => {
   it("that a job's first run will move a service's data", async () => {
     const shop = new JobShop()
