@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import { reportStartLabel } from "../../core/model/carried/dependencies.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { type CheckKind, checkKindOfTask } from "../../core/model/check.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
@@ -603,7 +604,8 @@ export class TaskController implements LocalTask {
     if ((container.exitCode === 0 || isUnjudged) && container.state === "exited") {
       // A server exits with 0 when its engine shuts down, and must not be taken for a script that has finished.
       const mayFinish = this.#assignment?.spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true"
-      if (this.#wasSignalled && (mayFinish || this.#checkKind === "script"))
+      const isRun = hasTriggers({ Labels: this.#assignment?.serviceLabels ?? {} })
+      if (this.#wasSignalled && (mayFinish || isRun || this.#checkKind === "script"))
         return this.#fail(now, "the container was stopped by its engine or by hand")
       if (this.status.State === "starting") this.#move(now, "running", "started")
       return this.#move(now, "complete", "finished")

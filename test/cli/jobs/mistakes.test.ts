@@ -6,6 +6,18 @@ const tenth = on("*/10 * * * *")
 const manual = { manual: true }
 
 describe("a run", () => {
+  it("has failed if it is stopped by hand, even with exit code 0", async () => {
+    const shop = new JobShop()
+    const command = ["sh", "-c", "trap 'exit 0' TERM; while sleep 1; do :; done"]
+    await shop.push({ tick: { image: "alpine", command, triggers: tenth } })
+    shop.cluster.act({ do: "pause", host: "worker1" })
+    shop.until("09:11")
+    await shop.says(`stop ${shop.started("tick")[0]?.Name}`)
+    shop.until("09:12")
+    expect(shop.started("tick")[0]?.State.ExitCode).toBe(0)
+    expect(await shop.says("why shop_tick")).toContain("the job shop_tick has failed")
+  })
+
   it("may finish when a service begins to wait for its job", async () => {
     const shop = new JobShop()
     const jobs = { migrate: job(manual, "sleep 60") }
