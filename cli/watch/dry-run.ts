@@ -33,6 +33,7 @@ export function planLines(plan: Plan): ReadonlyArray<DryRunLine> {
     ...limited(plan.MovedTies ?? [], ({ Service, From, To, Ties }) => ({
       warning: `${Service} would use ${Ties.join(", ")} of ${To} instead of ${From}`,
     })),
+    ...limited(plan.Moves ?? [], ({ Volume, From, To }) => `Volume ${Volume} would move from ${From} to ${To} first.`),
     ...limited(Steps, (step) => {
       const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)
       return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  on ${step.Node}`

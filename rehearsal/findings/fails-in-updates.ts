@@ -21,7 +21,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
       if (seen === undefined || !service.isCalled) return undefined
       // What it lacks is a health check, which may be only for its owner to write.
       const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
-      const isChosen = service.spec.UpdateConfig?.Order === "stop-first"
+      const isChosen = service.spec.UpdateConfig?.Order === "stop-first" && !service.source.hasDefaultOrder
       const found = {
         key: "deploy.update_config",
         outcomes: seen.outcomes,

@@ -43,6 +43,8 @@ export interface ServiceSource {
   readonly fixedNames: ReadonlyArray<string>
   /** A job that does not start with the project. */
   readonly isTriggered?: boolean
+  /** `drydock deploy` has chosen the order of its updates, and not the file. */
+  readonly hasDefaultOrder?: boolean
   readonly isBuilt?: boolean
   /** One of its environment files is not in the checkout. */
   readonly hasUnknownEnv?: boolean
@@ -153,6 +155,7 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
         }),
         fixedNames: isDeploy ? [] : fixedNames,
         isTriggered: triggered.includes(name),
+        hasDefaultOrder: isDeploy && own?.deploy?.update_config?.order === undefined,
         isBuilt: (runner === "compose" || isDeploy) && own?.build !== undefined,
         hasUnknownEnv: envFiles > 0 && [...missing].some((path) => !isFileObject(loaded, path)),
         isAwaited: waits.some(([other, { condition }]) => other === name && condition?.includes("completed")),

@@ -351,4 +351,9 @@ describe("what only the file shows", () => {
       (await found("fails-in-updates", { image: "nginx:1.27", ports: ["80:80"], deploy })) ?? expect.unreachable()
     expect([finding.level, isAdvice(finding)]).toEqual(["note", false])
   })
+
+  it("the order that drydock deploy chooses is not said to be the file's", async () => {
+    const finding = await found("fails-in-updates", { image: "nginx:1.27", ports: ["80:80"] }, "deploy")
+    expect(finding?.facts).not.toHaveProperty("isChosen")
+  })
 })
