@@ -87,6 +87,8 @@ export function probationOf({ failures }: SlotCondition<SeenTask>): Millis {
   if (failures.length < 2) return 0
   const crashes = failures.slice(0, 2)
   if (crashes.some(({ Status }) => Status.State === "rejected")) return 0
+  // Two reboots say nothing of the program.
+  if (crashes.every(({ Status }) => Status.Failure?.Type === "node-restarted")) return 0
   const lives = crashes.map(lifeOf)
   const longest = Math.max(...lives)
   const limit = longest <= Math.min(...lives) * tolerance ? regularLife_ms : shortLife_ms

@@ -557,3 +557,16 @@ describe("a single replica", () => {
     expect(hostOf(shop)).toBe(first)
   })
 })
+
+it("a service is well as soon as it runs again after two reboots of its host", async () => {
+  const shop = new Checkout({ workers: 0 })
+  shop.save({ web: { ...sleeper, restart: "always" } })
+  await shop.deploys()
+  for (const after_ms of [80_000, 80_000]) {
+    shop.cluster.run(after_ms)
+    shop.cluster.act({ do: "crash", host: "manager1" })
+    shop.cluster.act({ do: "start", host: "manager1" })
+  }
+  shop.cluster.run(20_000)
+  expect((await shop.run("why", "shop")).text).toContain("1 of 1 services running")
+})
