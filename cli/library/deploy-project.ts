@@ -99,12 +99,17 @@ export async function deployProject(cluster: Cluster, options: ProjectOptions): 
     return output
   } catch (error) {
     if (!(error instanceof CliError)) throw error
-    const { message } = error instanceof BuildKitOffError ? new BuildKitOffError(error.feature, withBuildx) : error
+    const message = messageFor(error)
     throw new DeployError(error.exitCode, message === "" ? output : output + shownText(`${message}\n`))
   }
 }
 
-const withBuildx = 'run the command with cluster.command() of "drydock/sim/async"'
+/** The command's advice to set DOCKER_BUILDKIT would not help here. */
+function messageFor({ message, cause }: CliError): string {
+  if (!(cause instanceof BuildKitOffError)) return message
+  const remedy = 'run the command with cluster.command() of "drydock/sim/async"'
+  return message.replace(cause.message, new BuildKitOffError(cause.feature, remedy).message)
+}
 
 const commandPath = ["drydock", "deploy"]
 

@@ -177,7 +177,7 @@ async function withShippedImage(
   const plan = { ...facts, images, umasks: umasksOf(loaded.directory, deployed) }
   const shipped = await shipImages(caller, plan, { dryRun: false }).catch((error: unknown) => {
     // Its advice names the flags of a deploy.
-    throw error instanceof BuildFailure ? new CliError(error.reason, error.exitCode) : error
+    throw error instanceof BuildFailure ? new CliError(error.cause.message, error.exitCode) : error
   })
   const image = shipped.images.get(key)
   return image && onPlatform(withImage(spec, image.name), images.platforms.get(key))

@@ -166,7 +166,7 @@ async function quietly(cli: Cli, act: (log: Output) => Promise<unknown>): Promis
     // Throws if that error was an interrupt.
     await cli.sleep(0)
     throw new CliError(
-      `${output}${error instanceof BuildFailure ? error.reason : error.message}`.trim(),
+      `${output}${error instanceof BuildFailure ? error.cause.message : error.message}`.trim(),
       error.exitCode,
     )
   }

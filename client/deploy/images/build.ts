@@ -14,13 +14,13 @@ import { platformName } from "./platforms.ts"
 
 /** A failed build, with its exit code, and with the way around it if services name a published image. */
 export class BuildFailure extends CliError {
-  /** The message without the advice. */
-  readonly reason: string
+  /** The builder's error, without the advice. */
+  override readonly cause: CliError
 
   /** `built`: the services that were to be built. */
-  constructor({ message, exitCode }: CliError, project: Project, built: ReadonlyArray<string>) {
-    super([message, pullAdvice(project, built)].filter((text) => text !== "").join("\n"), exitCode)
-    this.reason = message
+  constructor(cause: CliError, project: Project, built: ReadonlyArray<string>) {
+    super([cause.message, pullAdvice(project, built)].filter((text) => text !== "").join("\n"), cause.exitCode)
+    this.cause = cause
   }
 }
 

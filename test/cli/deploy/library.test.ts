@@ -32,6 +32,13 @@ it("a broken release is rolled back, and throws with the command's exit code and
   expect(cluster.running("test_app")).toHaveLength(1)
 })
 
+it("a build that needs BuildKit is not advised to set a variable that deployProject overrides", async () => {
+  const shop = new Checkout()
+  shop.save({ app: { build: { dockerfile_inline: "FROM busybox\nRUN --mount=type=cache,target=/cache true" } } })
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 0 })
+  await expect(deployProject(cluster, { path: shop.folder })).rejects.toThrow("with cluster.command()")
+})
+
 it("cluster.deploy refuses a project with the line to write instead", () => {
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 0 })
   for (const options of [{}, { compat: "spec" } as const])
