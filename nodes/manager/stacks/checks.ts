@@ -235,9 +235,13 @@ export function* verdictOnCheck(tx: Transaction, record: ReleaseRecord, check: S
   if (stored) return { ID, Verdict: stored.Verdict, Reason: stored.Reason }
 
   const Verdict = JobStatus ? "completed" : "converged"
-  const state = checkStateOf(check, yield* conditionIn(tx, check, tx.wallTime))
+  const condition = yield* conditionIn(tx, check, tx.wallTime)
+  const state = checkStateOf(check, condition)
   const hasRun = trialOf(record).Checks?.some(({ Name, StartedAt }) => Name === Spec.Name && StartedAt !== undefined)
-  if (!hasRun && state.state !== "failing") return { ID, Verdict, Reason: notRunMessage }
+  // `--rerun-jobs` starts a skipped script without a new release.
+  const wasSkipped = record.Release.SkippedChecks && JobStatus && isRunnableCheck(Spec)
+  const runsAfterAll = wasSkipped && condition.slots.some(({ task }) => task.Status.Message !== notRunMessage)
+  if (!hasRun && !runsAfterAll && state.state !== "failing") return { ID, Verdict, Reason: notRunMessage }
   if (state.state === "passed") return { ID, Verdict, Reason: "passed" }
   if (state.state === "not run")
     return { ID, Verdict, Reason: [notRunMessage, ...(state.gap ? [state.gap] : [])].join(": ") }

@@ -37,3 +37,24 @@ it("a script that has inherited a healthcheck is told to remove it", async () =>
     "remove its healthcheck",
   )
 })
+
+it("the summary of a deploy that was rolled back says which release it counts", async () => {
+  const shop = open()
+  await shop.push({ web: web(1), check: script() })
+  expect(await shop.push({ web: web(2, true), check: script() }, 4)).toContain(
+    "stack shop: rolled back (1 of 2 services converged in the failed release)\n",
+  )
+})
+
+it.for([
+  ["passed", 0],
+  ["failed", 2],
+] as const)("a skipped script that --rerun-jobs runs after all is reported as %s", async ([result, exitCode]) => {
+  const shop = open()
+  const services = { web: web(1, result === "failed"), check: script() }
+  await shop.push(services, 0, "--skip-checks")
+  expect(await shop.push(services)).not.toContain(`check: ${result}`)
+  expect(await shop.push(services, exitCode, "--rerun-jobs")).toContain(`check: ${result}`)
+  await shop.push(services, 0, "--skip-checks")
+  expect(await shop.states()).toEqual(["good"])
+})
