@@ -1,6 +1,10 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
-import { forEach } from "../../client/errors.ts"
+import { CliError, forEach, ifAnswered, isNotFound, messageOf } from "../../client/errors.ts"
+import { findVolume } from "../../client/volumes.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import { bool } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 
 export const command = define({
@@ -10,7 +14,21 @@ export const command = define({
   examples: [["drydock volume rm data", "Remove an unused volume"]],
   run: (cli, { flags, args }) =>
     forEach(args, async (name) => {
-      await cli.engine.delete(at("volumes", name), { query: { force: flags.force ? 1 : undefined } })
+      try {
+        await cli.engine.delete(at("volumes", name), { query: { force: flags.force ? 1 : undefined } })
+      } catch (error) {
+        const node = isNotFound(error) && (await ifAnswered(otherNodeWith(cli, name)))
+        if (!node) throw error
+        const advice = `${name} is on ${node}. To remove it, run this command on that node`
+        throw new CliError(`${messageOf(error)}\n${shownLine(advice)}`)
+      }
       cli.out(`${name}\n`)
     }),
 })
+
+/** Only for an unused volume without copies: whoever means to remove a copy must not be sent to the data itself. */
+async function otherNodeWith(cli: Cli, name: string): Promise<string | undefined> {
+  const volume = await findVolume(cli, name)
+  if (!volume || volume.IsMissing || volume.Services.length > 0 || volume.Copies.length > 0) return undefined
+  return volume.HomeID === (await api.getInfo(cli.engine)).Swarm?.NodeID ? undefined : volume.Home
+}

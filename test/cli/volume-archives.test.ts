@@ -58,6 +58,15 @@ describe("volume export and import", () => {
     expect(await shop.does("why shop_db")).toContain("its volume shop_data was being imported")
   })
 
+  it("leave a volume whose node `volume rm` names, unlike that of the data in use", async () => {
+    const shop = await exported()
+    const { home } = shop
+    const [aside] = /shop_data\.aside-[\w-]+/.exec(await shop.does("volume import -i data.tar shop_data")) ?? []
+    expect(await shop.does(`volume rm ${aside}`, 1)).toContain(`no such volume\n${aside} is on ${home}.`)
+    for (const name of ["shop_data", "unknown"]) expect(await shop.does(`volume rm ${name}`, 1)).not.toContain("is on")
+    expect(shop.logs()).toEqual(["first", "second"])
+  })
+
   it("take an export that was compressed with gzip", async () => {
     const shop = await exported()
     writeFileSync(join(shop.folder, "data.tgz"), gzipSync(readFileSync(join(shop.folder, "data.tar"))))
