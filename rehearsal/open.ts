@@ -55,6 +55,8 @@ export interface OpenedRehearsal
   readonly testFile: string
   /** The assumptions that stand in for what the files leave out. */
   readonly assumed: ReadonlyArray<string>
+  /** Neither an option nor a setting says what will run the files. */
+  readonly isTargetGuessed?: boolean
   /** Images in whose names the environment has a part, with the variables. */
   readonly named: ReadonlyMap<string, ReadonlyArray<string>>
   /** Images that no registry has: their names are made up, because they are built or a variable is not set. */
@@ -198,6 +200,7 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
     }),
     images: all.flatMap(({ images }) => images),
     as: project ? "compose" : asked === "deploy" ? "drydock" : asked,
+    isTargetGuessed: asked === undefined,
     accept: all.flatMap(({ accept = [] }) => accept),
     read: (changed) =>
       describe(

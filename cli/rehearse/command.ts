@@ -1,8 +1,10 @@
 import * as Result from "effect/Result"
+import { defaultFiles } from "../../client/compose/read-project.ts"
 import { CliError } from "../../client/errors.ts"
 import { fileReader } from "../../client/files/read.ts"
 import { type ReadFile, textLengthMax } from "../../compose/index.ts"
 import { replicasOf } from "../../core/model/defaults.ts"
+import { isAbsolute, relative } from "../../core/platform/path.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import {
   type Baseline,
@@ -86,6 +88,7 @@ export const command = declare({
   examples: [
     ["drydock rehearse docker-stack.yml", "Test a stack's wiring, updates and node failures"],
     ["drydock rehearse --as compose compose.yaml", "Test a docker compose project on one host"],
+    ["drydock rehearse --as deploy", "Test this folder's project as drydock deploy would run it on a cluster"],
     ["drydock rehearse --as swarm --fail-on loses-data stack.yml", "Fail only on the worst problems on Docker Swarm"],
     ["drydock rehearse --real", "Test that the real programs of this folder's project recover from restarts"],
     ["drydock rehearse --fix docker-stack.yml", "Also write the safe fixes into the file"],
@@ -95,10 +98,9 @@ export const command = declare({
   async run(cli, { flags, changed, args }) {
     checkKindOfFlags(flags.real, changed)
     if (flags.explain !== "") return cli.out(explanation(flags.explain))
-    const paths = [...flags.file, ...args]
+    const named = [...flags.file, ...args]
+    const paths = named.length > 0 || flags.like !== "" || flags.real ? named : filesInFolder(cli)
     if (flags.real && paths.includes("-")) throw new CliError("--real cannot read standard input")
-    if (paths.length === 0 && flags.like === "" && !flags.real)
-      throw new CliError("drydock rehearse needs a stack file, or --like and a swarm")
     if (flags.fix && paths.includes("-")) throw new CliError("--fix cannot write to standard input")
     if (flags.seeds === 0) throw new CliError("--seeds must be at least 1")
     checkLimit("seeds", flags.seeds ?? 1)
@@ -129,6 +131,14 @@ export const command = declare({
     })
   },
 })
+
+/** The files of this folder's project. Others have to be named, because reports quote them and --fix changes them. */
+function filesInFolder(cli: Cli): ReadonlyArray<string> {
+  const paths = defaultFiles(cli).map((path) => relative(cli.cwd, path))
+  if (paths.length === 0 || paths.some((path) => path.startsWith("..") || isAbsolute(path)))
+    throw new CliError("drydock rehearse needs a stack file, a compose.yaml in this folder, or --like and a swarm")
+  return paths
+}
 
 interface Invocation {
   readonly cli: Cli

@@ -207,6 +207,12 @@ const searchUpwards = (start: string): Discovered => {
   }
 }
 
+/** The absolute paths of the files that a compose command without flags would read. */
+export function defaultFiles(caller: ProjectReader): ReadonlyArray<string> {
+  const { env } = earlyEnvironment(caller, { envFiles: [], files: [], profiles: [], directory: "", name: "" })
+  return discover(caller, [], "", env).paths
+}
+
 /** Finds a project's files: those given, those in COMPOSE_FILE, or the default ones. */
 const discover = (
   caller: ProjectReader,

@@ -18,7 +18,7 @@ import { labelCommand, patchLines, shortPatch } from "./patch.ts"
 export interface Rehearsed
   extends Pick<
     OpenedRehearsal,
-    "stack" | "nodes" | "assumed" | "baseline" | "as" | "runner" | "why" | "previous" | "loads"
+    "stack" | "nodes" | "assumed" | "baseline" | "as" | "runner" | "why" | "previous" | "loads" | "isTargetGuessed"
   > {
   /** Default: the names of the stack's files. */
   readonly name?: string | undefined
@@ -30,7 +30,7 @@ export interface Rehearsed
 export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportDocument {
   const { findings, outcomes, unexamined } = report
   const { stack, nodes, assumed, baseline, name = stack.files.map(({ path }) => path).join(", ") } = rehearsed
-  const statements = statementsOf(findings)
+  const statements = statementsOf(findings).map((statement) => withVolumeKeys(statement, stack.specs.namespace))
   const shown = withAdviceMerged(statements)
   const count = (verdict: Statement["level"]): number => shown.filter(({ level }) => level === verdict).length
   const noun = baseline ? "new problem" : "problem"
@@ -42,9 +42,11 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
   const covered = new Set(stack.widenedPorts?.map(({ warning }) => warning))
   const warnings = [...new Set(stack.warnings)].filter((warning) => !covered.has(warning))
   const services = outcomes[0]?.services.map(({ service }) => service) ?? []
+  const alternative =
+    stack.project && rehearsed.isTargetGuessed ? ". To rehearse it on a cluster, pass --as deploy" : ""
   return {
     name,
-    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. The file was rehearsed as ${targetName(rehearsed)}, because ${rehearsed.why}`,
+    headline: `${name}: ${problems} in ${counted(outcomes.length, "scenario")} on ${stack.project ? "one host" : clusterName(nodes)}. The file was rehearsed as ${targetName(rehearsed)}, because ${rehearsed.why}${alternative}`,
     items: folded(shown),
     results: findings.flatMap((finding) => statementsOf([finding]).map(itemOf)),
     sections: [
@@ -64,6 +66,14 @@ export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportD
       ]),
     },
   }
+}
+
+/** The scheduler's reasons name volumes with the rehearsal's own stack name, which the user has never seen. */
+function withVolumeKeys(statement: Statement, namespace: string): Statement {
+  const { detail } = statement
+  return detail && namespace
+    ? { ...statement, detail: detail.replaceAll(`volume ${namespace}_`, "volume ") }
+    : statement
 }
 
 function targetName({ as, runner, stack }: Rehearsed): string {

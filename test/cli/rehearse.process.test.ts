@@ -45,6 +45,27 @@ describe("drydock rehearse", () => {
     expect(drydock("rehearse", "shop.yml")).toMatchObject({ status: 0, stderr: progress })
   })
 
+  it("takes the project of its folder if no file is named, but none from another folder", () => {
+    const project = join(folder, "unnamed")
+    mkdirSync(join(project, "below"), { recursive: true })
+    for (const name of ["compose.yaml", "compose.override.yaml", "other.yml"]) writeFileSync(join(project, name), stack)
+    const rehearseIn = (cwd: string) =>
+      spawnSync(process.execPath, [main, "rehearse", "--offline", "--as", "compose"], { cwd, encoding: "utf8" })
+
+    expect(rehearseIn(project).stdout).toMatch(/^compose.yaml, compose.override.yaml: /)
+    expect(rehearseIn(join(project, "below")).stderr).toContain("needs a stack file")
+    writeFileSync(join(project, ".env"), "COMPOSE_FILE=other.yml\n")
+    expect(rehearseIn(project).stdout).toMatch(/^other.yml: /)
+  })
+
+  it("calls a volume by its key in the file, except in JSON", () => {
+    const text = "name: notes\nservices: { db: { image: redis, volumes: ['data:/data'] } }\nvolumes: { data: {} }\n"
+    writeFileSync(join(folder, "notes.yml"), text)
+    const argv = ["rehearse", "--offline", "--as", "deploy", "--workers", "0", "notes.yml"]
+    expect(drydock(...argv).stdout).toContain("waiting for volume data on")
+    expect(drydock(...argv, "--json").stdout).toContain("waiting for volume stack_data on")
+  })
+
   it("finds the same on a cluster that is large enough to run in threads", () => {
     writeFileSync(join(folder, "threads.yml"), stack)
     const idsOn = (workers: string): ReadonlyArray<string> =>
@@ -229,7 +250,7 @@ x-rehearsal: { accept: [{ finding: unbounded-logs, service: "*", reason: set in 
     ["a live swarm offline", ["rehearse", "--offline", "--like", "nix", "web.yml"], "--offline cannot query"],
     ["to fix standard input", ["rehearse", "--fix", "-"], "--fix cannot write to standard input"],
     ["to explain what no rule finds", ["rehearse", "--explain", "nix"], "update-hangs"],
-    ["no file", ["rehearse"], "needs a stack file"],
+    ["no file", ["rehearse", "--offline"], "needs a stack file"],
     ["a file that is not there", ["rehearse", "nix.yml"], "nix.yml: no such file or directory"],
     ["a stack with an error", ["rehearse", "bad.yml"], "bad.yml:3:5: "],
     ["a recording of nothing", ["rehearse", "--record", "x.jsonl", "web.yml"], "--record needs --only"],

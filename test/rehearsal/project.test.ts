@@ -15,6 +15,12 @@ const rehearse = (services: string, ...flags: Array<string>) => {
 const checked = "healthcheck: { test: ['CMD', 'true'], interval: 2s }"
 
 describe("the rehearsal of a project on one host", () => {
+  it("suggests --as deploy, unless one host was asked for", async () => {
+    const services = "  web: { image: nginx, restart: always }"
+    expect((await rehearse(services)).stdout).toMatch(/^.*pass --as deploy/)
+    expect((await rehearse(services, "--as", "compose")).stdout).not.toContain("--as deploy")
+  })
+
   it("shows in which order services start, and what they wait for", async () => {
     const { stdout } = await rehearse(`
   web: { image: nginx, restart: always, depends_on: { db: { condition: service_healthy }, migrate: { condition: service_completed_successfully } } }
