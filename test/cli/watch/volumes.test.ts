@@ -6,6 +6,7 @@ import { ClusterMetrics } from "../../../nodes/daemon/cluster-metrics.ts"
 import { statusOf } from "../../../sim/cluster/status.ts"
 import type { Cluster } from "../../../sim/index.ts"
 import { database } from "../../sim/volumes/helper.ts"
+import { file, database as serviceWithData, Troubled } from "../problems/troubled.ts"
 
 function screenOf({ world, journal }: Cluster) {
   const status = statusOf(world, journal, world.mostUpToDateManager(), { speed: 1, hostOf: () => undefined })
@@ -28,4 +29,18 @@ it("the health line and the metrics report a service that runs without its data"
   expect(await new ClusterMetrics(0).render(cluster.world.bestStore() ?? expect.unreachable(), true)).toContain(
     'drydock_service_without_data{service="db",volume="data",data_node="worker1"} 1',
   )
+})
+
+it.for([
+  ["follow", true],
+  ["stay", false],
+] as const)("whether the question before a drain names the move of a volume with %s is %s", async ([policy, moves]) => {
+  const world = new Troubled()
+  await world.release(file(serviceWithData(policy)))
+  const { home } = world
+  const other = home === "worker1" ? "worker2" : "worker1"
+
+  const frame = await world.screen(...`:drain ${home}`, "enter")
+  expect(frame).toContain("1 would stop")
+  expect(frame.includes(`Volume shop_data would move from ${home} to ${other} first.`), frame).toBe(moves)
 })
