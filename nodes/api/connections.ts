@@ -22,7 +22,7 @@ export function onUpgrade(server: Server, taken: (request: IncomingMessage) => b
       if (socket.destroyed) return
       if (taken(request)) upgrade(request, socket, head)
       else {
-        socket.unshift(Buffer.concat([Buffer.from(withoutWish(request), "latin1"), head]))
+        socket.unshift(Buffer.concat([Buffer.from(headWithoutUpgrade(request), "latin1"), head]))
         server.emit(socket instanceof TLSSocket ? "secureConnection" : "connection", socket)
       }
     }
@@ -61,13 +61,13 @@ function readRawBody(request: IncomingMessage, socket: Duplex, done: (body: Buff
   })
 }
 
-const wish = new Set(["connection", "upgrade", "http2-settings"])
+const upgradeHeaders = new Set(["connection", "upgrade", "http2-settings"])
 
-function withoutWish({ method, url, rawHeaders }: IncomingMessage): string {
+function headWithoutUpgrade({ method, url, rawHeaders }: IncomingMessage): string {
   const lines = [`${method} ${url} HTTP/1.1`]
   for (let i = 0; i + 1 < rawHeaders.length; i += 2) {
     const name = rawHeaders[i] ?? ""
-    if (!wish.has(name.toLowerCase())) lines.push(`${name}: ${rawHeaders[i + 1]}`)
+    if (!upgradeHeaders.has(name.toLowerCase())) lines.push(`${name}: ${rawHeaders[i + 1]}`)
   }
   return `${lines.join("\r\n")}\r\n\r\n`
 }
