@@ -49,6 +49,18 @@ describe("the documentation", () => {
     expect(missing.map(([path]) => path)).toEqual([])
   })
 
+  it.each([
+    ["backup", "## Quorum is lost"],
+    ["daemon", "## Install"],
+    ["upgrading", "## Downgrade"],
+    ["migrating", "#go-back-by-hand"],
+    ["migrating", "#migrate-a-compose-project"],
+    ["chaos", "#steps-and-properties"],
+    ["reliability", "#steps-and-properties"],
+  ])("keeps what messages of earlier releases promise in docs/%s.md: %s", (page, text) => {
+    expect(readFileSync(`docs/${page}.md`, "utf8")).toContain(text)
+  })
+
   it("has the library's reference as its types give it", () => {
     const { status, stderr } = spawnSync(process.execPath, ["tools/library-reference.mjs", "--check"], {
       encoding: "utf8",

@@ -34,6 +34,17 @@ const tags = { ControlRequest: "op", Input: "type", ClusterAction: "do", MemberF
 const results =
   /(View|Result|Report|Schedule|(Chaos|Election|Machine)Run)$|^(AppliedCommand|Check|Coverage|Election|Failure|LogLine|Placeholder|SavedRecording|ToolRequest|Usage)$/
 
+/** Names that another page explains in full. This one links there, and gives their declarations without comments. */
+const explainedIn = {
+  "faults.md#checks":
+    /^(always|eventually|sometimes|invariants|leaderWithin|linearizable|noLost\w+|noSecondCopy|oneLeaderPerTerm|outageAtMost)$/,
+  "faults.md#schedules": /^(FaultKind|clusterSchedules|raftSchedules)$/,
+  "chaos.md#when-a-check-fails": /^(assertProperty|assertSchedule|runSchedule)$/,
+  "testing-tools.md#what-cannot-repeat": /^Unrepeatable$/,
+  "state-machines.md#define": /^(Machine|defineMachine)$/,
+  "state-machines.md#run": /^(MachineError|NotAppliedError|OutcomeUnknownError|connect)$/,
+}
+
 const files = new Map()
 
 /** The declarations that the page has so far. */
@@ -168,12 +179,28 @@ function shortened(name, code) {
       /(?<=[:&|(,=] ?)\{\n((?:(?!\/\/)[^{}])*?);\n\s*\}/g,
       (_, members) => `{${members.trim().replace(/\s+/g, " ")}}`,
     )
+  // The function's signature says whose options these are.
+  if (name.endsWith("Options")) return short.replace(/^\/\/ (Options of|The options of|How `|What `).*\n/, "")
   if (!(name in tags)) return short
   const values = [...short.matchAll(new RegExp(`\\b${tags[name]}: ((?:"[\\w.-]+"(?: \\| )?)+)`, "g"))]
   const list = values.flatMap(([, union]) => union.replaceAll('"', "").split(" | ")).join(", ")
   const more = /\| (\w+(?: \| \w+)*);$/.exec(short)?.[1].replaceAll(" | ", " and ")
   const variants = commented(`By \`${tags[name]}\`: ${list}${more ? `, and those of ${more}` : ""}`)
   return `${/^(\/\/.*\n)+/.exec(short)?.[0] ?? ""}${variants}\ntype ${name}`
+}
+
+/** A module's declarations: those that have their comments, and then those of each other page. */
+function blocksOf(declarations) {
+  const pageOf = (name) => Object.keys(explainedIn).find((link) => explainedIn[link].test(name))
+  const codesOf = (link) => declarations.filter(({ name }) => pageOf(name) === link).map(({ code }) => code)
+  const fenced = (code) => `\`\`\`ts\n${code}\n\`\`\``
+
+  const linked = Object.keys(explainedIn).flatMap((link) => {
+    const code = codesOf(link).join("\n").replace(/^ *\/\/.*\n/gm, "")
+    const heading = link.split("#")[1].replaceAll("-", " ")
+    return code === "" ? [] : [`Explained under ["${heading}"](${link}):`, fenced(code)]
+  })
+  return [fenced(codesOf(undefined).join("\n\n")), ...linked]
 }
 
 const { exports } = JSON.parse(readFileSync("package.json", "utf8"))
@@ -183,14 +210,14 @@ const sections = modules.map(({ name, guide, from = "" }) => {
     ...(statement.specifiers ?? []).flatMap((one) => one.exported?.name ?? []),
     ...(statement.declaration ? namesOf(statement.declaration) : []),
   ])
-  const blocks = exported.sort().flatMap((one) => {
+  const declarations = exported.sort().flatMap((one) => {
     const found = hidden.test(one) || plumbing.test(one) ? undefined : declarationOf(file, one)
     if (found === undefined || !found.file.includes(from) || seen.has(found.node)) return []
     seen.add(found.node)
     const code = codeOf(one, found)
-    return code.includes("@deprecated") ? [] : [shortened(one, code)]
+    return code.includes("@deprecated") ? [] : [{ name: one, code: shortened(one, code) }]
   })
-  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}).`, `\`\`\`ts\n${blocks.join("\n\n")}\n\`\`\``].join(
+  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}).`, ...blocksOf(declarations)].join(
     "\n\n",
   )
 })

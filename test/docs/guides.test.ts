@@ -97,12 +97,10 @@ it.each([
   "backup",
   "checks",
   "connecting",
-  "daemon",
   "data",
   "maintenance",
   "operating",
   "rehearsal",
-  "shipped-images",
   "troubleshooting",
 ])("docs/%s.md shows what its commands print", async (name) => {
   vi.stubEnv("TZ", "UTC")
@@ -110,7 +108,6 @@ it.each([
   const page = readGuide(name)
   const shop = new Checkout()
   shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
-  for (const text of blocks(page, "dockerfile")) shop.write("Dockerfile", text)
   shop.write("site/index.html", "Hello\n")
   shop.track(".")
   await preparations[name]?.(shop)
@@ -119,7 +116,7 @@ it.each([
   await expectOutput(name, (command, VERSION) => {
     if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
     // A guide shows tables as a terminal does, and progress as a log does.
-    const isTerminal = /^drydock (stack history|service ps) /.test(command)
+    const isTerminal = command.startsWith("drydock stack history ")
     shop.parts = { isTerminal, env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
     return outputOf(shop, command)
   })

@@ -4,10 +4,14 @@ import { expect, it } from "vitest"
 import { features } from "../../core/model/features.ts"
 
 it("docs/upgrading.md lists each feature with its release and who needs it, the newest first", async () => {
-  const head = "| feature | needs | on |\n|---|---|---|\n"
-  const rows = Object.values(features)
-    .toSorted((a, b) => b.since.localeCompare(a.since, "en", { numeric: true }))
-    .map(({ what, since, on }) => `| ${what} | ${since} | ${on} |\n`)
+  const head = "| release | on | features |\n|---|---|---|\n"
+  const sorted = Object.values(features).toSorted((a, b) => b.since.localeCompare(a.since, "en", { numeric: true }))
+  const byNeed = new Map<string, Array<string>>()
+  for (const { what, since, on } of sorted) {
+    const need = `${since} | ${on}`
+    byNeed.set(need, [...(byNeed.get(need) ?? []), what])
+  }
+  const rows = [...byNeed].map(([need, names]) => `| ${need} | ${names.join("; ")} |\n`)
 
   const [before, rest = ""] = readFileSync("docs/upgrading.md", "utf8").split(head)
   const after = rest.replace(/^(\|.*\n)*/, "")

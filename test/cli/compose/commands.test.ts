@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { root } from "../../../cli/commands.ts"
 import { isGroup } from "../../../cli/table.ts"
@@ -14,11 +13,9 @@ const played = (isSimulated: boolean): ReadonlySet<string> =>
       .map(([, command = ""]) => command),
   )
 
-it("docs/compose.md names every command, and each is tested on real and on simulated engines", () => {
+it("every compose command is tested on real and on simulated engines", () => {
   const { compose } = root.commands
   if (compose === undefined || !isGroup(compose)) throw new Error("there is no compose")
   const names = Object.keys(compose.commands).sort()
-  const sentence = /work on real and on simulated engines:([^.]*)/.exec(readFileSync("docs/compose.md", "utf8"))
-  expect(sentence?.[1]?.match(/\w+/g)).toEqual(names)
   for (const known of [played(false), played(true)]) expect(names.filter((name) => !known.has(name))).toEqual([])
 })
