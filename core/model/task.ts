@@ -43,6 +43,8 @@ export interface TaskStatus {
   readonly WasStopped?: true
   /** Whether its container runs again after the task has ended. `Number` orders the reports (not shown by the Engine API). */
   readonly Revived?: { readonly Number: number; readonly IsRunning: boolean }
+  /** Its node is stopping it as unhealthy, so new connections go to other tasks (not shown by the Engine API). */
+  readonly IsUnhealthy?: true
   /** Of a project's replica with data, once it has been unhealthy during a user's command. */
   readonly Spared?: Sparing
   /** Such a replica has ended before its health check had passed (not shown by the Engine API). */

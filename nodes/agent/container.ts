@@ -1,8 +1,12 @@
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { checkKindOfTask } from "../../core/model/check.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import type { ContainerSummary, EngineCommand, EngineEvent, Health } from "../engine/engine.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
 import { isEndedByAgent } from "../protocol/task-digest.ts"
 import { initStepLabel, stopGrace, taskIdLabel, taskNameLabel } from "./container-request.ts"
 
@@ -14,6 +18,7 @@ export interface Container {
   readonly pid: number
   readonly exitCode: number
   readonly error?: string | undefined
+  readonly wasSignalled?: boolean | undefined
   /** It runs although `state` says otherwise, because somebody else has started it. */
   readonly isRevived?: boolean | undefined
   readonly isUnsafe?: true | undefined
@@ -53,8 +58,30 @@ export function replacementReason(container: Container, { RestartPolicy }: TaskS
   return container.hasDeadSocket && isRestarted ? "it lost its Docker socket when the daemon restarted" : undefined
 }
 
-/** Swarm's error for a container that has exited with a code other than 0. */
-export function exitError({ exitCode, health, error }: Container): string {
+const mayFinish = (spec: TaskSpec): boolean => spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true"
+
+/** Whether a task that its engine has stopped is started again, whatever its exit code. */
+export const isAlwaysRestarted = ({ task, spec }: Assignment): boolean =>
+  task.JobIteration === undefined && ((spec.RestartPolicy?.Condition ?? "any") === "any" || mayFinish(spec))
+
+/**
+ * The error of a task whose container no longer runs; undefined if the task is complete.
+ * `hasGap`: a simulated engine could not run all of it, which does not fail a check's script.
+ */
+export function exitError(
+  container: Container,
+  { spec, serviceLabels = {} }: Assignment,
+  hasGap: boolean,
+): string | undefined {
+  const { state, exitCode, health, error, wasSignalled } = container
+  const isScript = checkKindOfTask(spec) === "script"
+  if (state === "exited" && (exitCode === 0 || (isScript && hasGap))) {
+    // A server exits with 0 when its engine shuts down, and must not be taken for a script that has finished.
+    const endsByItself = isScript || mayFinish(spec) || hasTriggers({ Labels: serviceLabels })
+    return wasSignalled && endsByItself ? "the container was stopped by its engine or by hand" : undefined
+  }
+
+  // These are Swarm's words.
   const cause = health === "unhealthy" ? "dockerexec: unhealthy container" : error
   return `task: non-zero exit (${exitCode})${cause ? `: ${cause}` : ""}`
 }

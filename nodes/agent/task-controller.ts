@@ -2,15 +2,12 @@ import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import { reportStartLabel } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
-import { type CheckKind, checkKindOfTask } from "../../core/model/check.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, stateRank, type Task, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { writtenSources } from "../../scheduler/data/sharing.ts"
-import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import {
   type ContainerSummary,
   type EngineCommand,
@@ -24,13 +21,13 @@ import {
   isSubnetTaken,
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
-import { checkResultOf } from "./check-result.ts"
 import {
   type Container,
   containerFrom,
   containerOfTask,
   exitError,
   type FoundContainer,
+  isAlwaysRestarted,
   ownerOf,
   replacementReason,
   stopCommand,
@@ -41,9 +38,10 @@ import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
-import { isReplicaWithData, Reprieve } from "./reprieve.ts"
+import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData, unfencedPredecessors } from "./succession.ts"
+import { TaskHealth } from "./task-health.ts"
 import { TaskImages } from "./task-images.ts"
 import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
 import { MountCheck, withUnnamed } from "./task-volumes.ts"
@@ -82,17 +80,13 @@ export class TaskController implements LocalTask {
   #losses = 0
   /** The container has to be created again, after the present one, if any, is removed. */
   #isLost = false
-  #wasSignalled = false
   readonly #stopDelay = new StopDelay()
   #retryAt: Instant | undefined
   readonly #mountCheck = new MountCheck()
   readonly #copies = new CopiesFirst()
   /** The container and the task's `Retimed` for which the times of files were last set. */
   #retimed: string | undefined
-  /** The health of a watching check when its output was last read. */
-  #readHealth: Container["health"]
-  readonly #reprieve: Reprieve
-  #isUnhealthy = false
+  readonly #health: TaskHealth
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
 
@@ -100,7 +94,7 @@ export class TaskController implements LocalTask {
     this.taskId = taskId
     this.#options = options
     this.#progress = new TaskProgress(taskId, status)
-    this.#reprieve = new Reprieve(this.#progress)
+    this.#health = new TaskHealth(this, this.#progress)
     this.#container = found
   }
 
@@ -141,6 +135,10 @@ export class TaskController implements LocalTask {
 
   get assignment(): Assignment | undefined {
     return this.#assignment
+  }
+
+  get container(): Container | undefined {
+    return this.#container
   }
 
   get containerId(): string | undefined {
@@ -192,7 +190,7 @@ export class TaskController implements LocalTask {
 
   /** Whether the removal is complete. */
   get isGone(): boolean {
-    const isIdle = this.#busy === undefined && this.#hooks?.isIdle !== false
+    const isIdle = this.#busy === undefined && !this.isRunningHook
     return this.#removing && isIdle && this.containerIds.length === 0 && !this.#nameTaken
   }
 
@@ -242,7 +240,7 @@ export class TaskController implements LocalTask {
     if (this.#busy !== undefined) return undefined
     if (this.#hooks?.isIdle === false) return this.#hooks.nextWake()
     if (this.#container?.state !== "running") return this.#retryAt
-    return this.#retryAt ?? this.#stopDelay.end ?? this.#reprieve.nextLook
+    return this.#retryAt ?? this.#stopDelay.end ?? this.#health.nextWake()
   }
 
   assign(assignment: Assignment): void {
@@ -267,7 +265,7 @@ export class TaskController implements LocalTask {
     }
     if (this.#awaited.length > 0) this.#awaited = []
     const command = this.#removing ? this.#cleanUp(now) : this.#advance(now)
-    if (this.#hooks?.isIdle !== false) this.#busy = command?.op
+    if (!this.isRunningHook) this.#busy = command?.op
     return command
   }
 
@@ -308,11 +306,8 @@ export class TaskController implements LocalTask {
         this.#container = undefined
         break
       case "health":
-        this.#readHealth = this.#container?.health
-        this.#progress.showCheck(checkResultOf(this.#container?.health === "unhealthy", reply, this.#assignment))
-        break
       case "activity":
-        if (this.#failsHealthCheck && !this.#reprieve.extend(now, reply)) this.#giveUpOnHealth()
+        this.#health.answered(now, reply)
         break
       case "list":
         this.#nameTaken = false
@@ -365,14 +360,13 @@ export class TaskController implements LocalTask {
 
   /** `wasEngineDown`: the container exited while the engine was unreachable. */
   exited(event: Extract<EngineEvent, { type: "exited" }>, wasEngineDown: boolean): void {
-    const { containerId, exitCode, error, outOfMemory } = event
+    const { containerId, exitCode, error, outOfMemory, wasSignalled } = event
     if (containerId !== this.#container?.id) {
       this.#hooks?.steps.exited(exitCode)
       return
     }
-    this.#setContainer({ state: "exited", pid: 0, exitCode, error, isRevived: false })
+    this.#setContainer({ state: "exited", pid: 0, exitCode, error, wasSignalled, isRevived: false })
     this.#progress.wasStopped = event.wasStopped === true
-    this.#wasSignalled = event.wasSignalled === true
     this.#noteGap(event.gap)
     if (outOfMemory) this.#progress.failure ??= { Type: "out-of-memory" }
     else if (wasEngineDown) this.#progress.failure ??= { Type: "engine-down" }
@@ -383,26 +377,13 @@ export class TaskController implements LocalTask {
    * the code, it fails now instead of waiting for the engine.
    */
   vanished(now: Instant): void {
-    const { task, spec } = this.#needAssignment()
-    const isAlwaysRestarted =
-      (spec.RestartPolicy?.Condition ?? "any") === "any" || spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true"
-    const isStartedAgain = task.JobIteration === undefined && isAlwaysRestarted
-    if (!isStartedAgain || this.#shouldStop || isTerminal(this.status.State)) return
+    if (!isAlwaysRestarted(this.#needAssignment()) || this.#shouldStop || isTerminal(this.status.State)) return
     this.#progress.failure ??= { Type: "engine-down" }
     this.#fail(now, "the container exited while its engine was down")
   }
 
-  /** Once that is true the task will be stopped, even if a later health check passes. A watching check never is. */
   get isUnhealthy(): boolean {
-    return this.#isUnhealthy
-  }
-
-  get #failsHealthCheck(): boolean {
-    return this.#container?.health === "unhealthy" && this.#checkKind !== "watching"
-  }
-
-  get #checkKind(): CheckKind | undefined {
-    return checkKindOfTask(this.#assignment?.spec)
+    return this.#health.isUnhealthy
   }
 
   health({ containerId, health }: Extract<EngineEvent, { type: "health" }>): void {
@@ -410,32 +391,19 @@ export class TaskController implements LocalTask {
     // An unhealthy container is being stopped, so later results are ignored.
     if (this.isUnhealthy) return
     this.#setContainer({ health })
-    this.#judgeHealth()
+    this.#health.judge()
   }
 
-  #judgeHealth(): void {
-    if (!this.#failsHealthCheck) {
-      this.#reprieve.end()
-      return
-    }
-    // The engine could not tell a hook from a user's command.
-    const mayBeSpared = this.#hasData && !this.#assignment?.task.IsOnTrial && this.#hooks?.isIdle !== false
-    if (!mayBeSpared) this.#giveUpOnHealth()
+  #stopUnlessSpared(now: Instant, container: Container): EngineCommand | undefined {
+    this.#health.judge()
+    return this.isUnhealthy ? this.#stop(now) : this.#health.question(now, container)
   }
 
-  #giveUpOnHealth(): void {
-    this.#isUnhealthy = true
-    this.#progress.failure ??= { Type: "unhealthy" }
+  get isRunningHook(): boolean {
+    return this.#hooks?.isIdle === false
   }
 
-  /** Stops a container that fails its health check, unless the rules in reprieve.ts spare it. */
-  #stopUnlessSpared(now: Instant, containerId: string): EngineCommand | undefined {
-    this.#judgeHealth()
-    if (this.isUnhealthy) return this.#stop(now)
-    return now < (this.#reprieve.nextLook ?? now) ? undefined : { op: "activity", containerId }
-  }
-
-  get #hasData(): boolean {
+  get hasData(): boolean {
     return this.#assignment !== undefined && isReplicaWithData(this.#assignment, this.#mounts)
   }
 
@@ -531,12 +499,11 @@ export class TaskController implements LocalTask {
     if (container === undefined && this.#filesError !== undefined)
       return this.#fail(now, `starting container failed: ${this.#filesError}`)
     if (container?.state !== "running") return this.#ended(now)
-    if (this.#failsHealthCheck) return this.#stopUnlessSpared(now, container.id)
+    if (this.#health.isFailing) return this.#stopUnlessSpared(now, container)
     const hook = this.#hooks?.afterStart(container.id)
     if (hook !== undefined) return hook
     if (this.#hooks?.startFailure) return this.#fail(now, this.#hooks.startFailure)
-    // Drains and updates wait for a task to run, and must not wait for a check to pass.
-    if (container.health !== "starting" || this.#checkKind === "watching") return this.#move(now, "running", "started")
+    if (!this.#health.delaysStart) return this.#move(now, "running", "started")
     // With hooks, the report also keeps a restarted daemon from running `post_start` again.
     if (this.#hooks || this.#assignment?.serviceLabels?.[reportStartLabel]) this.#progress.showStart(now, this.#facts)
     return undefined
@@ -579,10 +546,9 @@ export class TaskController implements LocalTask {
 
   #watch(now: Instant): EngineCommand | undefined {
     if (this.#container?.state !== "running") return this.#ended(now)
-    if (this.#failsHealthCheck) return this.#stopUnlessSpared(now, this.#container.id)
-    const { id, health = "starting" } = this.#container
-    if (this.#checkKind === "watching" && health !== "starting" && health !== this.#readHealth)
-      return { op: "health", containerId: id }
+    if (this.#health.isFailing) return this.#stopUnlessSpared(now, this.#container)
+    const question = this.#health.question(now, this.#container)
+    if (question !== undefined) return question
     const reason = replacementReason(this.#container, this.#needAssignment().spec)
     if (reason === undefined) return this.#retime(this.#container.id)
 
@@ -598,19 +564,11 @@ export class TaskController implements LocalTask {
     const container = this.#container
     if (container === undefined) return this.#fail(now, `No such container: ${this.#name}`)
     const hasNotPassed = container.health === "starting" || container.health === "unhealthy"
-    this.#progress.wasNeverHealthy = this.status.State === "starting" && hasNotPassed && this.#hasData
-    // A script that a simulated engine could not run has not failed.
-    const isUnjudged = this.#checkKind === "script" && this.#progress.gap !== undefined
-    if ((container.exitCode === 0 || isUnjudged) && container.state === "exited") {
-      // A server exits with 0 when its engine shuts down, and must not be taken for a script that has finished.
-      const mayFinish = this.#assignment?.spec.ContainerSpec?.Labels?.[mayFinishLabel] === "true"
-      const isRun = hasTriggers({ Labels: this.#assignment?.serviceLabels ?? {} })
-      if (this.#wasSignalled && (mayFinish || isRun || this.#checkKind === "script"))
-        return this.#fail(now, "the container was stopped by its engine or by hand")
-      if (this.status.State === "starting") this.#move(now, "running", "started")
-      return this.#move(now, "complete", "finished")
-    }
-    return this.#fail(now, exitError(container))
+    this.#progress.wasNeverHealthy = this.status.State === "starting" && hasNotPassed && this.hasData
+    const error = exitError(container, this.#needAssignment(), this.#progress.gap !== undefined)
+    if (error !== undefined) return this.#fail(now, error)
+    if (this.status.State === "starting") this.#move(now, "running", "started")
+    return this.#move(now, "complete", "finished")
   }
 
   /** Ends the task if its container exited or was removed while the agent was down. */
@@ -623,7 +581,7 @@ export class TaskController implements LocalTask {
     } else if (State === "starting" && state === "created" && this.#hooks?.steps.isEmpty === false) {
       this.#progress.failure = { Type: "node-restarted" }
       this.#fail(now, "the daemon was restarted during pre_start")
-    } else if (state === "running") this.#judgeHealth()
+    } else if (state === "running") this.#health.judge()
   }
 
   #stop(now: Instant): EngineCommand | undefined {

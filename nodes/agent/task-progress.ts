@@ -73,6 +73,11 @@ export class TaskProgress {
       this.#status = { ...this.#status, Spared: { Number: (Spared?.Number ?? 0) + 1, ...(Since && { Since }) } }
   }
 
+  showUnhealthy(): void {
+    const { State, IsUnhealthy } = this.#status
+    if (State === "running" && !IsUnhealthy) this.#status = { ...this.#status, IsUnhealthy: true }
+  }
+
   showPrefetch(Prefetched: NonNullable<TaskStatus["Prefetched"]>): void {
     if (this.#status.State === "running") this.#status = { ...this.#status, Prefetched }
   }

@@ -85,7 +85,7 @@ export interface Endpoint {
   readonly isStarting?: true
   /** The same task on the ingress network: it gets no connections, but clients wait for it while no endpoint is active. */
   readonly isAwaited?: true
-  /** Its host is shutting down: it gets new connections only if no other endpoint can take them. */
+  /** It is unhealthy, or its host is shutting down: it gets new connections only if no other endpoint can take them. */
   readonly isWithdrawn?: true
   /**
    * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster

@@ -47,6 +47,7 @@ function renderStatus(status: TaskStatus): TaskStatus {
     WasStopped,
     Revived,
     NeverHealthy,
+    IsUnhealthy,
     ...rest
   } = status
   return {

@@ -206,7 +206,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     nodeId: NodeID,
     names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
     isActive,
-    ...(isActive && task.Withdrawn && { isWithdrawn: true }),
+    ...(isActive && (task.Withdrawn || Status.IsUnhealthy) && { isWithdrawn: true }),
   }).map(forItsNetwork)
   // A container on the host network has no address on other networks.
   return isOnHost ? endpoints.map(({ address6: _, ...endpoint }) => ({ ...endpoint, address: "" })) : endpoints

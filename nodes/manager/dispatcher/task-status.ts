@@ -23,8 +23,9 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   }
 
   if (!isProgress(task.Status, status)) return
-  // A prefetch, a check's result and a revived or spared container do not change since when the task has its state.
-  const keepsTime = status.Prefetched || ((status.Check || status.Revived || status.Spared) && !isLater)
+  // A prefetch, a check's result and a revived or unhealthy container do not change since when the task has its state.
+  const keepsTime =
+    status.Prefetched || ((status.Check || status.Revived || status.Spared || status.IsUnhealthy) && !isLater)
   const Status = keepsTime ? { ...status, Timestamp: task.Status.Timestamp } : status
   write(tx, { ...task, Status })
 }
@@ -48,6 +49,7 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   const facts = factsIn(after.Volumes) - factsIn(before.Volumes)
   if (facts !== 0) return facts > 0
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
+  if (after.IsUnhealthy !== before.IsUnhealthy) return after.IsUnhealthy === true
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
   const sparings = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)

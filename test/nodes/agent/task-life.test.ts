@@ -399,3 +399,21 @@ test("a container that was unhealthy once is stopped even if it gets well again"
   made.runUntil(() => made.state("t1") === "failed", 3_000)
   expect(made.task("t1")?.Status.Err).toBe("task: non-zero exit (143): dockerexec: unhealthy container")
 })
+
+test("the leader learns that a task is unhealthy before it stops, and a restarted daemon still stops it", () => {
+  const made = world()
+  const attached = { NetworksAttachments: [{ NetworkID: "n1", Addresses: ["10.0.1.2/24"] }] }
+  const Healthcheck = { Test: ["CMD", "true"], Interval: 1_000 * ms }
+  made.addTask("t1", "w1", runs("server", [], { Healthcheck }), "running", attached)
+  made.runUntil(() => made.state("t1") === "running")
+  const containerId = made.container("w1", "t1")?.Id ?? ""
+  const running = made.task("t1")?.Status
+  for (const health of ["unhealthy", "healthy"] as const)
+    made.host("w1").engineDriver.input({ type: "fault", fault: { kind: "health", containerId, health } })
+  made.runFor(500)
+  expect(made.task("t1")?.Status).toEqual({ ...running, IsUnhealthy: true })
+
+  made.restartAgent("w1")
+  made.runUntil(() => made.state("t1") === "failed", 10_000)
+  expect(made.task("t1")?.Status.Failure?.Type).toBe("unhealthy")
+})

@@ -131,6 +131,19 @@ describe("a task", () => {
     expect(cluster.tasks("s_a").find(({ ID }) => ID === task?.ID)?.Status.Err ?? "").toMatch(error)
   })
 
+  it("that hangs gets no new connections once it is unhealthy, however long it takes to stop", () => {
+    const ignoresStop = "image: busybox, command: sh -c 'echo hi >index.html; httpd -f; true', stop_grace_period: 1m"
+    const cluster = settled(checked.replace("image: nginx", `${ignoresStop}, ports: ["80:80"]`))
+    const [task] = cluster.running("s_a")
+    cluster.hangTask(task)
+    cluster.run("10s")
+
+    const traffic = cluster.traffic("http://localhost/", { rate: 2 })
+    cluster.run("30s")
+    expect(traffic.stop()).toMatchObject({ failed: 0, good: expect.toSatisfy((count) => count > 50) })
+    expect(ids(cluster)).toContain(task?.ID)
+  })
+
   it("that hangs without a health check is never replaced, and converge says so", () => {
     const cluster = settled("{ image: nginx }")
     const [task] = cluster.running("s_a")

@@ -1,0 +1,86 @@
+import type { Instant } from "../../core/instant.ts"
+import { checkKindOfTask } from "../../core/model/check.ts"
+import type { EngineCommand, EngineReply } from "../engine/engine.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+import { checkResultOf } from "./check-result.ts"
+import type { Container } from "./container.ts"
+import { Reprieve } from "./reprieve.ts"
+import type { TaskProgress } from "./task-progress.ts"
+
+interface WatchedTask {
+  readonly assignment: Assignment | undefined
+  readonly container: Container | undefined
+  readonly hasData: boolean
+  readonly isRunningHook: boolean
+}
+
+/** Decides what a container's health means for its task. A watching check reports it, and any other task is stopped or spared. */
+export class TaskHealth {
+  readonly #task: WatchedTask
+  readonly #progress: TaskProgress
+  readonly #reprieve: Reprieve
+  #isUnhealthy: boolean
+  /** The health of a watching check when its output was last read. */
+  #readHealth: Container["health"]
+
+  constructor(task: WatchedTask, progress: TaskProgress) {
+    this.#task = task
+    this.#progress = progress
+    this.#reprieve = new Reprieve(progress)
+    this.#isUnhealthy = progress.status.IsUnhealthy === true
+  }
+
+  /** Once that is true the task will be stopped, even if a later health check passes. */
+  get isUnhealthy(): boolean {
+    return this.#isUnhealthy
+  }
+
+  /** Whether the task is unhealthy, or would be if it were not spared. */
+  get isFailing(): boolean {
+    return this.#isUnhealthy || (this.#task.container?.health === "unhealthy" && !this.#isWatchingCheck)
+  }
+
+  /** Drains and updates wait for a task to run, and must not wait for a watching check to pass. */
+  get delaysStart(): boolean {
+    return this.#task.container?.health === "starting" && !this.#isWatchingCheck
+  }
+
+  nextWake(): Instant | undefined {
+    return this.#reprieve.nextLook
+  }
+
+  /** Gives up on a container that fails its health check, unless the rules in reprieve.ts may spare it. */
+  judge(): void {
+    if (!this.isFailing) {
+      this.#reprieve.end()
+      return
+    }
+    // The engine could not tell a hook from a user's command.
+    const { hasData, assignment, isRunningHook } = this.#task
+    if (this.#isUnhealthy || !hasData || assignment?.task.IsOnTrial || isRunningHook) this.#giveUp()
+  }
+
+  /** What to ask the engine about the running container, if anything. */
+  question(now: Instant, { id, health = "starting" }: Container): EngineCommand | undefined {
+    if (this.isFailing) return now < (this.#reprieve.nextLook ?? now) ? undefined : { op: "activity", containerId: id }
+    const hasNewResult = this.#isWatchingCheck && health !== "starting" && health !== this.#readHealth
+    return hasNewResult ? { op: "health", containerId: id } : undefined
+  }
+
+  answered(now: Instant, reply: Extract<EngineReply, { op: "health" | "activity" }>): void {
+    if (reply.op === "health") {
+      this.#readHealth = this.#task.container?.health
+      this.#progress.showCheck(checkResultOf(this.#readHealth === "unhealthy", reply, this.#task.assignment))
+    } else if (this.isFailing && !this.#reprieve.extend(now, reply)) this.#giveUp()
+  }
+
+  #giveUp(): void {
+    this.#isUnhealthy = true
+    this.#progress.failure ??= { Type: "unhealthy" }
+    this.#progress.showUnhealthy()
+  }
+
+  get #isWatchingCheck(): boolean {
+    return checkKindOfTask(this.#task.assignment?.spec) === "watching"
+  }
+}
