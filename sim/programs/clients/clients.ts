@@ -42,7 +42,8 @@ const byNames: Readonly<Record<string, Program>> = {
   curl: networked(tool(curl, valued("oHdXmuAbceFTwxKECDrUQtyYz", curlWords))),
   "redis-cli valkey-cli": networked(tool(redisCli, valued("hpaun", "pass user pattern"), true)),
   pg_isready: networked(tool(pgIsReady, valued("hpdUt", "host port dbname username timeout"))),
-  "psql pg_dump pg_dumpall createdb dropdb createuser": networked(
+  "pg_dump pg_dumpall": networked(tool(psql, valued("hpdUfF", "host port dbname username file"))),
+  "psql createdb dropdb createuser": networked(
     tool(psql, valued("hpdUcfvFPO", "host port dbname username command file set")),
   ),
   "mysql mysqladmin mysqldump mariadb mariadb-admin mariadb-dump": networked(mysql),

@@ -105,8 +105,11 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
       2,
     )
   }
-  if (process.name === "pg_dump") return yield* client.dump()
-  if (process.name === "pg_dumpall") return yield* dumpAll(process, client)
+  if (process.name.startsWith("pg_dump")) {
+    const file = optionOf(line, "f", "file")
+    if (file !== undefined) process.setDescriptor(1, process.open(file, "write"))
+    return yield* process.name === "pg_dump" ? client.dump() : dumpAll(process, client)
+  }
 
   function* run(text: string, failure: number): Run<number> {
     const sql = text.startsWith("\\") ? metaStatement(text) : text

@@ -97,7 +97,8 @@ const table: Readonly<Record<string, string>> = {
   "redis-cli valkey-cli": "hpaune pass user pattern scan raw no-raw no-auth-warning",
   pg_isready: "hpdUtq host port dbname username timeout quiet",
   psql: "hpdUcfvFtAqlwX host port dbname username command file set tuples-only no-align quiet list no-password no-psqlrc",
-  "pg_dump pg_dumpall createdb dropdb createuser": "hpdUwO host port dbname username no-password no-owner",
+  "pg_dump pg_dumpall": "hpdUwOf host port dbname username no-password no-owner file",
+  "createdb dropdb createuser": "hpdUwO host port dbname username no-password no-owner",
   "mysql mysqladmin mysqldump mariadb mariadb-admin mariadb-dump":
     "hPuDeSNsBtf host port user password database execute protocol socket skip-column-names silent batch table force single-transaction default-character-set",
   "mongosh mongo": "upf file eval host port username password authenticationDatabase quiet norc",

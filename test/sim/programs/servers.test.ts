@@ -65,6 +65,12 @@ test.each([
     createdb copy; pg_dump | psql -q copy; psql -qAt copy -c "insert into t (a) values (null)" -c "select * from t"`,
     "1|it's;\n2|\n",
   ],
+  [
+    "postgres",
+    `export PGUSER=postgres; psql -qc "create table t (a int); insert into t values (7)"
+    pg_dump -O -f /tmp/dump; createdb copy; psql -qf /tmp/dump copy >/dev/null; psql -At copy -c "select * from t"`,
+    "7\n",
+  ],
   ["mysql:8", "mysqladmin ping -h localhost -px; mysqladmin ping 2>/dev/null; echo $?", "mysqld is alive\n0\n"],
   ["mysql:8", "mysql -px shop -e 'create table t (a int); show tables'", "Tables_in_shop\nt\n"],
   ["mysql:8", "mysql -pwrong", "ERROR 1045 (28000): Access denied for user 'root'@'localhost' (using password: YES)\n"],
