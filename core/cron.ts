@@ -12,8 +12,17 @@ const fieldNames = ["minute", "hour", "day of the month", "month", "day of the w
 /** The library also takes seconds, names and `5/10`, which Compose does not promise. */
 const listItem = /^(\d+|(\*|\d+-\d+)(\/\d+)?)$/
 
+/** The library refuses a step of a whole hour or day. A longer one stays refused, because no cron keeps its interval. */
+const wholeSteps = ["*/60", "*/24"]
+
+const fieldsOf = (expression: string): ReadonlyArray<string> =>
+  expression
+    .trim()
+    .split(/\s+/)
+    .map((field, index) => (field === wholeSteps[index] ? "0" : field))
+
 export function cronError(expression: string): string | undefined {
-  const fields = expression.trim().split(/\s+/)
+  const fields = fieldsOf(expression)
   if (fields.length !== 5) return `it needs five fields, such as "0 3 * * *": ${fieldNames.join(", ")}`
 
   for (const [index, field] of fields.entries()) {
@@ -23,7 +32,7 @@ export function cronError(expression: string): string | undefined {
     const alone = Cron.parse(fields.map((_, other) => (other === index ? field : "*")).join(" "), "UTC")
     if (Result.isFailure(alone)) return `${wrong}: ${alone.failure.message.toLowerCase()}`
   }
-  const first = Result.try(() => Cron.next(Cron.parseUnsafe(expression, "UTC"), 0))
+  const first = Result.try(() => Cron.next(Cron.parseUnsafe(fields.join(" "), "UTC"), 0))
   return Result.isFailure(first) ? "no such day exists" : undefined
 }
 
@@ -39,7 +48,7 @@ export function parseSchedule(expression: string, zone = "UTC"): Result.Result<N
   if (error !== undefined) return Result.fail(`invalid cron expression ${JSON.stringify(expression)}: ${error}`)
   if (!isTimeZone(zone)) return Result.fail(`unknown time zone ${JSON.stringify(zone)}: write one such as Europe/Paris`)
 
-  const cron = Cron.parseUnsafe(expression, zone)
+  const cron = Cron.parseUnsafe(fieldsOf(expression).join(" "), zone)
   const byLibrary: NextDue = (after) => Cron.next(cron, Math.floor(after)).getTime()
   if (zone === "UTC" || cron.hours.size > 0) return Result.succeed(byLibrary)
 
