@@ -196,7 +196,9 @@ function blocksOf(declarations) {
   const fenced = (code) => `\`\`\`ts\n${code}\n\`\`\``
 
   const linked = Object.keys(explainedIn).flatMap((link) => {
-    const code = codesOf(link).join("\n").replace(/^ *\/\/.*\n/gm, "")
+    const code = codesOf(link)
+      .join("\n")
+      .replace(/^ *\/\/.*\n/gm, "")
     const heading = link.split("#")[1].replaceAll("-", " ")
     return code === "" ? [] : [`Explained under ["${heading}"](${link}):`, fenced(code)]
   })
@@ -217,9 +219,7 @@ const sections = modules.map(({ name, guide, from = "" }) => {
     const code = codeOf(one, found)
     return code.includes("@deprecated") ? [] : [{ name: one, code: shortened(one, code) }]
   })
-  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}).`, ...blocksOf(declarations)].join(
-    "\n\n",
-  )
+  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}).`, ...blocksOf(declarations)].join("\n\n")
 })
 const head = `# Library reference
 
