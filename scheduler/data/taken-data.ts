@@ -1,6 +1,7 @@
 // Compares the mounts of services before and after a change, and finds the data that they would no longer see.
 
 import { cleanPath } from "../../core/go/path.ts"
+import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { dataFoldersOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -40,7 +41,8 @@ export function takenData(before: Specs, after: Specs, facts: DataFacts): Readon
 
 function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): ReadonlyArray<TakenData> {
   const { declares } = context
-  if (declares === undefined && isEqualSpec(mountsOf(before), mountsOf(after))) return []
+  const becomesJob = hasTriggers(after) && !hasTriggers(before)
+  if (declares === undefined && !becomesJob && isEqualSpec(mountsOf(before), mountsOf(after))) return []
 
   // The volumes that the image declares are in no spec, so only their records show them.
   const declared = anonymousOf(before, context)
@@ -49,7 +51,10 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
   const hasSameImage = before.TaskTemplate.ContainerSpec?.Image === after.TaskTemplate.ContainerSpec?.Image
   const stillDeclared = declared.filter(({ Target }) => hasSameImage || (declares?.after(after, Target) ?? true))
   const had = placesOf(before, declared, context)
-  const has = placesOf(after, stillDeclared, context)
+  const has = new Map(placesOf(after, stillDeclared, context))
+  // Each run of a job gets new anonymous volumes.
+  for (const [target, { kind, data }] of has)
+    if (becomesJob && kind === "anonymous" && data === "protected") has.delete(target)
 
   return [...new Set([...had.keys(), ...has.keys()])].flatMap((Target) => {
     const [earlier, next] = [had.get(Target), has.get(Target)]

@@ -48,7 +48,8 @@ export function dataQuestions(findings: ReadonlyArray<DataFinding>, facts: Facts
       finding.Kind === "swaps" ? `, and get ${successor ? asPath(successor) : finding.With} there` : ""
     const isUnrecorded = unrecorded.some(({ Name }) => Name === Volume)
     const unchanged = finding.Kind === "swaps" ? "without the new mount" : "with the old mount"
-    const isDropped = finding.Kind === "loses" && origin?.Kind === "anonymous"
+    const isJob = loaded.project.services.get(service)?.triggers !== undefined
+    const isDropped = finding.Kind === "loses" && origin?.Kind === "anonymous" && !isJob
     const isInnerFolder =
       origin?.Kind !== "anonymous" &&
       !isUnrecorded &&

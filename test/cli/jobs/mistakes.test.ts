@@ -158,3 +158,29 @@ jobs:
   expect(text).toContain("(line 6) [wrong-port]")
   expect(text).not.toMatch(/starts-too-early|dump +starts/)
 })
+
+describe("a service that becomes a job", () => {
+  it("is asked about the data in its anonymous volume, which no run would see", async () => {
+    const shop = new JobShop()
+    const tick = { ...sleeper, volumes: ["/data"] }
+    await shop.push({}, { tick })
+    shop.shell("tick", "echo kept >/data/file")
+
+    const jobs = { tick: { ...tick, triggers: manual } }
+    const refusal = await shop.push(jobs, {}, 1)
+    expect(refusal).toContain("tick would lose its data in /data")
+
+    const name = /mount a volume with 'name: (\S+)' there/.exec(refusal)?.[1]
+    const advised = { ...jobs.tick, command: "cat /data/file", volumes: ["data:/data"] }
+    shop.save({}, { jobs: { tick: advised }, volumes: { data: { name } } })
+    await shop.deploys()
+    expect(await shop.says("compose run tick")).toContain("kept")
+  })
+
+  it("is not asked about a volume of its image that it has never written to", async () => {
+    const shop = new JobShop()
+    const tick = { ...sleeper, image: "postgres:17" }
+    await shop.push({}, { tick })
+    expect(await shop.push({ tick: { ...tick, triggers: manual } })).toContain("release 2")
+  })
+})
