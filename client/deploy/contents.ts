@@ -46,7 +46,7 @@ function writerOf({ project }: DeployableProject, { binds }: ProjectPath): Pick<
   return undefined
 }
 
-/** Throws PathError. */
+/** Packs a path without what git ignores, data folders, and what other mounts cover. Throws PathError. */
 export function contentsOf(
   loaded: DeployableProject,
   path: ProjectPath,
@@ -55,36 +55,26 @@ export function contentsOf(
 ): Contents {
   if (path.treatment === "empty")
     return path.kind === "file" ? emptyFile(path) : packed(path, new Map([["", folder(writerOf(loaded, path))]]), [])
-  if (path.kind === "missing" && path.by !== "flag" && path.earlier?.treatment === "ship")
-    throw undecided(
-      path.name,
-      "is missing here, and the last release shipped its files. Restore them, or replace them",
-      ["empty"],
-    )
-  if (path.kind === "missing")
-    throw new PathError("does not exist", `create it, or pass ${pathFlag(path.name, "empty")}`)
+  if (path.kind === "missing") throw missingError(path)
+
   const isShipped = path.treatment === "ship"
   const tracked = new Set(isShipped ? trackedIn(path.source) : [])
   const ignored = new Set<string>()
-  const data = new Set(
+  const dataFolders = new Set(
     all.flatMap(({ treatment, source }) => (treatment !== "ship" && below(path.source, source)) || []),
   )
   const points = path.binds.map((bind) => mountPointsIn(loaded, bind))
   const leftOut: Array<string> = []
   const isMountPoint = (name: string): boolean => points.every((inner) => inner.has(name))
-  const isNeverShipped = (name: string): boolean => isMountPoint(name) || basename(name) === ".git" || data.has(name)
+  const isNeverShipped = (name: string): boolean =>
+    isMountPoint(name) || basename(name) === ".git" || dataFolders.has(name)
   const skips = (name: string): boolean => {
     const isSkipped = isNeverShipped(name) || (ignored.has(name) && !path.withIgnored)
     if (isSkipped && !isMountPoint(name)) leftOut.push(name)
     return isSkipped
   }
 
-  // The user's own IDs differ between checkouts, and would restart the service. Other owners were set for a container.
-  const checkoutOwner = statSync(loaded.directory).uid
-  const isWritable = path.binds.some(({ mount }) => !mount.read_only)
-  const ownerOf = ({ uid, gid, mode }: Entry): Pick<Entry, "uid" | "gid"> =>
-    uid !== checkoutOwner && (isWritable || !(mode & 0o004)) ? { uid, gid } : { uid: 0, gid: 0 }
-
+  const ownerOf = shippedOwners(loaded, path)
   const entries = new Map<string, Entry>()
   let bytes = 0
   for (const { name, size, read } of walk(path.source, skips)) {
@@ -95,12 +85,8 @@ export function contentsOf(
       leftOut.push(name)
       continue
     }
-    // A submodule or another inner repository has its own rules.
-    if (
-      isShipped &&
-      entry.type === "folder" &&
-      (name === "" || kindOf(resolve(path.source, name, ".git")) !== "missing")
-    )
+
+    if (isShipped && entry.type === "folder" && hasOwnIgnoreRules(path, name))
       for (const inner of ignoredBelow(loaded, path, name, isNeverShipped)) ignored.add(inner)
     if (basename(name).startsWith(".wh."))
       throw new PathError(
@@ -111,13 +97,40 @@ export function contentsOf(
     if (isShipped) checkEntry(loaded, path, name, entry, tracked.has(name))
     entries.set(name, isShipped ? { ...entry, mode, ...ownerOf(entry) } : entry)
   }
+
   // The engine cannot create a mount point in a read-only volume.
   for (const [name, entry] of points.flatMap((inner) => [...inner])) addWithFolders(entries, name, entry)
   for (const bind of path.binds)
     for (const { path: inner } of innerMounts(loaded.project.services.get(bind.service) ?? {}, bind, all))
       addWithFolders(entries, below(path.source, inner.source) ?? "", inner.kind === "file" ? file("") : folder())
+
   const shippedIgnored = [...ignored].filter((name) => entries.has(name) && !isMountPoint(name) && path.withIgnored)
   return { ...packed(path, entries, leftOut), ...(isShipped && { extent: extentOf(path, shippedIgnored) }) }
+}
+
+function missingError({ name, by, earlier }: ProjectPath): PathError {
+  if (by !== "flag" && earlier?.treatment === "ship")
+    return undecided(name, "is missing here, and the last release shipped its files. Restore them, or replace them", [
+      "empty",
+    ])
+  return new PathError("does not exist", `create it, or pass ${pathFlag(name, "empty")}`)
+}
+
+/** True for the path itself, and for a submodule or another repository in it. */
+const hasOwnIgnoreRules = ({ source }: ProjectPath, folderName: string): boolean =>
+  folderName === "" || kindOf(resolve(source, folderName, ".git")) !== "missing"
+
+/** The user's own IDs differ between checkouts, and would restart the service. Other owners were set for a container. */
+function shippedOwners(
+  { directory }: DeployableProject,
+  { binds }: ProjectPath,
+): (entry: Entry) => Pick<Entry, "uid" | "gid"> {
+  const checkoutOwner = statSync(directory).uid
+  const isWritable = binds.some(({ mount }) => !mount.read_only)
+  return ({ uid, gid, mode }) => {
+    const needsOwner = isWritable || !(mode & 0o004)
+    return uid !== checkoutOwner && needsOwner ? { uid, gid } : { uid: 0, gid: 0 }
+  }
 }
 
 /** Programs leave these behind, so a checkout without them is complete. */

@@ -3,17 +3,17 @@ import type { Process, Run } from "../../docker/kernel/process.ts"
 import type { ExpansionScope } from "./expansion.ts"
 import type { ShellFunction, ShellState } from "./state.ts"
 
-/** A shell as its commands see it: what runs one kind of command has the others run by it. */
+/** The part of a shell that its commands call, for example to run the commands nested in them. */
 export interface Interpreter extends ShellState, ExpansionScope {
   positional: ReadonlyArray<string>
-  /** Whether it has something to do after its last command, so that no program may replace it. */
+  /** Whether it has work left after its last command, and so cannot `exec` that command. */
   readonly staysToEnd: boolean
   /** The exit code of the last command substitution in the present command. */
   readonly substituted: number
-  /** `final`: nothing comes after it. */
+  /** `final`: it is the shell's last command. */
   command(node: PipelineNode | AndOr | CompoundList, final?: boolean): Run<void>
   list(node: CompoundList, final?: boolean): Run<void>
-  /** Something whose failure is no error. */
+  /** Runs a condition, as of `if`. Its failure triggers neither `set -e` nor the ERR trap. */
   condition(run: () => Run<void>): Run<boolean>
   /** Records the exit codes of a pipeline. Outside conditions, a failure runs the ERR trap and ends a script with -e. */
   check(statuses?: ReadonlyArray<number>): Run<void>
@@ -21,15 +21,15 @@ export interface Interpreter extends ShellState, ExpansionScope {
   subshell(run: (shell: Interpreter) => Run<void>): Process
   /** Commands in parentheses: a copy of this shell runs them. */
   runSubshell(body: CompoundList): Run<void>
-  /** Runs a program; `replace`: in the place of this shell. */
+  /** Runs a program; with `replace`, as `exec` does. */
   run(words: ReadonlyArray<string>, env?: ReadonlyMap<string, string>, replace?: boolean): Run<void>
   callFunction(called: ShellFunction, args: ReadonlyArray<string>): Run<void>
-  /** A command that this shell does itself. */
+  /** Looks up a builtin, such as `cd`. */
   builtin(name: string): ((args: ReadonlyArray<string>) => Run<number>) | undefined
-  /** Runs something that has variables of its own. When it ends the shell they stay: a trap of EXIT sees them. */
+  /** Runs a command with local variables. If it exits the shell, they are not restored, so that an EXIT trap sees them. */
   restoring(run: () => Run<void>, restore: () => void): Run<void>
-  /** Runs something with other descriptors; `stay`: they are kept. */
+  /** Runs a command with redirections. With `stay` they outlast it, as after `exec >log`. */
   redirected(redirects: ReadonlyArray<Redirection>, run: () => Run<void>, stay?: boolean): Run<void>
-  /** Writes a message with the shell's name before it. */
+  /** Writes an error message, prefixed with the shell's name. */
   complain(message: string, builtin?: string): Run<void>
 }
