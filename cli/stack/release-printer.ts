@@ -40,13 +40,12 @@ export function releasePrinter(cli: Output, { stack, progress, hintsFor }: Optio
         for (const text of news) printed.add(text)
         return cli.out(news.join(""))
       }
-      case "verdict": {
-        const count = `${event.converged} of ${event.services} services converged`
-        const when = event.isUndone ? " in the failed release" : ""
-        cli.out(linesOf([`stack ${stack}: ${event.verdict} (${count}${when})`]))
+      case "verdict":
+        cli.out(
+          linesOf([`stack ${stack}: ${event.verdict} (${event.converged} of ${event.services} services converged)`]),
+        )
         if (unfinished.includes(event.verdict))
           cli.out(linesOf([`The deployment continues in the background. To follow it: drydock stack ps ${stack}`]))
-      }
     }
   }
 }

@@ -52,13 +52,6 @@ export type ReleaseEvent =
   | { readonly type: "pull-retried"; readonly name: string }
   /** `report`: lines with its problems, their evidence and what to do. */
   | { readonly type: "service-failed"; readonly name: string; readonly verdict: Verdict; readonly report: string }
-  | {
-      readonly type: "verdict"
-      readonly verdict: Verdict
-      readonly converged: number
-      readonly services: number
-      /** The leader has tried to undo the release, so the counts may not describe what runs now. */
-      readonly isUndone: boolean
-    }
+  | { readonly type: "verdict"; readonly verdict: Verdict; readonly converged: number; readonly services: number }
 
 export type OnReleaseEvent = (event: ReleaseEvent) => void

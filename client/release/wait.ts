@@ -103,7 +103,7 @@ async function conclude(
   const services = followed.filter(
     (service) => unwell.includes(service) || !service.isCheck || service.reason !== notRunMessage,
   ).length
-  onEvent?.({ type: "verdict", verdict, converged: services - unwell.length, services, isUndone })
+  onEvent?.({ type: "verdict", verdict, converged: services - unwell.length, services })
   return verdict
 }
 

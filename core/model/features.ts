@@ -264,6 +264,12 @@ export const features = {
     what: "[uploading only changed files](shipped-images.md#how-an-image-travels)",
   },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
+  "unhealthy-tasks": {
+    since: "0.9.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "keeping new connections from an unhealthy task",
+  },
   alerts: {
     since: "0.9.0",
     on: "the managers, and a node whose disk fills up",

@@ -38,14 +38,6 @@ it("a script that has inherited a healthcheck is told to remove it", async () =>
   )
 })
 
-it("the summary of a deploy that was rolled back says which release it counts", async () => {
-  const shop = open()
-  await shop.push({ web: web(1), check: script() })
-  expect(await shop.push({ web: web(2, true), check: script() }, 4)).toContain(
-    "stack shop: rolled back (1 of 2 services converged in the failed release)\n",
-  )
-})
-
 it.for([
   ["passed", 0],
   ["failed", 2],
