@@ -416,4 +416,5 @@ test("the leader learns that a task is unhealthy before it stops, and a restarte
   made.restartAgent("w1")
   made.runUntil(() => made.state("t1") === "failed", 10_000)
   expect(made.task("t1")?.Status.Failure?.Type).toBe("unhealthy")
+  expect(made.task("t1")?.Status.Err).toContain("dockerexec: unhealthy container")
 })
