@@ -47,7 +47,7 @@ export interface WantedStack {
   readonly Retired?: ReadonlyArray<string>
 }
 
-export interface PlanOptions {
+export interface PlanOptions extends Pick<ReleaseOptions, "skipChecks"> {
   /** Removes the stack's other services. */
   readonly prune?: boolean
   /** Creates a new version of each secret or config whose content has changed. */

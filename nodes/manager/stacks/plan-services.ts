@@ -25,7 +25,7 @@ import { type Remarks, refusalOf, type ServiceStep } from "./steps.ts"
 export function* planServices(
   wanted: WantedStack,
   state: ClusterState,
-  { keepImages, rerunJobs, ids }: PlanOptions & { readonly ids: ReferenceIds },
+  { keepImages, rerunJobs, skipChecks, ids }: PlanOptions & { readonly ids: ReferenceIds },
   remarks: Remarks,
 ): Work<ReadonlyArray<ServiceStep>> {
   const byName = new Map(state.services.map((service) => [service.Spec.Name, service]))
@@ -52,7 +52,8 @@ export function* planServices(
     if (present) {
       const Changes = diffSpecs(present.Spec, stored, (id) => networks.get(id) ?? id)
       if (Changes.length > 0) remarks.Unapplied.push(...keptVolumeOptions(present.Spec, Spec))
-      const unchanged = state.stuck.has(present.ID) || (rerunJobs && runsInDeploys) ? "retry" : "keep"
+      const runsAgain = rerunJobs && runsInDeploys && !(skipChecks && isCheck(Spec))
+      const unchanged = state.stuck.has(present.ID) || runsAgain ? "retry" : "keep"
       const changed = changesRole(present.Spec, Spec) ? "replace" : "update"
       step = { ...step, Action: Changes.length > 0 ? changed : unchanged, ID: present.ID, Changes }
     }

@@ -50,3 +50,12 @@ it.for([
   await shop.push(services, 0, "--skip-checks")
   expect(await shop.states()).toEqual(["good"])
 })
+
+it("--skip-checks keeps --rerun-jobs from running a script, also if nothing has changed", async () => {
+  const shop = open()
+  const services = { web: web(1, true), check: script() }
+  for (let attempt = 0; attempt < 2; attempt++) await shop.push(services, 0, "--skip-checks", "--rerun-jobs")
+  shop.cluster.run("30s")
+  expect(shop.started("check")).toHaveLength(0)
+  await shop.push(services)
+})
