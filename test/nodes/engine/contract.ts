@@ -34,6 +34,8 @@ export interface ContractOptions {
   /** An image with sh, sleep, true and false that the engine holds or can pull. */
   readonly image: string
   readonly open: () => Promise<EngineUnderTest>
+  /** True before Docker 25. */
+  readonly lacksStartInterval?: () => Promise<boolean>
 }
 
 const ms = 1_000_000
@@ -137,7 +139,17 @@ export function engineContract(name: string, options: ContractOptions): void {
       await expect.poll(activity, { timeout: 60_000 }).toMatchObject({ reply: { runsCommand: true } })
     })
 
-    test("a container that is checked early does not wait for its interval, and its first failures do not count", async () => {
+    test("a container that is checked early becomes healthy, also on an engine that ignores the start interval", async () => {
+      const Healthcheck = { Test: ["CMD", "true"], Interval: 500 * ms }
+      const containerId = await create({ ...request(["sleep", "9d"], { Healthcheck }), checksEarly: { doublings: 0 } })
+      await engine.ask({ op: "start", containerId })
+      expect(await engine.event(containerId)).toMatchObject({ health: "healthy" })
+    })
+
+    test("a container that is checked early does not wait for its interval, and its first failures do not count", async ({
+      skip,
+    }) => {
+      if (await options.lacksStartInterval?.()) skip("start intervals need Docker 25")
       const Test = ["CMD-SHELL", "test -e /asked || { touch /asked; false; }"]
       const Healthcheck = { Test, Interval: 86_400_000 * ms, Retries: 1 }
       const containerId = await create({ ...request(["sleep", "9d"], { Healthcheck }), checksEarly: { doublings: 0 } })

@@ -10,5 +10,10 @@ describe.skipIf(missingDockerd() !== undefined)("with a real engine", () => {
   })
   afterAll(() => dockerd.stop())
 
-  engineContract("a real engine", { image: "busybox:1.36", open: () => Bench.open(dockerd) })
+  engineContract("a real engine", {
+    image: "busybox:1.36",
+    open: () => Bench.open(dockerd),
+    lacksStartInterval: async () =>
+      Number.parseInt(await dockerd.docker("version", "--format", "{{.Server.Version}}"), 10) < 25,
+  })
 })
