@@ -46,12 +46,11 @@ export const containerFrom = (found: FoundContainer): Container => ({
 
 /** The container of a task that is assigned again after a restart of the agent. */
 export function containerOfTask(found: FoundContainer, { State, ContainerStatus, IsUnhealthy }: TaskStatus): Container {
-  // Its check may have passed since, but it is still stopped for having failed.
-  if (IsUnhealthy) return containerFrom({ ...found, health: "unhealthy" })
-
   // A task can fail before its container is stopped. That container still has the same process.
   const isRevived = found.state === "running" && isEndedByAgent(State) && found.pid !== ContainerStatus?.PID
-  return containerFrom(isRevived ? { ...found, state: "exited", isRevived } : found)
+  if (isRevived) return containerFrom({ ...found, state: "exited", isRevived })
+  // Its check may have passed since, but it is still stopped for having failed.
+  return containerFrom(IsUnhealthy ? { ...found, health: "unhealthy" } : found)
 }
 
 /** Why a running container has to be replaced. One with a dead socket is still better than none. */
