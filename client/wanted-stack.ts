@@ -11,6 +11,8 @@ export const wantedStack = (specs: StackSpecs): WantedStack => ({
   Services: specs.services,
   ...(specs.skipped && { Skipped: specs.skipped }),
   ...(specs.retired && { Retired: specs.retired }),
+  ...(specs.checkout && { Checkout: specs.checkout }),
+  ...(specs.leavesCheckout && { LeavesCheckout: true }),
 })
 
 /** A step as previews show it; nothing for an object that is left alone. */

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { quote } from "../core/go/quote.ts"
+import type { Checkout } from "../core/model/in-place.ts"
 import type { ConfigSpec, SecretSpec } from "../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { withChecks } from "./convert/checks.ts"
@@ -30,6 +31,9 @@ export interface StackSpecs extends StackNetworks {
   readonly skipped?: ReadonlyArray<string>
   /** Names of deployed jobs with triggers that the files no longer have. */
   readonly retired?: ReadonlyArray<string>
+  /** The folder in which a project runs in place, and whether it leaves the one that it has had. */
+  readonly checkout?: Checkout
+  readonly leavesCheckout?: boolean
   /** A project's keys that have no effect because of their value or of the cluster. The others are in `LoadedStack.ignored`. */
   readonly dropped?: ReadonlyArray<DroppedKey>
   /** Sentences about a project's keys that are kept, but may not do what the user expects. */

@@ -25,6 +25,7 @@ import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
+import { checkoutRows } from "./checkout-advice.ts"
 import { imageRows } from "./image-advice.ts"
 import { type News, newsOf } from "./news.ts"
 
@@ -45,9 +46,10 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
       .flatMap((path) => pathRows(deployment, path, news)),
     ...deployment.paths.flatMap(localFileRows),
     ...writableRows(deployment, news),
+    ...checkoutRows(deployment, news),
     ...volumeRows(deployment),
     ...unnamedRows(deployment, news),
-    ...hostRows(news),
+    ...hostRows(deployment, news),
     ...serviceRows(deployment, news),
     ...settingRows(deployment, news),
     ...rangeRows(deployment, news),
@@ -113,9 +115,11 @@ function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray
   })
 }
 
-function hostRows({ among, where }: News): ReadonlyArray<Row> {
-  const created = among((spec) => hostPaths(spec, "created"))
-  const needed = among((spec) => hostPaths(spec, "needed"))
+function hostRows({ loaded }: BuiltDeployment, { among, where }: News): ReadonlyArray<Row> {
+  const isOutsideCheckout = (path: string): boolean =>
+    !loaded.binds.some((bind) => bind.inPlaceAs && bind.source === path)
+  const created = among((spec) => hostPaths(spec, "created")).filter(isOutsideCheckout)
+  const needed = among((spec) => hostPaths(spec, "needed")).filter(isOutsideCheckout)
   const anchored = (areJobs: boolean) =>
     where((spec) => hasTriggers(spec) === areJobs && usesOf(spec).some(({ kind }) => kind === "anchor"))
   return [

@@ -15,6 +15,7 @@ export const command = define({
     ["drydock deploy web", "Build and deploy one service, and leave the others as they are"],
     ["drydock deploy --dry-run", "Show what would change, and what differs from docker compose"],
     ["drydock deploy --path ./uploads=seed", "Copy a folder into a volume once"],
+    ["drydock deploy --in-place", "On a node: mount ./data from this folder, as docker compose does"],
   ],
   async run(caller, { flags, args }) {
     const style = printOptionsOf(flags)

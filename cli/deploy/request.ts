@@ -10,11 +10,17 @@ import { checkPrune, loadWith } from "../../client/deploy/selection.ts"
 import { CliError } from "../../client/errors.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import { bool, type FlagValues, list, text } from "../args/flag.ts"
+import { bool, type Flag, type FlagValues, list, text } from "../args/flag.ts"
 import { projectFlags } from "../compose/project.ts"
 import { foldUnsetVariables } from "../stack/plan/fold.ts"
 import { jobOptions, releaseFlags, timeoutOf } from "../stack/release-flags.ts"
 import type { PrintOptions } from "./printer.ts"
+
+/** Without the flag, the cluster's memory decides. */
+const inPlaceFlag: Flag<boolean | undefined> = {
+  ...bool("Bind-mount relative paths from this folder, which must be on a node. Remembered until --in-place=false"),
+  initial: undefined,
+}
 
 export const deployFlags = {
   ...releaseFlags,
@@ -24,6 +30,7 @@ export const deployFlags = {
   "dry-run": bool("Build and show the plan with all advice, but upload and change nothing"),
   "env-file": projectFlags["env-file"],
   file: projectFlags.file,
+  "in-place": inPlaceFlag,
   "no-build": bool("Pull the image of each service that has both image and build, instead of building it"),
   "no-trunc": bool("Do not shorten long lists and repeated warnings"),
   path: list("What a mounted path becomes: PATH=ship, all, empty, seed or detach. The cluster remembers it"),
@@ -41,6 +48,7 @@ export const deployOptionsOf = (flags: DeployFlags, services: ReadonlyArray<stri
   ...jobOptions(flags),
   services,
   paths: parsePaths(flags.path),
+  inPlace: flags["in-place"],
   buildOn: flags["build-on"],
   noBuild: flags["no-build"],
   pull: flags.pull,

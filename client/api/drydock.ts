@@ -4,6 +4,7 @@ import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Restored } from "../../nodes/node/backup/restore.ts"
 import type { History, Why } from "../../nodes/protocol/history.ts"
+import type { NodeFolder } from "../../nodes/protocol/node-folder.ts"
 import type { NodeImage } from "../../nodes/protocol/node-image.ts"
 import type { NodeVolume, VolumeContent } from "../../nodes/protocol/node-volumes.ts"
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
@@ -146,3 +147,6 @@ export const importVolume = (
   options: RequestOptions,
 ): Promise<{ readonly ID: string; readonly NodeID: string; readonly Node: string }> =>
   postObject(engine, at("drydock/volumes", name, "/import"), options)
+
+export const inspectNodeFolder = (engine: Engine, nodeId: string, path: string): Promise<NodeFolder> =>
+  postObject(engine, at("drydock/nodes", nodeId, "/folder"), { query: { path } })

@@ -70,7 +70,7 @@ function writtenPaths({ directory, project, binds }: DeployableProject): Readonl
 }
 
 /** The variable and the shell may reach the checkout through different links. */
-function fromProject(directory: ClientPath, path: ClientPath): ClientPath {
+export function fromProject(directory: ClientPath, path: ClientPath): ClientPath {
   if (below(directory, path) !== undefined || !isReadable(path) || !isReadable(directory)) return path
   return resolve(directory, relative(realpathSync(directory), realpathSync(path)))
 }
@@ -85,10 +85,18 @@ function isReadable(path: ClientPath): boolean {
   }
 }
 
-function isTracked(directory: ClientPath, path: ClientPath): boolean {
+const isTracked = (directory: ClientPath, path: ClientPath): boolean =>
+  isInRepository(directory, path, hasOnlyTrackedFiles)
+
+/** Whether a path is in the project's repository, and passes a further test that may ask git. */
+export function isInRepository(
+  directory: ClientPath,
+  path: ClientPath,
+  test: (path: ClientPath) => boolean = () => true,
+): boolean {
   try {
     const repository = isReadable(path) ? repositoryOf(directory) : undefined
-    return repository !== undefined && below(repository, realpathSync(path)) !== undefined && hasOnlyTrackedFiles(path)
+    return repository !== undefined && below(repository, realpathSync(path)) !== undefined && test(path)
   } catch (error) {
     // Git does not trust the repository, so nothing shows that the path is the project's.
     if (error instanceof PathError) return false

@@ -5,12 +5,13 @@ import { imageOf as imageInFile, mapServices } from "../../compose/engine/projec
 import type { ComposeError } from "../../compose/errors.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { taggedImage } from "../../core/image-name.ts"
+import { describeCheckout } from "../../core/model/in-place.ts"
 import { imageNameLabel } from "../../core/model/project-labels.ts"
 import { referencesOf } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope } from "../../core/model/stack.ts"
-import { readFileSync } from "../../core/platform/files.ts"
+import { readFileSync, realpathSync } from "../../core/platform/files.ts"
 import { versionOfLabel } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { withImage, withImageOf } from "../distribution.ts"
@@ -30,6 +31,7 @@ import { BuildFailure } from "./images/build.ts"
 import { tagOf } from "./images/held-tags.ts"
 import { shipImages } from "./images/shipments.ts"
 import { planImages } from "./images/sources.ts"
+import { withPathsInPlace } from "./in-place/mounts.ts"
 import type { DeployableProject } from "./load.ts"
 import { rememberedPaths } from "./path-labels.ts"
 import { pathName } from "./paths.ts"
@@ -57,11 +59,11 @@ export async function compareWithCheckout(
   const present = await presentServices(caller, stack)
   const deployed = present.map(({ spec }) => spec)
   const volumes = (await volumesIfKnown(caller))?.Volumes ?? []
-  const loaded = withProjectPaths(
-    given,
-    present,
-    volumes.map(({ Name }) => Name),
-  )
+  const volumeNames = volumes.map(({ Name }) => Name)
+  const { Checkout } = await api.listReleases(caller.engine, stack)
+  if (Checkout && Checkout.Folder !== realpathSync(given.directory))
+    throw new CliError(`the project runs in place, in ${describeCheckout(Checkout)}`)
+  const loaded = Checkout ? withPathsInPlace(given, Checkout) : withProjectPaths(given, present, volumeNames)
   const selected = specs.map(({ Name }) => descope(stack, Name))
   const umasks = umasksOf(loaded.directory, deployed)
   const facts = { loaded, selected, deployed, volumes, umasks, nodes: [], flagged: new Map(), lastAnswers: {} }

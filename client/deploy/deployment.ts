@@ -1,6 +1,7 @@
 // What a deploy has found out: before its build, and after it.
 
 import type { StackSpecs } from "../../compose/convert.ts"
+import type { Checkout } from "../../core/model/in-place.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
@@ -27,6 +28,8 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   /** The answers in the options, and those to questions. */
   readonly flagged: Answers
   readonly loaded: DeployableProject
+  /** Where the project has run in place before this deploy. */
+  readonly formerCheckout: Checkout | undefined
   readonly nodes: ReadonlyArray<Node>
   readonly deployed: ReadonlyArray<ServiceSpec>
   /** The stack's last release when the deploy began. */

@@ -2,6 +2,7 @@
 
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf } from "../../core/model/defaults.ts"
+import { constraintFor } from "../../core/model/in-place.ts"
 import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel } from "../../core/model/project-labels.ts"
@@ -20,14 +21,17 @@ export const anchorOf = (namespace: string, folder: string): string => scope(nam
  */
 export function withHostFolders(
   spec: ServiceSpec,
-  { binds }: DeployableProject,
+  { binds, checkout }: DeployableProject,
   namespace: string,
   present: ReadonlyArray<PresentService>,
 ): ServiceSpec {
   const labels: Record<string, string> = {}
   const anchors = new Map<string, Mount>()
   const deployed = present.flatMap((service) => (service.spec.Name === spec.Name ? mountsOf(service.spec) : []))
-  const constraints = spec.TaskTemplate.Placement?.Constraints ?? []
+  // A service in place may share an absolute path with one that is not constrained, so both need its anchor.
+  const constraints = (spec.TaskTemplate.Placement?.Constraints ?? []).filter(
+    (text) => !checkout || text !== constraintFor(checkout),
+  )
   const isPlaced =
     modeOf(spec).startsWith("global") || constraints.some((text) => /^\s*node\.(hostname|id)\s*==/.test(text))
 
@@ -41,6 +45,7 @@ export function withHostFolders(
     if (!mayCreate || isSystem || present.some((service) => needsExisting(service, Source))) continue
     labels[createPathLabel + Target] = "true"
 
+    if (users.some(({ inPlaceAs }) => inPlaceAs)) continue
     if (isPlaced || users.every(({ mount }) => mount.read_only) || policy === "per-node") continue
     anchors.set(target, {
       Type: "volume",

@@ -5,6 +5,7 @@ import { mapServices } from "../../compose/engine/project.ts"
 import type { ComposeError, SourceLocation } from "../../compose/errors.ts"
 import { type LoadedProject, loadProject, type ProjectInput } from "../../compose/spec/load.ts"
 import type { Mount } from "../../compose/spec/types.ts"
+import type { Checkout } from "../../core/model/in-place.ts"
 import { type ClientPath, isAbsolute, resolve } from "../../core/platform/path.ts"
 
 /** A bind mount, with its place in the project. */
@@ -16,10 +17,14 @@ export interface Bind {
   readonly source: ClientPath
   /** The file names it relative to the project, or `withOwnPaths` has found it there. Any other path is the node's. */
   readonly isOfProject: boolean
+  /** Its name in the project, such as "./data", if it is the node's because the project runs in place. */
+  readonly inPlaceAs?: string
 }
 
 export interface DeployableProject extends LoadedProject {
   readonly binds: ReadonlyArray<Bind>
+  /** Where it runs in place. */
+  readonly checkout?: Checkout
 }
 
 export type KeyPath = ReadonlyArray<string | number>

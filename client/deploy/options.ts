@@ -28,6 +28,8 @@ export interface DeployOptions {
   readonly services?: ReadonlyArray<string>
   /** What mounted paths become. Like those in the file, they begin at the project's folder. */
   readonly paths?: ReadonlyArray<readonly [path: string, answer: Answer]>
+  /** Mounts the project's paths from its folder, which must be on a node. Default: as the cluster remembers it. */
+  readonly inPlace?: boolean | undefined
   /** "manager", a docker context or an address. Default: the local engine, if it has the nodes' platform. */
   readonly buildOn?: string
   /** The nodes run images of any platform, as those in containers do if their engine can. */

@@ -85,10 +85,11 @@ export async function planPaths(caller: Deployer, facts: Facts, refusals: Array<
   return { paths, otherPaths: all.filter((path) => !decided.includes(path)), contents, seeds, lostVolumes }
 }
 
-function checkAnswers(flagged: Answers, { binds, directory }: DeployableProject): void {
+function checkAnswers(flagged: Answers, { binds, directory, checkout }: DeployableProject): void {
   const known = new Set(binds.flatMap(({ isOfProject, source }) => (isOfProject ? pathName(directory, source) : [])))
   for (const [name, answer] of flagged) {
     if (known.has(name) || answer === "detach") continue
+    if (checkout) throw new CliError(`${pathFlag(name, answer)}: a project in place mounts its paths as they are`)
     const mounted = [...known].join(", ") || "none of its files"
     throw new CliError(`${pathFlag(name, answer)}: the project does not mount ${name}. It mounts ${mounted}`)
   }

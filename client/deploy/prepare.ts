@@ -4,6 +4,7 @@ import type { StackSpecs } from "../../compose/convert.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { releaseFor } from "../../core/model/features.ts"
+import { isSameCheckout } from "../../core/model/in-place.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import * as worked from "../../core/model/worked.ts"
@@ -35,6 +36,9 @@ import { heldTags, serviceKeyOf } from "./images/held-tags.ts"
 import { withoutOwnImages } from "./images/moved-tags.ts"
 import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
 import { planImages } from "./images/sources.ts"
+import { findCheckout } from "./in-place/find-checkout.ts"
+import { withPathsInPlace } from "./in-place/mounts.ts"
+import { partialSwitchRefusals, placementRefusals, switchQuestions } from "./in-place/refusals.ts"
 import type { DeployableProject } from "./load.ts"
 import type { ShippedFiles } from "./mounts.ts"
 import { ownerLabels } from "./mounts.ts"
@@ -75,7 +79,15 @@ export async function prepareDeployment(
 async function prepare(
   deadline: Deadline<Deployer>,
   given: DeployableProject,
-  { services = [], buildOn = "", nodesEmulate = false, noBuild = false, prune = false, pull = false }: DeployOptions,
+  {
+    services = [],
+    buildOn = "",
+    nodesEmulate = false,
+    noBuild = false,
+    prune = false,
+    pull = false,
+    inPlace,
+  }: DeployOptions,
   flagged: Answers,
 ): Promise<Deployment> {
   const { caller } = deadline
@@ -89,7 +101,8 @@ async function prepare(
   await checkShipping(caller.engine)
 
   // An older leader would accept the specs, but neither keep their data nor undo a failure.
-  const { Releases, IsSupervised, PathAnswers: lastAnswers = {} } = await api.listReleases(caller.engine, namespace)
+  const history = await api.listReleases(caller.engine, namespace)
+  const { Releases, IsSupervised, PathAnswers: lastAnswers = {}, Checkout: formerCheckout } = history
   if (!IsSupervised)
     throw new CliError(
       `drydock deploy needs ${releaseFor("keep")} on all nodes. Upgrade them, or deploy with the version that they run. Nothing was built or changed.`,
@@ -101,11 +114,14 @@ async function prepare(
   const deployed = present.map(({ spec }) => spec)
   const { Volumes: volumes = [], Unrecorded: unrecorded = [] } = (await volumesIfKnown(caller, namespace)) ?? {}
 
-  const withPaths = withProjectPaths(
-    given,
-    present,
-    volumes.map(({ Name }) => Name),
-  )
+  const checkout = await findCheckout(caller, given, {
+    inPlace,
+    former: formerCheckout,
+    nodes,
+    managerId: info.Swarm.NodeID,
+  })
+  const volumeNames = volumes.map(({ Name }) => Name)
+  const withPaths = checkout ? withPathsInPlace(given, checkout) : withProjectPaths(given, present, volumeNames)
   const steps = [...given.project.services.keys()].filter((key) => services.includes(serviceKeyOf(key)))
   const selected = [...new Set(services.length > 0 ? [...services, ...steps] : given.project.services.keys())]
   const lost = deployed.filter((spec) => hasTriggers(spec) && !given.whole.services.has(descope(namespace, spec.Name)))
@@ -115,8 +131,12 @@ async function prepare(
   const loaded = withoutSkippedBuilds(withPaths, builds)
 
   const umasks = umasksOf(loaded.directory, deployed)
-  const facts = { loaded, namespace, nodes, present, deployed, selected, retired, builds, umasks }
-  const planned = await planPaths(caller, { ...facts, volumes, flagged, lastAnswers }, refusals)
+  const facts = { loaded, namespace, nodes, present, deployed, selected, retired, builds, umasks, formerCheckout }
+  const pathFacts = { ...facts, volumes, flagged, lastAnswers }
+  const switching = switchQuestions(pathFacts)
+  refusals.push(...switching)
+  // Other questions about these paths would not mention the data at stake, so they come afterwards.
+  const planned = await planPaths(caller, pathFacts, switching.length > 0 ? [] : refusals)
   const images = await planImages(caller, { ...facts, buildOn, nodesEmulate }, refusals)
 
   const target = stackTarget(nodes, deployed)
@@ -157,6 +177,8 @@ async function prepare(
       ...separatedGroups(specs.services, nodes),
       ...findings.flatMap((finding) => (takesData(finding) ? [] : finding.Message)),
       ...selectionRefusals(loaded, specs, planned.paths, deployed),
+      ...partialSwitchRefusals(pathFacts, specs, staying),
+      ...placementRefusals(pathFacts, specs),
       ...(await clusterRefusals(deadline, specs, prune)),
     )
   if (specs === undefined || messages.length > 0) {
@@ -208,11 +230,11 @@ async function storedBuildSecrets(
 }
 
 type Conversion = Omit<ProjectOptions, "shipped"> &
-  Pick<Deployment, "loaded" | "selected" | "deployed" | "retired" | "otherPaths">
+  Pick<Deployment, "loaded" | "selected" | "deployed" | "retired" | "otherPaths" | "formerCheckout">
 
 /** The other services get what they run now, since a job's spec has a hash of those that wait for it. */
 function convertSelected(options: Conversion, shipped: Shipments): ConvertedProject {
-  const { loaded, namespace, selected, deployed, retired, paths, otherPaths } = options
+  const { loaded, namespace, selected, deployed, retired, paths, otherPaths, formerCheckout } = options
   const images = new Map(shipped.images)
   for (const [key, { build }] of loaded.project.services) {
     if (selected.includes(key)) continue
@@ -228,8 +250,14 @@ function convertSelected(options: Conversion, shipped: Shipments): ConvertedProj
     paths: [...paths, ...otherPaths],
     shipped: { images, files },
   })
-  const specs = converted.specs && selectedSpecs(converted.specs, selected)
-  return { ...converted, specs: specs && retired.length > 0 ? { ...specs, retired } : specs }
+  const { checkout } = loaded
+  const specs = converted.specs && {
+    ...selectedSpecs(converted.specs, selected),
+    ...(retired.length > 0 && { retired }),
+    ...(checkout && { checkout }),
+    ...(formerCheckout && !isSameCheckout(formerCheckout, checkout) && { leavesCheckout: true }),
+  }
+  return { ...converted, specs }
 }
 
 export function specsOf(deployment: Deployment, shipped: Shipments): StackSpecs {

@@ -50,6 +50,9 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
   const how = { ...rest, keepImages: resolveImage !== "always" }
   const sent = fits(stack, logins) ? stack : withoutContent(stack)
   if (after === undefined || !fits(sent, logins)) {
+    // Only a release tells the leader about the folder.
+    if (stack.Checkout || stack.LeavesCheckout)
+      throw new CliError(`the services of a project in place may have at most ${limits.releaseBytes / 2 ** 20} MiB`)
     if (after !== undefined) caller.err(tooLarge)
     // Most deploys do not need the planner in this process.
     const { deployStepByStep } = await import("./step-by-step.ts")

@@ -16,6 +16,7 @@ import {
   word,
 } from "../go/json/types.ts"
 import { Driver, type Meta } from "./common.ts"
+import type { Checkout } from "./in-place.ts"
 import type { JoinTokens, RootCa, RootRotation } from "./root-ca.ts"
 import type { VolumePolicy } from "./volume.ts"
 
@@ -109,6 +110,8 @@ export interface Cluster extends Meta {
   readonly Imitates?: "swarm"
   /** For volumes whose services have no label. Absent: "per-node" (not shown by the Engine API). */
   readonly VolumePolicy?: VolumePolicy
+  /** The projects that run in place. An entry outlasts its stack (not shown by the Engine API). */
+  readonly Checkouts?: ReadonlyArray<{ readonly Stack: string; readonly Checkout: Checkout }>
   /** The latest ones, the oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }

@@ -276,6 +276,13 @@ export const features = {
     shownBy: "nothing",
     what: "[alerts](alerts.md)",
   },
+
+  "in-place": {
+    since: "0.10.0",
+    on: "the client, the managers and the checkout's node",
+    shownBy: "release",
+    what: "[`deploy --in-place`](in-place.md)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -1,5 +1,6 @@
 import type { Labels, Meta } from "./common.ts"
 import type { Actor } from "./history.ts"
+import type { Checkout } from "./in-place.ts"
 import type { NetworkCreate } from "./network.ts"
 import type { RollbackCopy } from "./rollback-copy.ts"
 import type { ServiceSpec } from "./service.ts"
@@ -112,6 +113,8 @@ export interface ReleaseRecord extends Meta {
   readonly Trial?: Trial
   /** A digest of the request, by which a repetition of it is recognised. */
   readonly Request?: string
+  /** Where it ran in place. */
+  readonly Checkout?: Checkout
   /** All services of the stack, each after those that it depends on. */
   readonly Services: ReadonlyArray<ServiceSpec>
   /** The networks that they use. */

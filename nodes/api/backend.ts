@@ -17,6 +17,7 @@ import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
+import type { NodeFolder } from "../protocol/node-folder.ts"
 import type { NodeImage } from "../protocol/node-image.ts"
 import type { NodeVolume, VolumeContent } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
@@ -145,6 +146,8 @@ export interface NodeAccess {
   readonly usage: () => ClusterUsage
   /** Fails if the node does not have the image. */
   readonly image: (nodeId: string, name: string) => Effect.Effect<NodeImage, ApiError>
+  /** Fails if the node runs a release before 0.10.0. */
+  readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>

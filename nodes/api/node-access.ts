@@ -35,6 +35,15 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
         return error ? Effect.fail(apiError(400, error)) : nodes.image(call.param("id"), name)
       }),
     ),
+    // It shows which paths a host has, so proxies that allow only reads must not pass it.
+    route("POST", "/drydock/nodes/:id/folder", (call) =>
+      onManager(() => {
+        const path = call.query("path") ?? ""
+        return path.startsWith("/")
+          ? nodes.folder(call.param("id"), path)
+          : Effect.fail(apiError(400, "path must be absolute"))
+      }),
+    ),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
     route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
       onManager(() => nodes.volume(call.param("id"), call.param("name"))),

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
-import { always, listOf, readAs, struct, text, texts } from "../../core/go/json/types.ts"
+import { always, bool, listOf, pointer, readAs, struct, text, texts } from "../../core/go/json/types.ts"
 import { limits } from "../../core/limits.ts"
 import { NetworkCreate } from "../../core/model/network.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
@@ -100,6 +100,8 @@ const Stack = struct("Stack", {
   Services: always(listOf(ServiceSpec)),
   Skipped: listOf(text),
   Retired: listOf(text),
+  Checkout: pointer(struct("Checkout", { NodeID: always(text), Hostname: always(text), Folder: always(text) })),
+  LeavesCheckout: bool,
   /** The value of X-Registry-Auth for each service that has one. */
   Logins: always(texts),
 })

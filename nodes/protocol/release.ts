@@ -1,5 +1,6 @@
 import type { ApiError } from "../../core/errors.ts"
 import type { Labels } from "../../core/model/common.ts"
+import type { Checkout } from "../../core/model/in-place.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -45,6 +46,10 @@ export interface WantedStack {
   readonly Skipped?: ReadonlyArray<string>
   /** Jobs with triggers that the files no longer have, in any profile. */
   readonly Retired?: ReadonlyArray<string>
+  /** The folder in which it is to run in place. */
+  readonly Checkout?: Checkout
+  /** The user wants to stop using the folder in which it has run so far. */
+  readonly LeavesCheckout?: boolean
 }
 
 export interface PlanOptions extends Pick<ReleaseOptions, "skipChecks"> {
@@ -198,6 +203,8 @@ export interface StackHistory {
   readonly IsSupervised?: boolean
   /** By path: the last answer to `--path`, also if its release was rolled back. Absent before 0.7.0, and beside `Verdicts`. */
   readonly PathAnswers?: Readonly<Record<string, string>>
+  /** Where the project runs in place, also if its stack was removed. */
+  readonly Checkout?: Checkout
   /** Only with the query `undone=N`: what the automatic rollback of that release has changed. */
   readonly UndoneSteps?: ReadonlyArray<ShownStep>
   /** Only with the query `verdicts=N`: one for each service of that release that still exists. Absent before 0.7.0. */

@@ -58,6 +58,7 @@ it("the labels of other tools and those that a deploy writes get none", () => {
     "check.kind",
     "check.failure-action",
     "checkout-owner",
+    "in-place",
     "shared-path",
     "keep",
     "hooks",

@@ -151,7 +151,12 @@ const overrides = ["entrypoint", "env", "env-from-file", "label", "labels", "nam
 function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<void> {
   const { flags, changed, args } = input
   const [key = "", ...command] = args
-  refuseFlags(changed, ["cap-add", "cap-drop", "publish", "service-ports", "use-aliases", "volume", "volumes"])
+  refuseFlags(changed, ["cap-add", "cap-drop", "publish", "service-ports", "use-aliases"])
+  if (changed.has("volume") || changed.has("volumes"))
+    throw new CliError(
+      "--volume does not work on a deployed project. Copy the files with 'drydock compose cp', or add the mount to the compose file. " +
+        "With 'drydock deploy --in-place', such a mount writes to this folder",
+    )
   checkPullFlag(flags.pull)
   if (flags.detach && flags.rm) throw new CliError("--detach cannot be combined with --rm on a deployed project")
 

@@ -11,8 +11,10 @@ import { stackFilter } from "../../../client/release/namespace.ts"
 import type { Service } from "../../../client/types.ts"
 import { volumesIfKnown } from "../../../client/volumes.ts"
 import { volumeName } from "../../../compose/engine/project.ts"
+import { describeCheckout } from "../../../core/model/in-place.ts"
 import { pathKey } from "../../../core/model/project-files.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
+import { realpathSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { mayProveEmpty } from "../../../scheduler/data/empty-volumes.ts"
@@ -106,10 +108,16 @@ export async function refuseMissedData(cli: Cli, opened: OpenProject): Promise<v
     ...folders.map((folder) => anchorOf(stack, folder)),
   ]
   const paths = [...pathsByVolume(opened).keys()]
-  const missed = missedData({ stack, nodeId, mounted, paths }, known?.Volumes ?? [])
+  // A project in place has left the volumes of its paths behind on purpose.
+  const { Checkout } = (known && (await ifAnswered(api.listReleases(cli.engine, stack)))) ?? {}
+  const missed = missedData({ stack, nodeId, mounted, paths }, known?.Volumes ?? []).filter(
+    ({ Name, Origin }) => !(Checkout && (paths.includes(Name) || Origin?.Kind === "path")),
+  )
   const empty = await emptyAmong(cli, missed.filter(mayProveEmpty))
   const withData = missed.filter((volume) => !empty.includes(volume))
   const places = withData.map(({ Name, HostFolder, Home }) => `${HostFolder ?? Name} on ${Home}`)
+  if (Checkout && (Checkout.NodeID !== nodeId || Checkout.Folder !== realpathSync(opened.directory)))
+    places.push(describeCheckout(Checkout))
   if (places.length === 0) return
 
   const fact = `the cluster keeps data of project ${stack} that these containers would not get: ${places.join(", ")}`

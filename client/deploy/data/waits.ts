@@ -2,6 +2,7 @@
 
 import { taggedImage } from "../../../core/image-name.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
+import { inPlaceLabel } from "../../../core/model/in-place.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
@@ -36,7 +37,8 @@ export async function findDataWaits(
   // A service that is constrained to one node cannot fail over with any label.
   const isPinned = ({ TaskTemplate }: ServiceSpec): boolean =>
     nodes.length > 1 && nodes.filter((node) => nodeMatches(constraintsOf(TaskTemplate), node)).length < 2
-  const mayFailOver = (spec: ServiceSpec): boolean => modeOf(spec) === "replicated" && !isPinned(spec)
+  const mayFailOver = (spec: ServiceSpec): boolean =>
+    modeOf(spec) === "replicated" && !isPinned(spec) && !spec.Labels?.[inPlaceLabel]
   const candidates = specs.services.filter((spec) => mayFailOver(spec) && !(deployed.length > 0 && isKept(spec.Name)))
   if (candidates.length === 0) return []
 

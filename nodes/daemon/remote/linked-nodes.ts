@@ -13,12 +13,14 @@ import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archiv
 import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes } from "./engine-volumes.ts"
+import { identifyFolder } from "./folder-identity.ts"
 import { NodeServer, type NodeServerOptions } from "./node-server.ts"
 import {
   type AnswerFormat,
   awaitLink,
   clusterUsageAnswer,
   doneAnswer,
+  folderAnswer,
   homeAnswer,
   imageAnswer,
   type NodeRequest,
@@ -68,6 +70,11 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? describeImage(this.#options.runner.address, name)
       : this.#ask(nodeId, { op: "image", name }, imageAnswer)
+
+  readonly folder: NodeAccess["folder"] = (nodeId, path) =>
+    this.#isSelf(nodeId)
+      ? identifyFolder(this.#options.runner, path)
+      : this.#ask(nodeId, { op: "folder", path }, folderAnswer)
 
   readonly volumes: NodeAccess["volumes"] = (nodeId) =>
     this.#isSelf(nodeId)

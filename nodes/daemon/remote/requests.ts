@@ -24,6 +24,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("task-stats"), serviceIds: Schema.Array(Id) }),
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("image"), name: Schema.String }),
+  Schema.Struct({ op: Schema.Literal("folder"), path: Schema.String }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("volume"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
@@ -124,6 +125,12 @@ export const volumeAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Struct({ IsEmpty: Schema.Boolean, HasWriter: Schema.Boolean })),
   bytes_max: 2 ** 16,
   timeout_ms: 30_000,
+}
+
+export const folderAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.Struct({ ID: Schema.optionalKey(Schema.String) })),
+  bytes_max: 2 ** 16,
+  timeout_ms: 10_000,
 }
 
 export const homeAnswer = {

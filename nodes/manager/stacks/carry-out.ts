@@ -11,6 +11,7 @@ import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
 import { checksOf, failureActionOf, holdCheck, skipCheck } from "./check-runs.ts"
+import { setCheckout } from "./checkouts.ts"
 import { awaitMigrations, hasNewRun, type Migration, runningMigrations } from "./migrations.ts"
 import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
@@ -24,7 +25,9 @@ import { type ReleaseContext, takeStep } from "./take-step.ts"
 export type ReleaseRequest = Extract<ControlRequest, { readonly op: "stack.deploy" | "stack.rollback" }>
 
 /** What a release's record says besides its changes. */
-export interface Origin extends Pick<Release, "Restores" | "Undoes" | "Commit">, Pick<ReleaseRecord, "Request"> {
+export interface Origin
+  extends Pick<Release, "Restores" | "Undoes" | "Commit">,
+    Pick<ReleaseRecord, "Request" | "Checkout"> {
   /** Services for whose failure an unfinished release before it would have been undone. */
   readonly guarded?: ReadonlyArray<string>
 }
@@ -40,7 +43,7 @@ export function* carryOut(
   context: ReleaseContext,
   request: ReleaseRequest,
   steps: ReadonlyArray<Step>,
-  { Request, guarded = [], ...origin }: Origin,
+  { Request, Checkout, guarded = [], ...origin }: Origin,
 ): Work<Remarks> {
   const { tx, stack, by } = context
   // Without a step, the stack may still differ from its last release: a service may have been rolled back.
@@ -48,7 +51,9 @@ export function* carryOut(
   const drifted = yield* differingServices(last?.Services ?? [], specsOf(tx, stack))
   // To accept a release without the checks that it has not passed is a decision, which the history records.
   const waivesChecks = request.skipChecks === true && last?.Trial?.Checks !== undefined && !hasWorked(last)
-  const isNew = steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined || waivesChecks
+  const isSwitch = setCheckout(tx, stack, Checkout)
+  const isNew =
+    isSwitch || steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined || waivesChecks
   if (isNew) yield* closeLastRelease(tx, stack)
   else reopenLastRelease(tx, stack, request)
 

@@ -8,6 +8,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import type { HistoryOptions, ShownRelease, StackHistory } from "../../protocol/release.ts"
 import { supervisesReleases } from "../cluster-format.ts"
 import type { ControlContext } from "../controlapi/context.ts"
+import { checkoutOf } from "./checkouts.ts"
 import { Examiner } from "./examiner.ts"
 import { runningMigrations } from "./migrations.ts"
 import { pathAnswersOf } from "./path-answers.ts"
@@ -46,7 +47,12 @@ export function* stackHistory(
     return Result.succeed({ ...history, Verdicts, Index: judging.index })
   }
   const PathAnswers = pathAnswersOf(records)
-  return Result.succeed({ ...history, ...(Object.keys(PathAnswers).length > 0 && { PathAnswers }) })
+  const Checkout = checkoutOf(tx, stack)
+  return Result.succeed({
+    ...history,
+    ...(Checkout && { Checkout }),
+    ...(Object.keys(PathAnswers).length > 0 && { PathAnswers }),
+  })
 }
 
 function* waitsOf(

@@ -9,6 +9,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { checkoutOf } from "./checkouts.ts"
 import { outcomeError, successorError } from "./invariants.ts"
 import { specWork } from "./plan-services.ts"
 
@@ -77,11 +78,13 @@ export function recordRelease(
   const dropsLastGood = earlier.some(isGood) && !releasesOf(tx, Stack).some(isGood)
   checkRelease(tx, Stack, number, dropsLastGood ? "pushes the last good one out of the history" : undefined)
 
+  const Checkout = checkoutOf(tx, Stack)
   return tx.create("releases", {
     ID: `${Stack}.${number}`,
     Stack,
     Release: { Number: number, ...release, Outcome: { State: "deploying" } },
     ...more,
+    ...(Checkout && { Checkout }),
     Services,
     Networks: networks.map(({ ID, Spec }) => ({ ID, Spec })),
   })

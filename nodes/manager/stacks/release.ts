@@ -25,6 +25,7 @@ import type { ControlContext } from "../controlapi/context.ts"
 import { renderNetwork } from "../controlapi/render-network.ts"
 import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
+import { checkoutRefusals } from "./checkouts.ts"
 import { recordOutsideChanges } from "./manual-changes.ts"
 import { removalRefusals, replacedRuns } from "./migrations.ts"
 import { olderNodeWarnings } from "./older-nodes.ts"
@@ -69,9 +70,14 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   tx.rollback(start)
   const guarded = guardedServices(tx, stack)
   const notesBefore = isRollback ? [] : yield* rollbackNotes(tx, stack)
-  const { Commit = request.commit, ...planned } = yield* planFor(context, request)
+  const { Commit = request.commit, Checkout, ...planned } = yield* planFor(context, request)
   const Refusals = [...conflicts(request, planned, unseen), ...planned.Refusals]
-  const origin = { guarded, ...(Commit && { Commit }), ...(digest && { Request: digest }) }
+  const origin = {
+    guarded,
+    ...(Commit && { Commit }),
+    ...(Checkout && { Checkout }),
+    ...(digest && { Request: digest }),
+  }
   const plan = yield* commit(context, request, { ...planned, Refusals }, origin)
   const RollbackNotes = isRollback || plan.Refusals.length > 0 ? [] : yield* rollbackNotes(tx, stack, notesBefore)
   const shown = {
@@ -99,7 +105,7 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
 /** Rolls a stack back from its last release, which has failed, or records why not. It may have to wait for a migration. */
 export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Work<void> {
   const { tx } = control
-  const { Stack: stack, Release } = failed
+  const { Stack: stack, Release, Checkout } = failed
   const conclude = (Undo: Undo): void => void setOutcome(tx, failed, { State: "failed", ...Release.Outcome, Undo })
   const found = yield* undoTarget(tx, failed)
   if (Result.isFailure(found)) return conclude({ State: "refused", Reason: found.failure })
@@ -119,7 +125,7 @@ export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Wo
     isPreview: false,
   }
   const request = { op: "stack.rollback", name: stack, undo: true } as const
-  const origin = { Undoes: Release.Number, ...(Commit && { Commit }) }
+  const origin = { Undoes: Release.Number, ...(Commit && { Commit }), ...(Checkout && { Checkout }) }
   const [refusal] = (yield* commit(context, request, { ...plan, Restores }, origin)).Refusals
   if (refusal === undefined) return
 
@@ -162,16 +168,20 @@ function* repeated(reader: Transaction, request: ReleaseRequest, record: Release
 function* planFor(
   { tx, stack, isPreview }: ReleaseContext,
   request: ReleaseRequest,
-): Work<ReleasePlan & Pick<Origin, "Commit">> {
+): Work<ReleasePlan & Pick<Origin, "Commit" | "Checkout">> {
   const state = yield* stateOf(tx, stack, request.localNetworks ?? [])
   if (request.op === "stack.deploy") {
+    const Refusals = checkoutRefusals(tx, request.stack)
+    if (Refusals.length > 0) return { ...emptyPlan, Refusals }
+
     // A client with Drydock 0.5.0 knows nothing of written files.
     const Services = request.stack.Services.map((spec) =>
       hasKeepLabel(spec.Labels) ? spec : withWrittenPaths(tx, spec),
     )
     const plan = yield* planStack({ ...request.stack, Services }, state, request)
     if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy")
-    return plan
+    const { Checkout } = request.stack
+    return { ...plan, ...(Checkout && { Checkout }) }
   }
 
   // A rollback that waits for a migration is repeated to stop that.
@@ -192,7 +202,15 @@ function* planFor(
   const plan = yield* planStack(wanted, { ...state, data }, { prune: true, rerunJobs: request.rerunJobs === true })
   const { Number: Restores, Commit = "" } = target.success.Release
   const Warnings = [...removedFiles(tx, target.success), ...olderNodeWarnings(tx, plan.Steps), ...plan.Warnings]
-  return { ...plan, Warnings, Restores, Commit, ...(isPreview && { Restored: wanted.Services.map(renderServiceSpec) }) }
+  const { Checkout } = target.success
+  return {
+    ...plan,
+    Warnings,
+    Restores,
+    Commit,
+    ...(Checkout && { Checkout }),
+    ...(isPreview && { Restored: wanted.Services.map(renderServiceSpec) }),
+  }
 }
 
 function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArray<string>): Work<ClusterState> {

@@ -4,6 +4,7 @@ import * as Result from "effect/Result"
 import type { Work } from "../../../core/files/work.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
+import { describeCheckout, isSameCheckout } from "../../../core/model/in-place.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"
@@ -38,6 +39,9 @@ function* furtherEffect(
   between: ReadonlyArray<ReleaseRecord>,
   failed: ReleaseRecord,
 ): Work<string | undefined> {
+  if (!isSameCheckout(target.Checkout, failed.Checkout))
+    return `leave behind what was written to ${failed.Checkout ? describeCheckout(failed.Checkout) : "the project's volumes"}`
+
   const before = between.at(-1)
   if (before === undefined) return undefined
   const [wanted, had] = [byName(target.Services), byName(before.Services)]

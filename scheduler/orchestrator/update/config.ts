@@ -1,5 +1,6 @@
 import { type Millis, nanosToMillis, seconds } from "../../../core/instant.ts"
 import { defaultUpdateConfig } from "../../../core/model/defaults.ts"
+import { hasSwitchedCheckout } from "../../../core/model/in-place.ts"
 import type { Service } from "../../../core/model/service.ts"
 
 /** An update's configuration with Swarm's defaults. */
@@ -21,6 +22,7 @@ export function updateSettingsOf(service: Service): UpdateSettings {
   const config = (rollback ? service.Spec.RollbackConfig : service.Spec.UpdateConfig) ?? defaultUpdateConfig
   const delay = nanosToMillis(config.Delay ?? 0)
   const monitor = nanosToMillis(config.Monitor || defaultUpdateConfig.Monitor)
+  const action = config.FailureAction ?? defaultUpdateConfig.FailureAction
   return {
     rollback,
     parallelism: config.Parallelism,
@@ -28,7 +30,7 @@ export function updateSettingsOf(service: Service): UpdateSettings {
     monitor,
     lastMonitor: delay >= monitor ? delay + seconds(1) : monitor,
     maxFailureRatio: config.MaxFailureRatio ?? defaultUpdateConfig.MaxFailureRatio,
-    failureAction: config.FailureAction ?? defaultUpdateConfig.FailureAction,
+    failureAction: action === "rollback" && hasSwitchedCheckout(service) ? "pause" : action,
     startFirst: config.Order === "start-first",
   }
 }

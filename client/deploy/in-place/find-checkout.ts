@@ -1,0 +1,85 @@
+// Decides whether a project is deployed in place, and finds the node that has its folder.
+
+import { releaseFor, supports } from "../../../core/model/features.ts"
+import { type Checkout, otherCheckoutError } from "../../../core/model/in-place.ts"
+import { realpathSync, statSync } from "../../../core/platform/files.ts"
+import { folderId, type NodeFolder } from "../../../nodes/protocol/node-folder.ts"
+import * as api from "../../api/index.ts"
+import { CliError, ResponseError } from "../../errors.ts"
+import type { Node } from "../../types.ts"
+import type { Deployer } from "../events.ts"
+import type { DeployableProject } from "../load.ts"
+
+interface Facts {
+  readonly inPlace: boolean | undefined
+  /** Where the project has run so far. */
+  readonly former: Checkout | undefined
+  readonly nodes: ReadonlyArray<Node>
+  /** The manager that the client is connected to. */
+  readonly managerId: string | undefined
+}
+
+const nameOf = ({ ID, Description }: Node): string => Description.Hostname || ID
+
+const refusal = (...lines: ReadonlyArray<string>): CliError =>
+  new CliError(`${lines.join("\n")}\n\nNothing was built or changed.`)
+
+/** Undefined if the project's files are shipped. Throws CliError unless a node sees this very folder. */
+export async function findCheckout(
+  caller: Deployer,
+  { directory, project }: DeployableProject,
+  { inPlace, former, nodes, managerId }: Facts,
+): Promise<Checkout | undefined> {
+  if (!(inPlace ?? former)) return undefined
+  // Any manager may become the leader, which has to refuse other checkouts.
+  const older = nodes.filter((node) => node.Spec.Role === "manager" && !supports(node, "in-place"))
+  if (older.length > 0)
+    throw refusal(
+      `a deploy in place needs ${releaseFor("in-place")} on all managers. Upgrade ${older.map(nameOf).join(", ")}`,
+    )
+
+  const Folder = realpathSync(directory)
+  const isOwn = ({ ID }: NodeFolder): boolean =>
+    ID !== undefined && process.platform === "linux" && ID === folderId(statSync(Folder, { bigint: true }))
+
+  if (former) {
+    const home = nodes.find(({ ID }) => ID === former.NodeID)
+    const found = home ? await askNode(caller, home, former.Folder) : {}
+    if (isOwn(found)) return former
+    const elsewhere = otherCheckoutError(project.name, former)
+    if (found.error) throw refusal(elsewhere, found.error)
+    if (found.ID) throw refusal(elsewhere)
+    if (!inPlace)
+      throw refusal(
+        elsewhere,
+        `That ${home ? "folder" : "node"} is gone. If the project is here now, run 'drydock deploy --in-place'`,
+      )
+  }
+
+  const errors = new Set<string>()
+  for (const node of nodes.toSorted((a, b) => Number(b.ID === managerId) - Number(a.ID === managerId))) {
+    const found = await askNode(caller, node, Folder)
+    if (isOwn(found)) return { NodeID: node.ID, Hostname: nameOf(node), Folder }
+    if (found.ID || found.error) errors.add(found.error ?? `${nameOf(node)} has a different folder at that path`)
+  }
+  throw refusal(
+    `no node sees this folder, ${Folder}. To deploy in place, run the command on the node that has the checkout`,
+    ...errors,
+  )
+}
+
+async function askNode(
+  { engine }: Deployer,
+  node: Node,
+  path: string,
+): Promise<NodeFolder & { readonly error?: string }> {
+  if (!supports(node, "in-place"))
+    return { error: `${nameOf(node)} needs ${releaseFor("in-place")} for a deploy in place` }
+  if (node.Status.State === "down") return { error: `${nameOf(node)} is down` }
+  try {
+    return await api.inspectNodeFolder(engine, node.ID, path)
+  } catch (error) {
+    if (error instanceof ResponseError) return { error: error.message }
+    throw error
+  }
+}

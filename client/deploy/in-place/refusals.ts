@@ -1,0 +1,107 @@
+// What a deploy asks or refuses when a project runs in place, begins to, or stops.
+
+import type { StackSpecs } from "../../../compose/convert.ts"
+import { constraintFor, describeCheckout, inPlaceLabel, isSameCheckout } from "../../../core/model/in-place.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
+import { detailsLabel } from "../../../core/model/path-details.ts"
+import { pathKey } from "../../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { descope, scope } from "../../../core/model/stack.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { shellWord } from "../../../core/shell-word.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import type { Deployment } from "../deployment.ts"
+import { anchorOf } from "../host-folders.ts"
+import type { Bind } from "../load.ts"
+import { type PathError, type PathRefusal, undecided } from "../path-error.ts"
+import { pathName, pathRefusal, treatments } from "../paths.ts"
+
+type Facts = Pick<Deployment, "loaded" | "namespace" | "formerCheckout" | "volumes" | "nodes" | "flagged">
+
+/** One for each path whose data a switch would leave behind. They need no deployed spec, so they also come after `down`. */
+export function switchQuestions(facts: Facts): ReadonlyArray<PathRefusal> {
+  const { loaded, formerCheckout } = facts
+  if (isSameCheckout(loaded.checkout, formerCheckout)) return []
+  const own = loaded.binds.filter(({ isOfProject, inPlaceAs }) => isOfProject || inPlaceAs)
+  const nameOf = ({ inPlaceAs, source }: Bind): string => inPlaceAs ?? pathName(loaded.directory, source)
+
+  return [...new Set(own.map(nameOf))].flatMap((name) => {
+    const binds = own.filter((bind) => nameOf(bind) === name)
+    const question = questionAbout(
+      name,
+      binds.some(({ mount }) => !mount.read_only),
+      facts,
+    )
+    return question ? pathRefusal(loaded, { name, binds }, question) : []
+  })
+}
+
+function questionAbout(name: string, isWritable: boolean, facts: Facts): PathError | undefined {
+  const { loaded, namespace, formerCheckout, volumes, flagged } = facts
+  const volume = volumes.find(
+    ({ Name, Origin, IsNew }) =>
+      !IsNew && (Origin?.Kind === "path" ? Origin.Path : Name) === scope(namespace, pathKey(name)),
+  )?.Name
+
+  if (formerCheckout === undefined) {
+    if (volume === undefined || flagged.get(name) === "detach") return undefined
+    const unpack = `sudo tar -x --numeric-owner -C ${shellWord(name)}`
+    const copy = `stop them, and unpack it into an empty folder: drydock volume export ${volume} | ${unpack}`
+    return undecided(
+      name,
+      `has its data in the volume ${volume}, which its services would no longer see. To take it along, ${copy}`,
+      ["detach"],
+    )
+  }
+  if (!isWritable) return undefined
+
+  const Folder = resolve(formerCheckout.Folder, name)
+  const loss = `has its data in ${describeCheckout({ ...formerCheckout, Folder })}, which its services would no longer see`
+  if (loaded.checkout) {
+    const old = pathName(loaded.directory, Folder)
+    return flagged.get(old) === "detach" ? undefined : undecided(old, `${loss}. Check that it is here now`, ["detach"])
+  }
+  if (flagged.has(name)) return undefined
+  if (volume === undefined) return undecided(name, loss, treatments)
+  const stale = `They would get the older data in the volume ${volume}. To replace that, use 'drydock volume import'`
+  return undecided(name, `${loss}. ${stale}`, [volume === scope(namespace, pathKey(name)) ? "empty" : "ship"])
+}
+
+/** After a switch, a service that is left out would not see the files of the others. */
+export function partialSwitchRefusals(
+  { loaded, namespace, formerCheckout }: Facts,
+  { services }: StackSpecs,
+  staying: ReadonlyArray<ServiceSpec>,
+): ReadonlyArray<string> {
+  if (isSameCheckout(loaded.checkout, formerCheckout)) return []
+  return staying
+    .filter(({ Name }) => !services.some((spec) => spec.Name === Name))
+    .filter(({ Labels }) => Labels?.[inPlaceLabel] || detailsLabel.isIn(Labels))
+    .map(
+      ({ Name }) =>
+        `${descope(namespace, Name)} mounts the project's files too, so it has to switch with the others. Deploy it too, or remove it`,
+    )
+}
+
+/** The update would stop these services, and their new tasks could never start. */
+export function placementRefusals(
+  { loaded: { checkout }, namespace, nodes, volumes }: Facts,
+  { services }: StackSpecs,
+): ReadonlyArray<string> {
+  const node = nodes.find(({ ID }) => ID === checkout?.NodeID)
+  if (checkout === undefined || node === undefined) return []
+
+  return services.flatMap((spec) => {
+    if (!spec.TaskTemplate.Placement?.Constraints?.includes(constraintFor(checkout))) return []
+    const need = `${descope(namespace, spec.Name)} mounts files of ${describeCheckout(checkout)}`
+    if (!nodeMatches(constraintsOf(spec.TaskTemplate), node)) return `${need}, but its constraints exclude that node`
+
+    const mounted = usesOf(spec).map(({ volume, hostPath }) => (hostPath ? anchorOf(namespace, hostPath) : volume))
+    const apart = volumes.find(
+      ({ Name, Policy, HomeID = node.ID }) => mounted.includes(Name) && Policy === "stay" && HomeID !== node.ID,
+    )
+    if (apart === undefined) return []
+    const remedy = `${apart.HostFolder ? "copy that folder, and " : ""}run 'drydock volume move ${apart.Name} ${checkout.Hostname}'`
+    return `${need}, but its data in ${apart.HostFolder ?? apart.Name} stays on ${apart.Home}. First ${remedy}`
+  })
+}

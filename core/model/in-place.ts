@@ -1,0 +1,30 @@
+// A project that runs in place has its relative paths as bind mounts of one folder on one node.
+
+import type { Service } from "./service.ts"
+
+export interface Checkout {
+  readonly NodeID: string
+  /** For messages, also after the node was removed. */
+  readonly Hostname: string
+  /** The project's folder, without symbolic links. */
+  readonly Folder: string
+}
+
+/** On a service that mounts files of the checkout. Its value is "NODE_ID:FOLDER". */
+export const inPlaceLabel = "drydock.in-place"
+
+/** Keeps a service on the node with the checkout. */
+export const constraintFor = ({ NodeID }: Checkout): string => `node.id==${NodeID}`
+
+/** Undefined stands for a project that does not run in place. */
+export const isSameCheckout = (a: Checkout | undefined, b: Checkout | undefined): boolean =>
+  a?.NodeID === b?.NodeID && a?.Folder === b?.Folder
+
+export const describeCheckout = ({ Folder, Hostname }: Checkout): string => `${Folder} on ${Hostname}`
+
+export const otherCheckoutError = (stack: string, checkout: Checkout): string =>
+  `project ${stack} runs in place, in ${describeCheckout(checkout)}. Run 'drydock deploy' in that folder. To stop using the folder, run 'drydock deploy --in-place=false'`
+
+/** Whether a service's last update has moved it into or out of a checkout, so that a rollback would give it other data. */
+export const hasSwitchedCheckout = ({ Spec, PreviousSpec = Spec }: Service): boolean =>
+  Spec.Labels?.[inPlaceLabel] !== PreviousSpec.Labels?.[inPlaceLabel]

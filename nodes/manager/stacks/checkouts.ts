@@ -1,0 +1,30 @@
+// Remembers in which folder a project runs in place, so that no other deploy puts its services on other data.
+
+import { releaseFor } from "../../../core/model/features.ts"
+import { type Checkout, isSameCheckout, otherCheckoutError } from "../../../core/model/in-place.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Refusal, WantedStack } from "../../protocol/release.ts"
+import { clusterOf } from "../controlapi/swarm.ts"
+
+export const checkoutOf = (reader: Reader, stack: string): Checkout | undefined =>
+  clusterOf(reader)?.Checkouts?.find(({ Stack }) => Stack === stack)?.Checkout
+
+/** Returns whether that is a change. */
+export function setCheckout(tx: Transaction, Stack: string, Checkout: Checkout | undefined): boolean {
+  const cluster = clusterOf(tx)
+  if (cluster === undefined || isSameCheckout(checkoutOf(tx, Stack), Checkout)) return false
+  const others = cluster.Checkouts?.filter((entry) => entry.Stack !== Stack) ?? []
+  tx.update("clusters", { ...cluster, Checkouts: Checkout ? [...others, { Stack, Checkout }] : others })
+  return true
+}
+
+/** An older client names no checkout, and neither does `stack deploy`. */
+export function checkoutRefusals(
+  reader: Reader,
+  { Name, Checkout, LeavesCheckout }: WantedStack,
+): ReadonlyArray<Refusal> {
+  const present = checkoutOf(reader, Name)
+  if (present === undefined || LeavesCheckout || isSameCheckout(present, Checkout)) return []
+  return [{ Message: `${otherCheckoutError(Name, present)}. Both need ${releaseFor("in-place")} or later` }]
+}
