@@ -41,6 +41,8 @@ export type VolumeOrder = {
       readonly home?: string
       /** A service names the volume, and this copy may be the last. Or a release keeps it. */
       readonly isNeeded?: true
+      /** It is needed because it stands for a folder of a project. */
+      readonly isFolder?: true
     }
   /** The node is the home: start tasks of these services only on the expected copy. Without one, start none. */
   | {

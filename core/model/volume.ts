@@ -163,6 +163,8 @@ export interface VolumeRecord extends Meta {
   readonly Origin?: VolumeOrigin | undefined
   /** Of an anchor: the folder that it stands for. */
   readonly HostFolder?: string | undefined
+  /** The path of a project whose data it has, such as "./uploads". */
+  readonly ProjectPath?: string | undefined
   /** Of a project's path: the last answer to `--path`, for a deploy after its stack was removed. */
   readonly PathAnswer?: string | undefined
   /** The node with its data, and since when. */

@@ -37,6 +37,7 @@ function reasonToKeep({ volumeOrders }: NodeOrders, { name, mark }: UnusedVolume
   const orders = volumeOrders?.(name) ?? []
   for (const order of orders) {
     if (order.type === "guard" && order.services.length > 0) return `it has the data of ${order.services.join(", ")}`
+    if (order.type === "watch" && order.isFolder) return "it is a data folder of a project"
     if (order.type === "watch" && order.isNeeded) return "it may be the last copy of a service's data"
     if (order.type === "import") return "an import has yet to set it aside"
     if (order.type === "send" || order.type === "install" || order.type === "merge") return "it is being moved"

@@ -69,13 +69,21 @@ export function withFormerMounts(spec: ServiceSpec, volumes: ReadonlyArray<Shown
 /** What a record has to note of its services' specs, because the data outlasts them. */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {
   const volume = Origin?.Kind === "path" ? Origin.Path : ID
-  // Undefined for a service that has the path without an answer, as after a rollback.
-  const answers = users.flatMap(({ service: { Spec } }) =>
+  // A service may have the path without an answer, as after a rollback.
+  const paths = users.flatMap(({ service: { Spec } }) =>
     detailsLabel
       .value(Spec.Labels)
       .filter(({ Name = "" }) => scope(stackNameOf(Spec) ?? "", pathKey(Name)) === volume)
-      .map(({ Name = "" }) => new Map(answersIn(Spec)).get(Name)),
+      .map(({ Name = "" }) => ({ ProjectPath: Name, PathAnswer: new Map(answersIn(Spec)).get(Name) })),
   )
   const HostFolder = anchoredFolder(users)
-  return { ...(answers.length > 0 && { PathAnswer: answers.find(Boolean) }), ...(HostFolder && { HostFolder }) }
+  return { ...(paths.find(({ PathAnswer }) => PathAnswer) ?? paths[0]), ...(HostFolder && { HostFolder }) }
 }
+
+/** Under docker compose this data is in the project's folder, where neither a prune nor `down --volumes` reaches it. */
+export const isProjectFolder = ({
+  ProjectPath,
+  PathAnswer,
+  Origin,
+}: Pick<VolumeRecord, "ProjectPath" | "PathAnswer" | "Origin">): boolean =>
+  Origin ? Origin.Kind === "path" || Origin.Kind === "stray" : (ProjectPath ?? PathAnswer) !== undefined

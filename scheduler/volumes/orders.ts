@@ -4,6 +4,7 @@ import { hasClone } from "../../core/model/node.ts"
 import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import type { ImageToPull, MovePeer, VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { isProjectFolder } from "../data/outside.ts"
 import { sharingOf } from "../data/sharing.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
@@ -27,7 +28,7 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
 
   const isHome = Home === nodeId && record.Fixed
   const isUnused = isHome && liveUsers(reader, record).length === 0
-  const flags = { ...(isUnused && { isUnused }), ...neededByRelease(record) }
+  const flags = { ...(isUnused && { isUnused }), ...neededByRelease(record), ...neededAsFolder(record) }
   if (Home !== nodeId) orders.push(...copyOrders(reader, record, nodeId))
   else if (since !== undefined) orders.push({ type: "watch", name, id: since, ...flags })
   if (record.Import?.To === nodeId) orders.push(importOrder(reader, record, record.Import))
@@ -41,6 +42,10 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
 /** A prune spares a rollback's copy for as long as its release is kept. */
 const neededByRelease = ({ KeptWith }: VolumeRecord) => KeptWith && ({ isNeeded: true } as const)
 
+/** A node before 0.10.0 knows only `isNeeded`. */
+const neededAsFolder = (record: VolumeRecord) =>
+  isProjectFolder(record) && ({ isNeeded: true, isFolder: true } as const)
+
 /** For a node that is not the home. While its copy may be needed, it reports on that, so that the advice is right. */
 function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {
   const { ID: name, Home, Fixed, Vacated, Move } = record
@@ -52,7 +57,9 @@ function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): Reado
 
   if (Move?.State === "installing") return [{ ...watch, isNeeded: true }]
   if (!lacksHome(reader, record) || bindingOf(reader, record).bound.length === 0)
-    return [{ ...watch, ...neededByRelease(record) }]
+    return [
+      { ...watch, ...neededByRelease(record), ...((!Fixed || lacksHome(reader, record)) && neededAsFolder(record)) },
+    ]
   return [
     { ...watch, isNeeded: true },
     { type: "look", name, id: copyLookId(record, nodeId), repeats: true },

@@ -26,6 +26,8 @@ export interface ShownVolume {
   readonly Origin?: VolumeOrigin
   /** It is empty, and only keeps its services on the node with this folder. */
   readonly HostFolder?: string
+  /** The path of a project whose data it has. Leaders before 0.10.0 do not note it. */
+  readonly ProjectPath?: string
   /** The last answer to `--path` for the path that it holds. */
   readonly PathAnswer?: string
   readonly Policy: VolumePolicy
@@ -109,6 +111,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(record.Origin?.Stack && { Stack: record.Origin.Stack }),
     ...(record.Origin && { Origin: record.Origin }),
     ...(HostFolder && { HostFolder }),
+    ...(record.ProjectPath && { ProjectPath: record.ProjectPath }),
     ...(record.PathAnswer && { PathAnswer: record.PathAnswer }),
     Policy: bindingOf(reader, record).policy,
     ...(Home && { Home: host(Home), HomeID: Home }),

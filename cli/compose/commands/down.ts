@@ -18,6 +18,7 @@ export const down = composeCommand({
   usage: "[OPTIONS] [SERVICES]",
   arity: atLeast(0),
   flags: {
+    "keep-folders": bool("With --volumes, keep a deployed project's data folders, such as ./uploads"),
     ...orphansFlag,
     rmi: text(
       'Remove images used by services. "local" remove only images that don\'t have a custom tag ("local"|"all")',
@@ -42,7 +43,12 @@ export const down = composeCommand({
     if (deployed) {
       refuseFlags(input.changed, ["rmi"])
       noteTimeout(cli, input.changed)
-      return takeDownDeployed(cli, deployed, { keys: args, volumes, yes: flags.yes })
+      return takeDownDeployed(cli, deployed, {
+        keys: args,
+        volumes,
+        keepFolders: flags["keep-folders"],
+        yes: flags.yes,
+      })
     }
     await takeDown(cli, opened, { services: args, rmi, timeout, volumes, withOrphans: removesOrphans(opened, input) })
   },

@@ -1,43 +1,53 @@
 import * as api from "../../../client/api/index.ts"
 import { unless } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
+import { linesOf } from "../../../client/output.ts"
 import { unfinishedTasks } from "../../../client/task-states.ts"
 import type { Task } from "../../../client/types.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
+import { shownLine } from "../../../core/shown-text.ts"
 import { removeStack } from "../../stack/rm.ts"
 import type { ComposeCli } from "../command.ts"
 import { askFirst, requireUpgrade } from "./checks.ts"
 import { chosenServices, type Deployed, keyOf } from "./find.ts"
 import { poll_ms } from "./lifecycle.ts"
-import { findVolumes, removeVolumes, warnOfFolders } from "./volumes.ts"
+import { findVolumes, foldersAmong, removeVolumes } from "./volumes.ts"
 
 interface DownOptions {
   /** None means the whole stack. */
   readonly keys: ReadonlyArray<string>
   readonly volumes: boolean
+  readonly keepFolders: boolean
   readonly yes: boolean
 }
 
 export async function takeDownDeployed(
   cli: ComposeCli,
   deployed: Deployed,
-  { keys, volumes, yes }: DownOptions,
+  { keys, volumes, keepFolders, yes }: DownOptions,
 ): Promise<void> {
   const services = chosenServices(deployed, keys)
   const oneOffs = (await api.listServices(cli.engine, { filters: [["label", oneOffLabel]] })).filter((job) =>
     services.some(({ Spec }) => Spec.Name === job.Spec.Labels?.[oneOffLabel]),
   )
   if (volumes) await requireUpgrade(cli)
-  const doomed = volumes ? await findVolumes(cli, deployed, [...services, ...oneOffs], keys.length === 0) : []
+  const found = volumes ? await findVolumes(cli, deployed, [...services, ...oneOffs], keys.length === 0) : []
+
+  // A project's manual may reset its database with `down -v`, and count on its uploads to stay in their folder.
+  const { isDry } = deployed.opened.progress
+  const folders = await foldersAmong(cli, deployed, found)
+  const asks = !yes && !isDry && cli.console?.isTerminal === true
+  const doomed = found.filter((name) => !((keepFolders || asks) && folders.has(name)))
 
   const actions = [
     ...(services.length > 0 ? [`remove ${services.map((service) => keyOf(deployed, service)).join(", ")}`] : []),
     ...(doomed.length > 0 ? [`delete the data in ${doomed.join(", ")} on all nodes`] : []),
   ].join(", and ")
-  if (actions === "") return cli.err(`Nothing found in stack: ${deployed.stack}\n`)
-  if (doomed.length > 0) await warnOfFolders(cli, deployed, doomed)
-  if (deployed.opened.progress.isDry) return cli.out(`This would ${actions}\n`)
-  await askFirst(cli, deployed, actions, yes)
+  if (actions === "" && folders.size === 0) return cli.err(`Nothing found in stack: ${deployed.stack}\n`)
+  if (!keepFolders && !asks) warnOfFolders(cli, folders)
+  if (isDry) return cli.out(`This would ${actions || "change nothing"}\n`)
+  if (actions !== "") await askFirst(cli, deployed, actions, yes)
+  const deletesFolders = !keepFolders && (!asks || (await askAboutFolders(cli, folders)))
 
   for (const { ID, Spec } of keys.length > 0 ? [...oneOffs, ...services] : oneOffs) {
     cli.out(`Removing service ${Spec.Name}\n`)
@@ -49,5 +59,24 @@ export async function takeDownDeployed(
     services.some(({ ID }) => ID === ServiceID) && !lost.includes(NodeID)
   while ((await unfinishedTasks(cli, deployed.stack)).some(isStopping)) await cli.sleep(poll_ms)
 
-  if (doomed.length > 0) await removeVolumes(cli, doomed)
+  // A shipped folder may have got its first write while the tasks stopped.
+  const kept = new Map(deletesFolders ? [] : [...folders, ...(await foldersAmong(cli, deployed, found))])
+  cli.err(linesOf([...kept].map(([name, path]) => `Keeping volume ${name}, which has the data of ${path}`)))
+  const removed = found.filter((name) => !kept.has(name))
+  if (removed.length > 0) await removeVolumes(cli, removed)
+}
+
+function warnOfFolders(cli: ComposeCli, folders: ReadonlyMap<string, string>): void {
+  for (const [name, path] of folders) {
+    const fact = `unlike docker compose, this deletes what the services wrote to ${path}`
+    cli.err(linesOf([`Warning: ${fact}. To save it first: drydock volume export --output FILE ${name}`]))
+  }
+  if (folders.size > 0) cli.err("To keep the project's folders, pass --keep-folders\n")
+}
+
+async function askAboutFolders(cli: ComposeCli, folders: ReadonlyMap<string, string>): Promise<boolean> {
+  const paths = shownLine([...new Set(folders.values())].join(", "))
+  return (
+    folders.size > 0 && cli.confirm(`Also delete what the services wrote to ${paths}, which docker compose would keep?`)
+  )
 }

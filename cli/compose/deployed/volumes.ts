@@ -3,12 +3,12 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ResponseError } from "../../../client/errors.ts"
-import { linesOf } from "../../../client/output.ts"
 import type { Node, Service } from "../../../client/types.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { NodeVolume } from "../../../nodes/protocol/node-volumes.ts"
+import { isProjectFolder } from "../../../scheduler/data/outside.ts"
 import type { Cli } from "../../cli.ts"
 import { type Deployed, declaredVolumes, pathsByVolume } from "./find.ts"
 import { poll_ms } from "./lifecycle.ts"
@@ -74,15 +74,21 @@ export async function findVolumes(
   return doomed.sort()
 }
 
-/** A project's manual may reset its database with `down -v`, and count on its uploads to stay in their folder. */
-export async function warnOfFolders(cli: Cli, { opened }: Deployed, doomed: ReadonlyArray<string>): Promise<void> {
+/** Those of these volumes that stand for folders of the project, each with its path if that is known. */
+export async function foldersAmong(
+  cli: Cli,
+  { opened }: Deployed,
+  names: ReadonlyArray<string>,
+): Promise<ReadonlyMap<string, string>> {
   const paths = pathsByVolume(opened)
-  for (const { Name, Origin } of (await api.listClusterVolumes(cli.engine)).Volumes) {
-    const path = doomed.includes(Name) && paths.get(Origin?.Kind === "path" ? Origin.Path : Name)
-    if (!path) continue
-    const fact = `unlike docker compose, this deletes what the services wrote to ${path}`
-    cli.err(linesOf([`Warning: ${fact}. To save it first: drydock volume export --output FILE ${Name}`]))
+  const records = names.length > 0 ? (await api.listClusterVolumes(cli.engine)).Volumes : []
+  const folders = new Map<string, string>()
+  for (const name of names) {
+    const record = records.find(({ Name }) => Name === name)
+    const path = paths.get(record?.Origin?.Kind === "path" ? record.Origin.Path : name)
+    if (path || (record && isProjectFolder(record))) folders.set(name, path ?? record?.ProjectPath ?? name)
   }
+  return folders
 }
 
 export async function removeVolumes(cli: Cli, names: ReadonlyArray<string>): Promise<void> {
