@@ -69,6 +69,8 @@ export interface Cli {
   readonly signals?: Signals
   /** Calls back instead of exiting when the output cannot be written, until the returned function is called. */
   readonly onLostOutput?: (act: () => void) => () => void
+  /** Waits until the output so far is written. From then on, the command does not fail if its reader closes the pipe. */
+  readonly releaseReader?: () => Promise<void>
   /** Hears of each file that a stack or project is read from. */
   readonly onRead?: (path: string, bytes: Uint8Array) => void
   /** Takes what was found, where it can be shown in more than words. */

@@ -85,6 +85,10 @@ export const processContext: ProcessContext = {
       sleep: (milliseconds) => delay(milliseconds),
       onInterrupt: (act) => signals.on(["SIGINT"], act),
       signals,
+      async releaseReader() {
+        const error = await new Promise((resolve) => process.stdout.write("", resolve))
+        if (!error) withoutReader = "finish"
+      },
       onLostOutput(act) {
         lostOutputListeners.add(act)
         return () => void lostOutputListeners.delete(act)

@@ -1,6 +1,7 @@
 // Asks a cluster where its volumes are, and replaces their data.
 
 import type { Readable } from "node:stream"
+import { cleanPath } from "../core/go/path.ts"
 import { shownLine } from "../core/shown-text.ts"
 import type { ClusterVolumes, ShownVolume } from "../scheduler/volumes/view.ts"
 import * as api from "./api/index.ts"
@@ -29,6 +30,20 @@ export async function findVolume(caller: Pick<Caller, "engine">, name: string): 
   return (await needing("volumes", api.listClusterVolumes(caller.engine, { query: { name } }))).Volumes[0]
 }
 
+/** A deploy calls some data by its path. Throws CliError for a path, with the volumes that have its data. */
+export async function refusePath(caller: Pick<Caller, "engine">, name: string): Promise<void> {
+  if (!/^\.*$|\//.test(name)) return
+  const { Volumes } = await needing("archives", api.listClusterVolumes(caller.engine))
+  const hints = Volumes.flatMap(({ Name, Origin, ProjectPath, HostFolder, Home }) => {
+    const path = HostFolder ?? (Origin?.Kind === "anonymous" ? Origin.Target : ProjectPath)
+    if (path === undefined || cleanPath(path) !== cleanPath(name)) return []
+    if (HostFolder) return `${path} is a folder on ${Home}. Copy it there, or with 'drydock compose cp'`
+    return `${path}${Origin?.Kind === "anonymous" ? ` of ${Origin.Service}` : ""} is in the volume ${Name}`
+  })
+  const lines = [`"${name}" is not the name of a volume: see 'drydock volume ls --cluster'`, ...hints]
+  throw new CliError(lines.map(shownLine).join("\n"))
+}
+
 /** Replaces a volume's data. Returns the lines that say where it is now, and where the old data is. */
 export async function importArchive(
   caller: Pick<Caller, "engine" | "sleep">,
@@ -37,6 +52,7 @@ export async function importArchive(
   node?: string,
 ): Promise<string> {
   // A refusal comes before the upload.
+  await refusePath(caller, name)
   const { NodeID } = await needing("archives", api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
   const before = await findVolume(caller, name)
   const { ID, Node } = await api.importVolume(caller.engine, name, { query: { node: NodeID }, body })

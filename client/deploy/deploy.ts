@@ -17,6 +17,7 @@ import { findAddresses } from "./addresses.ts"
 import { warnOfLateData } from "./data/empty-volumes.ts"
 import { checkImageVolumes } from "./data/image-volumes.ts"
 import { importNewSeeds, warnOfSetAside } from "./data/path-volumes.ts"
+import { warnOfStepVolumes } from "./data/step-volumes.ts"
 import { findDataWaits } from "./data/waits.ts"
 import type { BuiltDeployment } from "./deployment.ts"
 import type { Deployer, DeployListener } from "./events.ts"
@@ -48,6 +49,7 @@ export async function deploy(
   const origin = await originOf(caller.env, project.directory)
   const built = await buildAndShip(caller, deployment, { dryRun, timeout_ms })
   const empty = [...built.empty, ...(built.failure ? [] : await checkImageVolumes(caller, built))]
+  await warnOfStepVolumes(caller, built)
   caller.err(droppedText(built.specs.dropped?.filter(({ key }) => key === checkLabel) ?? []))
 
   const submission: SubmitOptions = {

@@ -45,6 +45,8 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly retired: ReadonlyArray<string>
   readonly umasks: Umasks
   readonly held: HeldTags
+  /** The services that come back to their data after `down`, with the images that they had. */
+  readonly returning: ReadonlyArray<ServiceSpec>
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */
   readonly leakedSecrets: ReadonlyArray<string>
   /** With placeholders for what is not built yet. */

@@ -32,8 +32,8 @@ import { sortOutEmptyVolumes } from "./data/empty-volumes.ts"
 import { dataQuestions } from "./data/questions.ts"
 import type { Deployment } from "./deployment.ts"
 import type { Deployer } from "./events.ts"
-import { heldTags, serviceKeyOf } from "./images/held-tags.ts"
-import { withoutOwnImages } from "./images/moved-tags.ts"
+import { heldTags, returningServices, serviceKeyOf } from "./images/held-tags.ts"
+import { announceNewVersions, withoutOwnImages } from "./images/moved-tags.ts"
 import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
 import { planImages } from "./images/sources.ts"
 import { findCheckout } from "./in-place/find-checkout.ts"
@@ -73,7 +73,13 @@ export async function prepareDeployment(
       return prepare(deadline, loaded, request, flagged)
     }),
   )
-  return { ...deployment, held: await withoutOwnImages(caller, deployment) }
+  const held = await withoutOwnImages(caller, deployment)
+  await announceNewVersions(
+    caller,
+    deployment.namespace,
+    deployment.returning.filter(({ Name }) => !held.has(Name)),
+  )
+  return { ...deployment, held }
 }
 
 async function prepare(
@@ -187,7 +193,8 @@ async function prepare(
     throw first && more.length === 0 ? new Unanswered(text, first) : new CliError(text)
   }
 
-  const held = heldTags(loaded.project, specs, pull ? [] : present, volumes)
+  const returning = pull ? [] : returningServices(specs, deployed, history.FormerImages ?? [], volumes)
+  const held = heldTags(loaded.project, specs, pull ? [] : present, volumes, returning)
   const leakedSecrets = await storedBuildSecrets(caller, loaded)
   const ranges = await readRanges(caller, specs)
   deadline.checkInterrupt()
@@ -201,6 +208,7 @@ async function prepare(
     flagged,
     images,
     held,
+    returning,
     leakedSecrets,
     ranges,
     draft: specs,

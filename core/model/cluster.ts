@@ -17,6 +17,7 @@ import {
 } from "../go/json/types.ts"
 import { Driver, type Meta } from "./common.ts"
 import type { Checkout } from "./in-place.ts"
+import type { Platform } from "./node.ts"
 import type { JoinTokens, RootCa, RootRotation } from "./root-ca.ts"
 import type { VolumePolicy } from "./volume.ts"
 
@@ -77,6 +78,15 @@ export interface FailedAssertion {
   readonly At: number
 }
 
+/** The image, with its digest, that a project's service had when it was removed. */
+export interface FormerImage {
+  readonly Stack: string
+  readonly Service: string
+  readonly Image: string
+  readonly Platforms: ReadonlyArray<Platform>
+  readonly IsDatabase: boolean
+}
+
 /** The swarm itself, the only object in the table "clusters". */
 export interface Cluster extends Meta {
   readonly Spec: ClusterSpec
@@ -112,6 +122,8 @@ export interface Cluster extends Meta {
   readonly VolumePolicy?: VolumePolicy
   /** The projects that run in place. An entry outlasts its stack (not shown by the Engine API). */
   readonly Checkouts?: ReadonlyArray<{ readonly Stack: string; readonly Checkout: Checkout }>
+  /** Of removed services whose data may be kept, the oldest first (not shown by the Engine API). */
+  readonly FormerImages?: ReadonlyArray<FormerImage>
   /** The latest ones, the oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }

@@ -283,6 +283,12 @@ export const features = {
     shownBy: "release",
     what: "[`deploy --in-place`](in-place.md)",
   },
+  "removed-projects": {
+    since: "0.10.0",
+    on: "the managers",
+    shownBy: "nothing",
+    what: "keeping a database's version after `down`, and a project's data folders in a prune",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -145,9 +145,10 @@ export const indexes = {
     node: nodesOfVolume,
     service: ({ Users }: VolumeRecord) => Users.map(({ Service }) => Service),
     origin: ({ Origin }: VolumeRecord) => Origin && originKey(Origin),
-    state: ({ Move, Query, Users, Origin }: VolumeRecord) =>
+    state: ({ Move, Query, Users, Origin, Missing }: VolumeRecord) =>
       ids([
         Move && "moving",
+        Missing && "missing",
         Origin?.Kind === "stray" ? "stray" : undefined,
         Query?.Of === "all" ? "surveying" : undefined,
         Users.some(({ DataOn }) => DataOn !== undefined) ? "left" : undefined,

@@ -3,11 +3,12 @@ import { each, type Work } from "../../core/files/work.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
 import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
-import { acceptsNode, boundVolumes, serviceNamed } from "../../scheduler/volumes/binding.ts"
+import { acceptsNode, boundVolumes, liveUsers, serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
@@ -18,17 +19,38 @@ import type { Problem } from "../protocol/problem.ts"
 import { commandLine, type Remedy, repairedBy } from "./commands.ts"
 import { about, type ClusterFacts, type Consequence, type Finding, isLost, isOpen, named, ofService } from "./facts.ts"
 
-/** Services that run without their data, and moves that get no further. */
+/** Services that run without their data or have lost it, and moves that get no further. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
   const volumes = [...(facts.listed?.volumes ?? [])]
   const records = new Set([...reader.find("volumes", "state", "left"), ...reader.find("volumes", "state", "moving")])
   yield* each(records, (record) => volumes.push(showVolume(reader, record)))
 
-  return volumes.flatMap((volume) => [
+  const idle: Array<Problem> = []
+  yield* each(reader.find("volumes", "state", "missing"), (record) => idle.push(...missingWhileIdle(facts, record)))
+
+  const others = volumes.flatMap((volume) => [
     ...(volume.WithoutData ?? []).map((left) => leftData(facts, volume.Name, left)),
     ...stuckMove(volume),
   ])
+  return [...idle, ...others]
+}
+
+/** A job between its runs, or a stopped service, has no task that would wait for the volume and so report it. */
+function missingWhileIdle(facts: ClusterFacts, record: VolumeRecord): ReadonlyArray<Problem> {
+  const users = liveUsers(facts.reader, record)
+  const [first] = users
+  if (
+    first === undefined ||
+    record.NewBy ||
+    record.Import ||
+    users.some(({ tasks }) => tasks.some(({ DesiredState }) => isToRun(DesiredState)))
+  )
+    return []
+  const Services = users.map(({ user }) => user.Service)
+  const [state] = homeStateOf(facts, record)
+  const Cause = `${listed(Services)} cannot start without volume ${record.ID}, ${state}`
+  return [{ ...homeless(facts, first.service, record), Cause, Services }]
 }
 
 /** A lost node is the root cause for the services that have started elsewhere without their data. */

@@ -1,4 +1,5 @@
 import type { ApiError } from "../../core/errors.ts"
+import type { FormerImage } from "../../core/model/cluster.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { Checkout } from "../../core/model/in-place.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
@@ -205,6 +206,8 @@ export interface StackHistory {
   readonly PathAnswers?: Readonly<Record<string, string>>
   /** Where the project runs in place, also if its stack was removed. */
   readonly Checkout?: Checkout
+  /** Of its removed services that had data. Absent before 0.10.0. */
+  readonly FormerImages?: ReadonlyArray<FormerImage>
   /** Only with the query `undone=N`: what the automatic rollback of that release has changed. */
   readonly UndoneSteps?: ReadonlyArray<ShownStep>
   /** Only with the query `verdicts=N`: one for each service of that release that still exists. Absent before 0.7.0. */

@@ -66,6 +66,18 @@ export function withFormerMounts(spec: ServiceSpec, volumes: ReadonlyArray<Shown
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
 }
 
+/** Whether a service that returns after `down` has kept data. The cluster has no record of a host folder or an NFS volume. */
+export function mayFindData(spec: ServiceSpec, volumes: ReadonlyArray<ShownVolume>): boolean {
+  const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
+  const isOwn = ({ Name, Origin }: ShownVolume): boolean =>
+    (Origin?.Kind === "anonymous" && Origin.Service === spec.Name) ||
+    uses.some(({ volume }) => volume === (Origin?.Kind === "path" ? Origin.Path : Name))
+  return (
+    uses.some(({ kind }) => kind === "host" || kind === "driver") ||
+    volumes.some((volume) => !volume.IsNew && isOwn(volume))
+  )
+}
+
 /** What a record has to note of its services' specs, because the data outlasts them. */
 export function notesOf({ ID, Origin }: VolumeRecord, users: ReadonlyArray<LiveUser>): Partial<VolumeRecord> {
   const volume = Origin?.Kind === "path" ? Origin.Path : ID

@@ -2,7 +2,7 @@ import { at } from "../../../client/engine-client.ts"
 import { CliError, ConnectionError, ifAnswered } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
 import { needing } from "../../../client/missing-routes.ts"
-import { findVolume } from "../../../client/volumes.ts"
+import { findVolume, refusePath } from "../../../client/volumes.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
@@ -29,6 +29,7 @@ export const command = define({
     const path = flags.output === "-" ? "" : flags.output
     if (!path && cli.isTerminal)
       throw new CliError("an archive is not written to a terminal: use --output, or redirect it")
+    await refusePath(cli, name)
     const query = { maxPauseMs: changed.has("max-pause") ? nanosToMillis(flags["max-pause"] ?? 0) : undefined }
     const download = new Download(cli)
 
@@ -51,11 +52,23 @@ export const command = define({
   },
 })
 
+/** An archive ends with two empty blocks, padding up to a record of 128 blocks, and the checksum. */
+const ending_bytes = (2 + 128 + 1) * block
+
+/** Tar closes its input at the empty blocks. That is no failure once the export is known to be complete. */
 async function print(cli: Cli, archive: AsyncIterable<Uint8Array>): Promise<void> {
+  let ending: Buffer = Buffer.alloc(0)
   for await (const bytes of archive) {
-    cli.out(bytes)
+    const pending = Buffer.concat([ending, bytes])
+    ending = pending.subarray(-ending_bytes)
+    cli.out(pending.subarray(0, -ending_bytes))
     await cli.drained?.()
   }
+
+  const contentEnd = ending.subarray(0, -block).findLastIndex((byte) => byte !== 0) + 1
+  cli.out(ending.subarray(0, contentEnd))
+  await cli.releaseReader?.()
+  cli.out(ending.subarray(contentEnd))
 }
 
 const brokenOff = "the export broke off. The log of the volume's node may say why"

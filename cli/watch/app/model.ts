@@ -29,6 +29,7 @@ export interface Model {
   readonly services: ReadonlyMap<string, Service>
   readonly tasksOfService: ReadonlyMap<string, ReadonlyArray<Task>>
   readonly tasksOfNode: ReadonlyMap<string, ReadonlyArray<Task>>
+  readonly volumes: NonNullable<ClusterStatus["volumes"]>
 }
 
 const known = { unicode: new WeakMap<ClusterStatus, Model>(), ascii: new WeakMap<ClusterStatus, Model>() }
@@ -61,6 +62,7 @@ function build(status: ClusterStatus, glyphs: Glyphs): Model {
     services,
     tasksOfService,
     tasksOfNode,
+    volumes: status.volumes ?? [],
   }
 }
 

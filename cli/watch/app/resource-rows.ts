@@ -1,6 +1,8 @@
 import { naturalCompare } from "../../../core/go/natural-order.ts"
+import type { Mount } from "../../../core/model/container-spec.ts"
 import { useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
+import { isTerminal } from "../../../core/model/task-state.ts"
 import type { Model } from "./model.ts"
 import type { Resource } from "./resources.ts"
 import type { ResourceView } from "./views.ts"
@@ -46,11 +48,27 @@ function referencesOf({ Spec, Endpoint }: Service, view: ResourceView): Readonly
 /** A manager lists only its own engine's volumes. Those of other nodes are known from the tasks that have run there. */
 function volumeRows(
   own: ReadonlyArray<Resource>,
-  { services, tasksOfService, nodes }: Model,
+  { services, tasksOfService, nodes, volumes }: Model,
 ): ReadonlyArray<ResourceRow> {
   const rows = new Map(
     own.map((volume): [string, ResourceRow] => [`${volume.node}/${volume.name}`, { ...volume, usedBy: [] }]),
   )
+  const addUser = (service: string, node: string | undefined, name: string, mount?: Mount): void => {
+    if (node === undefined) return
+    const { Labels = {}, DriverConfig } = mount?.VolumeOptions ?? {}
+    const row: ResourceRow = rows.get(`${node}/${name}`) ?? {
+      id: name,
+      name,
+      createdAt: undefined,
+      labels: Labels,
+      node,
+      driver: DriverConfig?.Name || "local",
+      object: { Name: name, Node: node, ...(mount && { Mount: mount }) },
+      usedBy: [],
+    }
+    if (!row.usedBy.includes(service)) rows.set(`${node}/${name}`, { ...row, usedBy: [...row.usedBy, service] })
+  }
+
   for (const { ID, Spec } of services.values()) {
     for (const mount of Spec.TaskTemplate.ContainerSpec?.Mounts ?? []) {
       if (!useOf(mount).isVolume || !mount.Source) continue
@@ -60,20 +78,18 @@ function volumeRows(
         const name = mount.Source.replace(/\{\{\s*\.Task\.Slot\s*\}\}/g, String(Slot ?? NodeID))
           .replace(/\{\{\s*\.Service\.Name\s*\}\}/g, Spec.Name)
           .replace(/\{\{\s*\.Node\.Hostname\s*\}\}/g, node)
-        const { Labels = {}, DriverConfig } = mount.VolumeOptions ?? {}
-        const row: ResourceRow = rows.get(`${node}/${name}`) ?? {
-          id: name,
-          name,
-          createdAt: undefined,
-          labels: Labels,
-          node,
-          driver: DriverConfig?.Name || "local",
-          object: { Name: name, Node: node, Mount: mount },
-          usedBy: [],
-        }
-        if (!row.usedBy.includes(Spec.Name)) rows.set(`${node}/${name}`, { ...row, usedBy: [...row.usedBy, Spec.Name] })
+        addUser(Spec.Name, node, name, mount)
       }
     }
+
+    // No spec names an anonymous volume, or the copy of a project's path.
+    for (const { NodeID = "", Status } of tasksOfService.get(ID) ?? [])
+      for (const { Name } of isTerminal(Status.State) ? [] : (Status.Volumes ?? []))
+        addUser(Spec.Name, nodes.get(NodeID)?.Description.Hostname, Name)
   }
+
+  // A stopped service has no task, and still needs its data.
+  for (const { Name, Home, Services, IsNew, IsMissing } of volumes)
+    for (const service of IsNew || IsMissing ? [] : Services) addUser(service, Home, Name)
   return [...rows.values()]
 }

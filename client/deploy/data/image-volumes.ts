@@ -90,7 +90,7 @@ const mayInclude = (declared: ReadonlyArray<string> | undefined, target: string)
   declared?.some((path) => cleanPath(`/${path}`) === target) ?? true
 
 /** Undefined if the image cannot be had. */
-async function volumesOfImage(
+export async function volumesOfImage(
   caller: Deployer,
   { inspected, namespace, nodes }: BuiltDeployment,
   spec: ServiceSpec,

@@ -3,11 +3,15 @@
 import type { StackSpecs } from "../../../compose/convert.ts"
 import type { Project } from "../../../compose/spec/types.ts"
 import { taggedImage } from "../../../core/image-name.ts"
+import type { FormerImage } from "../../../core/model/cluster.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { mayHaveData } from "../../../scheduler/data/holdings.ts"
+import { mayFindData } from "../../../scheduler/data/outside.ts"
+import { isKnownDatabase } from "../../../scheduler/data/sharing.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
+import { withImage } from "../../distribution.ts"
 import { imageOf } from "../convert.ts"
 import type { PresentService } from "../present.ts"
 
@@ -25,6 +29,7 @@ export function heldTags(
   { services, namespace }: StackSpecs,
   present: ReadonlyArray<PresentService>,
   volumes: ReadonlyArray<ShownVolume>,
+  returning: ReadonlyArray<ServiceSpec>,
 ): HeldTags {
   const held = new Map<string, ServiceSpec>()
   for (const wanted of services) {
@@ -34,7 +39,27 @@ export function heldTags(
 
     const users = present.filter(({ spec }) => tagOf(spec) === tag)
     const withData = users.find(({ spec, hasStarted }) => mayHaveData(spec, hasStarted, volumes))
-    if (withData) held.set(wanted.Name, (users.find(({ spec }) => spec.Name === wanted.Name) ?? withData).spec)
+    // Many projects upgrade their application with `down` and a new start, so then only a database keeps its version.
+    const databases = returning.filter((spec) => tagOf(spec) === tag && isKnownDatabase(spec))
+    const model = withData?.spec ?? databases[0]
+    const own = [...users.map(({ spec }) => spec), ...databases].find(({ Name }) => Name === wanted.Name)
+    if (model) held.set(wanted.Name, own ?? model)
   }
   return held
+}
+
+/** The services that come back to their data under the same tag, each with the version that it had before its removal. */
+export function returningServices(
+  { services }: StackSpecs,
+  deployed: ReadonlyArray<ServiceSpec>,
+  formerImages: ReadonlyArray<FormerImage>,
+  volumes: ReadonlyArray<ShownVolume>,
+): ReadonlyArray<ServiceSpec> {
+  return services.flatMap((spec) => {
+    const former = formerImages.find(({ Service }) => Service === spec.Name)
+    if (!former?.Image.startsWith(`${taggedImage(imageOf(spec))}@`)) return []
+    const returns = !deployed.some(({ Name }) => Name === spec.Name) && mayFindData(spec, volumes)
+    const TaskTemplate = { ...spec.TaskTemplate, Placement: { Platforms: former.Platforms } }
+    return returns ? withImage({ ...spec, TaskTemplate }, former.Image) : []
+  })
 }

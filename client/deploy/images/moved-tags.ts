@@ -58,6 +58,30 @@ export async function withoutOwnImages(caller: Deployer, { namespace, nodes, hel
   return remaining
 }
 
+/** Names the services that come back to their data with another version than they had. */
+export async function announceNewVersions(
+  caller: Deployer,
+  namespace: string,
+  returning: ReadonlyArray<ServiceSpec>,
+): Promise<void> {
+  const notices = [...new Set(returning.map(imageOf))].map(async (image) => {
+    const [tag = "", former] = image.split("@")
+    const digest = await digestOf(caller, tag)
+    if (!digest || digest === former) return []
+    const users = returning.filter((spec) => imageOf(spec) === image)
+    const keys = [...new Set(users.map(({ Name }) => serviceKeyOf(descope(namespace, Name))))]
+    return [
+      `The tag ${tag} has moved, so a new version starts on the data of ${listed(keys)}. The last one was ${image}`,
+    ]
+  })
+  caller.err(linesOf((await Promise.all(notices)).flat()))
+}
+
+async function digestOf(caller: Deployer, tag: string): Promise<string | undefined> {
+  const headers = registryAuth(caller, tag)
+  return (await ask(caller, (engine) => api.inspectDistribution(engine, tag, { headers })))?.Descriptor?.digest
+}
+
 /** `deployed`: the images that services have for this tag, as a rule with a digest. */
 async function examineTag(
   caller: Deployer,
@@ -65,9 +89,7 @@ async function examineTag(
   deployed: ReadonlyArray<string>,
   nodes: ReadonlyArray<Node>,
 ): Promise<Finding> {
-  const headers = registryAuth(caller, tag)
-  const found = await ask(caller, (engine) => api.inspectDistribution(engine, tag, { headers }))
-  const digest = found?.Descriptor?.digest
+  const digest = await digestOf(caller, tag)
   if (!digest) return { state: "unanswered" }
 
   const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)

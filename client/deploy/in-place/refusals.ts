@@ -85,11 +85,15 @@ export function partialSwitchRefusals(
 
 /** The update would stop these services, and their new tasks could never start. */
 export function placementRefusals(
-  { loaded: { checkout }, namespace, nodes, volumes }: Facts,
+  { loaded: { checkout }, formerCheckout, namespace, nodes, volumes }: Facts,
   { services }: StackSpecs,
 ): ReadonlyArray<string> {
   const node = nodes.find(({ ID }) => ID === checkout?.NodeID)
   if (checkout === undefined || node === undefined) return []
+  if (node.Spec.Availability !== "active" && !isSameCheckout(checkout, formerCheckout)) {
+    const remedy = `drydock node update --availability active ${shellWord(checkout.Hostname)}`
+    return [`this folder is on ${checkout.Hostname}, which takes no tasks. First run: ${remedy}`]
+  }
 
   return services.flatMap((spec) => {
     if (!spec.TaskTemplate.Placement?.Constraints?.includes(constraintFor(checkout))) return []

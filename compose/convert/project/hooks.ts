@@ -5,9 +5,10 @@ import { type Hooks, hooksLabel, hooksOf, type InitStep } from "../../../core/mo
 import { initStepSpec } from "../../../core/model/carried/init-step.ts"
 import { needsOfHooks } from "../../../core/model/carried/needs.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
+import { usesOf } from "../../../core/model/mounts.ts"
 import { rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import { labelledPolicy } from "../../../core/model/volume-labels.ts"
 import { defined } from "../../decoder.ts"
 import type { Hook } from "../../spec/types.ts"
 import { imageLabel, namespaceLabel } from "../context.ts"
@@ -95,11 +96,22 @@ export function withInitJobs(
 }
 
 function noteOwnVolumes(spec: ServiceSpec, keys: ServiceKeys): void {
+  const uses = usesOf(spec).filter(({ isWritable }) => isWritable)
+  // `drydock deploy` gives data a home by default, and has its own warning, which knows the image's volumes too.
+  const isOfDeploy = hasKeepLabel(spec.Labels)
+  const anonymous = uses.flatMap(({ kind, target }) => (kind === "anonymous" ? target : []))
+  if (!isOfDeploy && anonymous.length > 0)
+    keys.note(`runs pre_start on an empty anonymous volume in ${anonymous.join(", ")}. Mount a named volume there`)
+
   // The job and the service both run at the home of a volume that has one.
-  const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(
-    ({ Type, Source, ReadOnly, Target = "" }) =>
-      Source && !ReadOnly && (Type !== "volume" || (labelledPolicy(spec.Labels, Target) ?? "per-node") === "per-node"),
-  )
+  const hasHomes = isOfDeploy && modeOf(spec) === "replicated"
+  const hasOwnFiles = uses.some(({ mount, kind, isVolume, policy }) => {
+    if (!mount.Source || kind === "system") return false
+    const isAnchored = keys.service.volumes?.some(
+      ({ target, bind }) => target === mount.Target && bind?.create_host_path,
+    )
+    return policy === "per-node" || !(isVolume ? policy || hasHomes : isAnchored && hasHomes)
+  })
   if (hasOwnFiles && keys.candidates.all.length > 1)
     keys.note("runs pre_start on one node, and each node has its own volumes. To prepare them, set per_replica: true")
 }

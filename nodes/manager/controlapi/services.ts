@@ -31,6 +31,7 @@ import {
 } from "../../../scheduler/orchestrator/spec-versions.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { jobsError } from "../cluster-format.ts"
+import { noteFormerImage } from "../stacks/former-images.ts"
 import { forgetEmptyStack, releasesOf } from "../stacks/records.ts"
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
@@ -285,6 +286,7 @@ function withNextIteration(context: ControlContext, before: Service, after: Serv
 
 export function removeService(context: ControlContext, name: string): Answer<null> {
   return Result.map(resolve(context.tx, "services", name), (service) => {
+    noteFormerImage(context.tx, service.Spec)
     context.tx.delete("services", service.ID)
     deleteRevisions(context.tx, service.ID)
     if (!context.isRelease) forgetEmptyStack(context.tx, stackNameOf(service.Spec))

@@ -10,6 +10,7 @@ import { supervisesReleases } from "../cluster-format.ts"
 import type { ControlContext } from "../controlapi/context.ts"
 import { checkoutOf } from "./checkouts.ts"
 import { Examiner } from "./examiner.ts"
+import { formerImagesOf } from "./former-images.ts"
 import { runningMigrations } from "./migrations.ts"
 import { pathAnswersOf } from "./path-answers.ts"
 import { differingServices, releasesOf, specsOf } from "./records.ts"
@@ -47,10 +48,12 @@ export function* stackHistory(
     return Result.succeed({ ...history, Verdicts, Index: judging.index })
   }
   const PathAnswers = pathAnswersOf(records)
+  const FormerImages = formerImagesOf(tx, stack)
   const Checkout = checkoutOf(tx, stack)
   return Result.succeed({
     ...history,
     ...(Checkout && { Checkout }),
+    ...(FormerImages.length > 0 && { FormerImages }),
     ...(Object.keys(PathAnswers).length > 0 && { PathAnswers }),
   })
 }

@@ -115,9 +115,11 @@ describe.skipIf(process.platform !== "linux")("a project in place", () => {
     },
   )
 
-  it("is refused if no node sees the folder, or a constraint excludes that node", async () => {
+  it("is refused if no node sees the folder, or that node cannot run its services", async () => {
     const shop = new OnWorker({ app: { ...app, deploy: onManager } })
     expect(await shop.deploys(1, "--in-place")).toContain("on worker1, but its constraints exclude that node")
+    await shop.does("node update --availability drain worker1")
+    expect(await shop.deploys(1, "--in-place")).toContain("worker1, which takes no tasks")
     shop.intercept = undefined
     expect(await shop.deploys(1, "--in-place")).toMatch(/no node sees this folder.*\n.*a simulated node cannot/)
   })

@@ -150,3 +150,38 @@ it("a registry that never answers takes nothing from --timeout, also for a servi
   expect(await shop.deploys(0, "--timeout", "15s")).toContain("the version that is deployed stays")
   expect(shop.shell("web", "echo $VERSION")).toBe("2")
 })
+
+describe("a tag that moves while its project is down", () => {
+  async function takenDown(mount: string, ...flags: ReadonlyArray<string>): Promise<Pushed> {
+    const shop = new Pushed()
+    await shop.startRegistry("public")
+    await shop.push("1")
+    const deploy = { placement: { constraints: ["node.hostname==worker1"] } }
+    shop.save({ web: { ...app, volumes: [mount], deploy }, worker: { ...app, deploy } }, { volumes: { data: {} } })
+    await shop.deploys()
+    await shop.succeeds("compose", "down", "--yes", ...flags)
+    await shop.push("2")
+    return shop
+  }
+
+  it.each(["data:", "./data:", "/srv/data:", ""])("does not upgrade a database on %s/var/lib/mysql", async (source) => {
+    const shop = await takenDown(`${source}/var/lib/mysql`)
+    expect(await shop.deploys()).toContain("To update it, deploy with: --pull web worker")
+    expect(shop.versions()).toBe("1 1")
+    await shop.deploys(0, "--pull")
+    expect(shop.versions()).toBe("2 2")
+  })
+
+  it("is deployed to a database whose data was deleted", async () => {
+    const shop = await takenDown("data:/var/lib/mysql", "--volumes")
+    expect(await shop.deploys()).not.toContain("has moved")
+    expect(shop.versions()).toBe("2 2")
+  })
+
+  it("is deployed to any other service, and announced once", async () => {
+    const shop = await takenDown("data:/uploads")
+    expect(await shop.deploys()).toContain("has moved, so a new version starts on the data of web")
+    expect(shop.versions()).toBe("2 2")
+    expect(await shop.deploys()).not.toContain("has moved")
+  })
+})

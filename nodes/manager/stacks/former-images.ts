@@ -1,0 +1,37 @@
+// Data outlasts `down`, and releases do not. So the cluster notes which version of an image has last had the data.
+
+import type { FormerImage } from "../../../core/model/cluster.ts"
+import { isOfProject } from "../../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { stackNameOf } from "../../../core/model/stack.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { writesData } from "../../../scheduler/data/holdings.ts"
+import { isKnownDatabase } from "../../../scheduler/data/sharing.ts"
+import { clusterOf } from "../controlapi/swarm.ts"
+
+/** Of databases, and again of other services. Nothing reports that a bind mount's data was deleted, so the oldest go. */
+const remembered_max = 100
+
+export const formerImagesOf = (reader: Reader, stack: string): ReadonlyArray<FormerImage> =>
+  clusterOf(reader)?.FormerImages?.filter(({ Stack }) => Stack === stack) ?? []
+
+/** For a service that is being removed. */
+export function noteFormerImage(tx: Transaction, spec: ServiceSpec): void {
+  const cluster = clusterOf(tx)
+  const Stack = stackNameOf(spec)
+  if (cluster === undefined || Stack === undefined || !isOfProject(spec.Labels)) return
+
+  const { Image = "" } = spec.TaskTemplate.ContainerSpec ?? {}
+  const { Platforms = [] } = spec.TaskTemplate.Placement ?? {}
+  const { FormerImages = [] } = cluster
+  const all = FormerImages.filter(({ Service }) => Service !== spec.Name)
+  const hasData = writesData(spec) || tx.find("volumes", "service", spec.Name).length > 0
+  if (hasData && Image.includes("@"))
+    all.push({ Stack, Service: spec.Name, Image, Platforms, IsDatabase: isKnownDatabase(spec) })
+  else if (all.length === FormerImages.length) return
+
+  const latest = (areDatabases: boolean) =>
+    all.filter(({ IsDatabase }) => IsDatabase === areDatabases).slice(-remembered_max)
+  tx.update("clusters", { ...cluster, FormerImages: [...latest(true), ...latest(false)] })
+}
