@@ -4,19 +4,20 @@ import type { StackSpecs } from "../../../compose/convert.ts"
 import { constraintFor, describeCheckout, inPlaceLabel, isSameCheckout } from "../../../core/model/in-place.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import { detailsLabel } from "../../../core/model/path-details.ts"
-import { pathKey } from "../../../core/model/project-files.ts"
+import { dataFoldersOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { shellWord } from "../../../core/shell-word.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import { kindOf } from "../checkout.ts"
 import type { Deployment } from "../deployment.ts"
 import { anchorOf } from "../host-folders.ts"
 import type { Bind } from "../load.ts"
 import { type PathError, type PathRefusal, undecided } from "../path-error.ts"
 import { pathName, pathRefusal, treatments } from "../paths.ts"
 
-type Facts = Pick<Deployment, "loaded" | "namespace" | "formerCheckout" | "volumes" | "nodes" | "flagged">
+type Facts = Pick<Deployment, "loaded" | "namespace" | "formerCheckout" | "volumes" | "nodes" | "deployed" | "flagged">
 
 /** One for each path whose data a switch would leave behind. They need no deployed spec, so they also come after `down`. */
 export function switchQuestions(facts: Facts): ReadonlyArray<PathRefusal> {
@@ -37,16 +38,20 @@ export function switchQuestions(facts: Facts): ReadonlyArray<PathRefusal> {
 }
 
 function questionAbout(name: string, isWritable: boolean, facts: Facts): PathError | undefined {
-  const { loaded, namespace, formerCheckout, volumes, flagged } = facts
-  const volume = volumes.find(
-    ({ Name, Origin, IsNew }) =>
-      !IsNew && (Origin?.Kind === "path" ? Origin.Path : Name) === scope(namespace, pathKey(name)),
-  )?.Name
+  const { loaded, namespace, formerCheckout, volumes, deployed, flagged } = facts
+  const dataFolder = scope(namespace, pathKey(name))
+  const record = volumes.find(
+    ({ Name, Origin, IsNew }) => !IsNew && (Origin?.Kind === "path" ? Origin.Path : Name) === dataFolder,
+  )
+  const volume = record?.Name ?? deployed.flatMap(dataFoldersOf).find((other) => other === dataFolder)
 
   if (formerCheckout === undefined) {
     if (volume === undefined || flagged.get(name) === "detach") return undefined
     const unpack = `sudo tar -x --numeric-owner -C ${shellWord(name)}`
-    const copy = `stop them, and unpack it into an empty folder: drydock volume export ${volume} | ${unpack}`
+    const isWholeFolder = volume === dataFolder && kindOf(resolve(loaded.directory, name)) !== "file"
+    const copy = isWholeFolder
+      ? `stop them, and unpack it into an empty folder: drydock volume export ${volume} | ${unpack}`
+      : "first copy the written files with 'drydock compose cp'"
     return undecided(
       name,
       `has its data in the volume ${volume}, which its services would no longer see. To take it along, ${copy}`,
@@ -64,7 +69,7 @@ function questionAbout(name: string, isWritable: boolean, facts: Facts): PathErr
   if (flagged.has(name)) return undefined
   if (volume === undefined) return undecided(name, loss, treatments)
   const stale = `They would get the older data in the volume ${volume}. To replace that, use 'drydock volume import'`
-  return undecided(name, `${loss}. ${stale}`, [volume === scope(namespace, pathKey(name)) ? "empty" : "ship"])
+  return undecided(name, `${loss}. ${stale}`, [volume === dataFolder ? "empty" : "ship"])
 }
 
 /** After a switch, a service that is left out would not see the files of the others. */
