@@ -281,7 +281,7 @@ export const features = {
     since: "0.10.0",
     on: "the client, the managers and the checkout's node",
     shownBy: "release",
-    what: "[`deploy --in-place`](in-place.md)",
+    what: "[`drydock deploy --in-place`](in-place.md)",
   },
   "removed-projects": {
     since: "0.10.0",

@@ -5,14 +5,13 @@ import { type Checkout, isSameCheckout, otherCheckoutError } from "../../../core
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { Refusal, WantedStack } from "../../protocol/release.ts"
-import { clusterOf } from "../controlapi/swarm.ts"
 
 export const checkoutOf = (reader: Reader, stack: string): Checkout | undefined =>
-  clusterOf(reader)?.Checkouts?.find(({ Stack }) => Stack === stack)?.Checkout
+  [...reader.all("clusters")][0]?.Checkouts?.find(({ Stack }) => Stack === stack)?.Checkout
 
 /** Returns whether that is a change. */
 export function setCheckout(tx: Transaction, Stack: string, Checkout: Checkout | undefined): boolean {
-  const cluster = clusterOf(tx)
+  const [cluster] = tx.all("clusters")
   if (cluster === undefined || isSameCheckout(checkoutOf(tx, Stack), Checkout)) return false
   const others = cluster.Checkouts?.filter((entry) => entry.Stack !== Stack) ?? []
   tx.update("clusters", { ...cluster, Checkouts: Checkout ? [...others, { Stack, Checkout }] : others })
