@@ -30,11 +30,12 @@ function inPlaceRows({ loaded, formerCheckout }: BuiltDeployment, checkout: Chec
 
 function backupRows({ paths }: BuiltDeployment, { isComplete }: News): ReadonlyArray<Row> {
   const written = paths.filter((path) => (isComplete || !path.earlier) && mayBeWritten(path, paths))
-  return rowFor(
-    "backup",
-    written.map(({ name }) => name),
-    "backups of this checkout will not contain what services write there. Use 'drydock compose cp', or on a node 'drydock deploy --in-place'",
-  )
+  const names = written.map(({ name }) => name)
+  if (names.length === 0) return []
+  return [
+    ...rowFor("backup", names, "backups of this checkout will not contain what services write there"),
+    ["", "fetch those files with 'drydock compose cp', or run 'drydock deploy --in-place' on a node"],
+  ]
 }
 
 /** The cluster knows nothing of such a file, so any deploy may be the first after it was created or edited. */

@@ -223,7 +223,7 @@ describe.skipIf(process.platform !== "linux")("a switch", () => {
 describe("a project that is not in place", () => {
   it("is told once that backups of its checkout lack its data", async () => {
     const shop = new OnWorker()
-    expect(await shop.deploys()).toMatch(/\.\/data: backups of this checkout will not contain .*compose cp.*--in-place/)
+    expect(await shop.deploys()).toMatch(/\.\/data: backups of this checkout will not .*\n.*compose cp.*--in-place/)
     expect(await shop.deploys()).not.toContain("backups")
     expect(await shop.does("compose run -v ./out:/out app true", 1)).toMatch(/compose cp.*--in-place/)
   })
