@@ -11,6 +11,7 @@ const refusals = {
   backups: "this manager cannot make backups: that needs",
   restores: "this host cannot restore backups: that needs",
   archives: "this host cannot export or import volumes: that needs a manager with",
+  folders: "this cluster does not know what host folders hold: that needs",
 } as const satisfies Partial<Record<Feature, string>>
 
 /** Names the release that the server would need. Any other error stays as it is. */

@@ -9,6 +9,7 @@ import { Allocation } from "./allocator/allocation.ts"
 import { NodeAllocator } from "./allocator/nodes.ts"
 import { ServiceAllocator } from "./allocator/services.ts"
 import { TaskAllocator } from "./allocator/tasks.ts"
+import { ImportRecorder } from "./data/first-imports.ts"
 import { RollbackCopyKeeper } from "./data/rollback-copies.ts"
 import { DependencyGate } from "./dependencies/gate.ts"
 import { FileTimer } from "./file-timer.ts"
@@ -27,6 +28,7 @@ import { Pauses } from "./pauses.ts"
 import type { IsOverdue } from "./placement/last-resort.ts"
 import { Scheduler } from "./placement/scheduler.ts"
 import { JobTimer } from "./triggers/job-timer.ts"
+import { FolderSurveyor } from "./volumes/folder-survey.ts"
 import { HomeGate } from "./volumes/gate.ts"
 import { FirstHomes, HomeRecorder } from "./volumes/homes.ts"
 import { VolumeGatherer } from "./volumes/kept/gatherer.ts"
@@ -165,6 +167,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new UpdateSupervisor(starts),
     allocator.tasks,
     new ReconnectTimer(),
+    new FolderSurveyor(options.isPreview),
     new HomeGate(),
     new Scheduler(options.isOverdue),
     new FirstHomes(),
@@ -173,6 +176,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new ConstraintEnforcer(),
     new FileTimer(),
     new HostnameKeeper(),
+    new ImportRecorder(),
     new Reaper(),
     new ImageReaper(),
   ]
@@ -182,6 +186,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     ServiceAllocator,
     VolumeKeeper,
     HomeRecorder,
+    FolderSurveyor,
     HomeGate,
     FirstHomes,
     RollbackCopyKeeper,

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util"
 import { whyStopFirst } from "../../client/deploy/defaults.ts"
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
+import type { FolderPlaces } from "../../client/deploy/events.ts"
 import { scaledServices } from "../../client/deploy/replicas.ts"
 import { isCheck } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
@@ -20,6 +21,7 @@ import { changeRows, foldRows, planLines, type Row, rowFor } from "../stack/plan
 import { rollbackRows } from "../stack/rollback-notes.ts"
 import { counted } from "../watch/words.ts"
 import { adviceRows, unnamedVolumes } from "./advice.ts"
+import { folderRows } from "./folder-places.ts"
 import { writeCostRows } from "./write-costs.ts"
 
 interface PlanStyle {
@@ -28,12 +30,13 @@ interface PlanStyle {
   /** Shortens long lists and repeated lines. */
   readonly isFolded: boolean
   readonly skipsChecks?: boolean
+  readonly folders?: ReadonlyArray<FolderPlaces>
 }
 
 export function projectPlanLines(
   built: BuiltDeployment,
   plan: Deployed,
-  { isComplete, isFolded, skipsChecks = false }: PlanStyle,
+  { isComplete, isFolded, skipsChecks = false, folders = [] }: PlanStyle,
 ): ReadonlyArray<string> {
   const { namespace, nodes, specs } = built
   const notes = [
@@ -41,6 +44,7 @@ export function projectPlanLines(
     ...updateRows(built, plan),
     ...checkRows(built, plan, skipsChecks),
     ...adviceRows(built, plan, isComplete),
+    ...folderRows(folders),
     ...groupRows(namespace, plan, isComplete),
     ...rollbackRows(specs, plan, nodes, isComplete),
     ...writeCostRows(built),

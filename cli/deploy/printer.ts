@@ -87,6 +87,7 @@ export class DeployPrinter {
               isComplete: dryRun,
               isFolded: !noTrunc,
               skipsChecks: event.skipsChecks,
+              folders: event.folders ?? [],
             }),
           ),
         )

@@ -4,9 +4,11 @@ import { CliError, forEach, isNotFound } from "../../client/errors.ts"
 import { checkStackName, stackFilter } from "../../client/release/namespace.ts"
 import { unfinishedTasks } from "../../client/task-states.ts"
 import type { Config, Secret, Service } from "../../client/types.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
+import { warnOfCutImports } from "./cut-imports.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK [STACK...]",
@@ -31,6 +33,7 @@ export async function removeStack(
     cli.err(`Nothing found in stack: ${stack}\n`)
     return
   }
+  if (objects.some((object) => object.isOfProject)) await warnOfCutImports(cli, stack, objects.filter(isService))
   let failed = false
   const removeAll = async (some: ReadonlyArray<StackObject>, retry: boolean) => {
     for (const object of some) failed = !(await remove(cli, object, retry)) || failed
@@ -52,6 +55,7 @@ interface StackObject {
   readonly kind: "service" | "secret" | "config" | "network"
   readonly id: string
   readonly name: string
+  readonly isOfProject?: boolean
 }
 
 /** Everything with the stack's label, in the order in which it is removed. */
@@ -63,7 +67,12 @@ async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<Stac
   const configs = await api.listData(cli.engine, "config", { filters })
   const object =
     (kind: StackObject["kind"]) =>
-    (one: Service | Secret | Config): StackObject => ({ kind, id: one.ID, name: one.Spec.Name })
+    (one: Service | Secret | Config): StackObject => ({
+      kind,
+      id: one.ID,
+      name: one.Spec.Name,
+      isOfProject: isOfProject(one.Spec.Labels ?? {}),
+    })
   return [
     ...services.map(object("service")).sort((a, b) => (a.name < b.name ? -1 : 1)),
     ...secrets.map(object("secret")),

@@ -1,8 +1,10 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import { needing } from "../../client/missing-routes.ts"
 import { nodeReference } from "../../client/node-reference.ts"
 import { awaitImport, describeAside, findVolume } from "../../client/volumes.ts"
+import { isFolderName } from "../../core/model/folders.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
@@ -21,6 +23,7 @@ export const command = define({
   examples: [
     ["drydock volume use shop_data worker1", "Use the copy on worker1 after the node with the data was lost"],
     ["drydock volume use --empty shop_data worker2", "Abandon the data, and start empty on worker2"],
+    ["drydock volume use /srv/db worker2", "Accept the host folder on worker2 as it is, even if it is empty"],
   ],
   async run(cli, { flags, args: [name = "", reference = ""] }) {
     const volume = await findVolume(cli, name)
@@ -29,6 +32,10 @@ export const command = define({
     const warning = (volume ? consequences(volume, host, flags.empty, cli.now()) : []).map(shownLine).join("\n")
     if (warning && !flags.force && !(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
     const query = { node: node.ID, empty: flags.empty ? 1 : undefined }
+    if (isFolderName(name)) {
+      await needing("folders", cli.engine.post("/drydock/folders/use", { query: { ...query, path: name } }))
+      return cli.out(`${shownLine(`${name} on ${host} is accepted as it is. Nothing was copied or deleted`)}\n`)
+    }
     await cli.engine.post(at("drydock/volumes", name, "/use"), { query })
 
     // The node may have a copy to set aside first.

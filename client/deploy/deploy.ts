@@ -15,6 +15,7 @@ import { type SubmitOptions, submitStack } from "../release/submit.ts"
 import { waitForRelease } from "../release/wait.ts"
 import { findAddresses } from "./addresses.ts"
 import { warnOfLateData } from "./data/empty-volumes.ts"
+import { findFolderPlaces } from "./data/folder-places.ts"
 import { checkImageVolumes } from "./data/image-volumes.ts"
 import { importNewSeeds, warnOfSetAside } from "./data/path-volumes.ts"
 import { warnOfStepVolumes } from "./data/step-volumes.ts"
@@ -125,7 +126,8 @@ async function finishDryRun(
   const planned = await Deadline.within(caller, timeout_ms, async (deadline) => {
     const plan = await submitStack(deadline, specs, { ...submission, preview: "effects" })
     checkPlan(caller, plan)
-    caller.emit({ type: "planned", built, plan, skipsChecks: submission.skipChecks === true })
+    const folders = await findFolderPlaces(caller, built)
+    caller.emit({ type: "planned", built, plan, folders, skipsChecks: submission.skipChecks === true })
     caller.emit({ type: "data-waits", waits: await findDataWaits(caller, built, plan, true) })
     caller.emit({ type: "dry-run-ended", plan })
     return plan
@@ -151,7 +153,8 @@ async function commitProject(
       const plan = await preview(previewFor(built.specs))
       // The answer to the commit has the same warnings.
       if (plan.Refusals.length > 0) checkPlan(caller, plan)
-      caller.emit({ type: "planned", built, plan, skipsChecks: submission.skipChecks === true })
+      const folders = await findFolderPlaces(caller, built)
+      caller.emit({ type: "planned", built, plan, folders, skipsChecks: submission.skipChecks === true })
     },
   })
   caller.emit({ type: "committed", stack: built.namespace, release })

@@ -38,6 +38,7 @@ export type DeployEvent =
       readonly built: BuiltDeployment
       readonly plan: Deployed
       readonly skipsChecks: boolean
+      readonly folders?: ReadonlyArray<FolderPlaces>
     }
   /** Only of a release that is too large for one request. */
   | { readonly type: "steps"; readonly steps: ReadonlyArray<ShownStep> }
@@ -79,4 +80,15 @@ export interface DeployListener {
 export interface Deployer extends Omit<DeployContext, "onInterrupt">, Pick<Caller, "err" | "onInterrupt"> {
   readonly emit: (event: DeployEvent) => void
   readonly ask: Ask | undefined
+}
+
+/** What the nodes have in a host folder of a service, by their names. */
+export interface FolderPlaces {
+  readonly key: string
+  readonly folder: string
+  /** Of the nodes that its constraints allow, if there is a choice. */
+  readonly filled: ReadonlyArray<string>
+  readonly unknown: ReadonlyArray<string>
+  /** Those with files, if its constraints allow only nodes without any. */
+  readonly excluded: ReadonlyArray<string>
 }

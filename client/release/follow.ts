@@ -128,6 +128,10 @@ class StackWatch {
     const wait = this.release?.WaitsFor?.find(({ Name }) => Name === name)
     if (wait && kindOfWait(wait) === "one-shot") return this.#reportWait(watched, wait.Reason, false)
 
+    // Its node holds the container back, or lets it go on although its health check fails.
+    const held = condition?.slots.find(({ next }) => next?.Status.State === "starting" && next.Status.Err)?.next
+    if (held?.Status.Err) return this.#reportWait(watched, held.Status.Err, false)
+
     const events = await causes.read(service, reason ? tasks : [])
     if (events.length > 0) this.#emit({ type: "causes", causes: events })
     // A failed update is paused or rolled back instead, and a task without a restart policy stays down.

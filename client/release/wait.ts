@@ -1,6 +1,7 @@
 import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
 import { gapInReason, notRunMessage } from "../../core/model/check.ts"
 import { nodeName } from "../../core/model/node.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
@@ -28,13 +29,13 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   if (deployed.Release !== undefined) caller.err(linesOf([`stack ${stack} is at release ${deployed.Release}`]))
   const specs = options.specs ?? (await ifAnswered(specsOf(caller, stack))) ?? []
   await ifAnswered(warnOfPausedNodes(caller, deployed, specs))
-  if (detach) return warnOfLeftData(caller, specs)
+  if (detach) return warnOfLeftData(caller, stack, specs)
 
   // The web page begins with a detached deploy, and does not load these for it.
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
   const verdict = await conclude(deadline, options, specs, followed, release)
-  if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(caller, specs)
+  if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(caller, stack, specs)
   if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
 
@@ -114,10 +115,11 @@ function isUnstartedCheck({ isCheck, verdict, condition }: Followed, release: Sh
 }
 
 /** Warns of the stack's services that run on another node than their data. */
-async function warnOfLeftData(caller: ReleaseCaller, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
-  if (specs.every((spec) => claimsOfSpec(spec).length === 0)) return
+async function warnOfLeftData(caller: ReleaseCaller, stack: string, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
+  if (specs.every((spec) => claimsOfSpec(spec).length === 0 && !isOfProject(spec.Labels))) return
   try {
-    const volumes = (await volumesIfKnown(caller))?.Volumes ?? []
+    const { Volumes: volumes = [], Warnings = [] } = (await volumesIfKnown(caller, stack)) ?? {}
+    for (const warning of Warnings) caller.err(`Warning: ${shownLine(warning)}\n`)
     for (const { Service, Message } of volumes.flatMap(({ WithoutData = [] }) => WithoutData))
       if (specs.some(({ Name }) => Name === Service)) caller.err(`Warning: ${shownLine(Message)}\n`)
   } catch (error) {

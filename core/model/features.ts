@@ -289,6 +289,24 @@ export const features = {
     shownBy: "nothing",
     what: "keeping a database's version after `down`, and a project's data folders in a prune",
   },
+  folders: {
+    since: "0.10.0",
+    on: "the managers and the task's node",
+    shownBy: "announcement",
+    what: "[starting a service where its host folder has files](project-reference.md#which-node-gets-a-service-with-a-host-folder)",
+  },
+  "folder-fences": {
+    since: "0.10.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "one writer on a host folder after `docker restart`, and `exec` in a replaced container",
+  },
+  "first-imports": {
+    since: "0.10.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "[sparing a database's first import](project-reference.md#health-checks)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

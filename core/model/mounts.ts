@@ -39,6 +39,8 @@ export interface MountUse {
   readonly isVolume: boolean
   /** The node's path that it shows, if it names one itself. */
   readonly hostPath: string | undefined
+  /** The node's cleaned path, also behind a volume with `o: bind`. Undefined for sockets and system paths. */
+  readonly folder: string | undefined
   readonly isWritable: boolean
   /** Its target is for dependencies, which must come from each new image, or for temporary files. */
   readonly isDisposable: boolean
@@ -55,11 +57,18 @@ const pathWithoutData =
   /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone|machine-id)|usr\/share\/zoneinfo)(\/|$)|\.sock$/
 const systemFolder = /^\/$|^\/(lib\/modules|var\/lib\/docker(?!\/volumes\/.))(\/|$)/
 
+const isSystemPath = (path: string): boolean => pathWithoutData.test(path) || systemFolder.test(path)
+
+/** The folder behind a local volume with these options. */
+export const boundDevice = ({ o = "", device }: Readonly<Record<string, string>> = {}): string | undefined =>
+  device && /(^|,)r?bind(,|$)/.test(o) ? cleanPath(device) : undefined
+
 /** Classifies a mount. Without the spec of its service, it has no policy. */
 export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
   const target = cleanPath(mount.Target ?? "")
   const kind = kindOf(mount, target)
   const hostPath = (mount.Type ?? "bind") === "bind" ? (mount.Source ?? "") : undefined
+  const source = hostPath ?? boundDevice(mount.VolumeOptions?.DriverConfig?.Options)
   return {
     mount,
     kind,
@@ -67,6 +76,7 @@ export function useOf(mount: Mount, spec?: ServiceSpec): MountUse {
     volume: mount.Source || sharedPathOf(mount),
     isVolume: mount.Type === "volume",
     hostPath,
+    folder: source?.startsWith("/") && !isSystemPath(source) ? cleanPath(source) : undefined,
     isWritable: !mount.ReadOnly,
     isDisposable: disposableTarget.test(target),
     isOnHostDisk: hostPath !== undefined && !pathWithoutData.test(hostPath),
@@ -100,7 +110,7 @@ function kindOf(mount: Mount, target: string): MountKind {
   const { Type = "bind", Source = "", VolumeOptions } = mount
   if (Type === "tmpfs") return "tmpfs"
   if (Type === "npipe") return "system"
-  if (Type === "bind") return pathWithoutData.test(Source) || systemFolder.test(Source) ? "system" : "host"
+  if (Type === "bind") return isSystemPath(Source) ? "system" : "host"
 
   if (!Source && sharedPathOf(mount) !== undefined) return "path"
   if (!Source && filesImageOf(mount) !== undefined) return "files"

@@ -19,6 +19,7 @@ import { membersWithin } from "../go/json/walk.ts"
 import type { Hold } from "./carried/dependencies.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
+import type { FolderHome } from "./folders.ts"
 import type { Deploy } from "./history.ts"
 import type { JobRuns } from "./job-runs.ts"
 import type { RollbackCopy } from "./rollback-copy.ts"
@@ -127,6 +128,10 @@ export interface Service extends TypeOf<typeof Service> {
   readonly Runs?: JobRuns
   /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
   readonly Hostnames?: Readonly<Record<string, string>>
+  /** For a project's replicas with host folders, by slot (not shown by the Engine API). */
+  readonly FolderHomes?: Readonly<Record<string, FolderHome>>
+  /** When a task was stopped during its first import (not shown by the Engine API). */
+  readonly ImportCutAt?: string
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>
 }

@@ -1,6 +1,7 @@
 import type { CheckResult, CheckTrend } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
+import type { FolderSurvey } from "./folders.ts"
 import type { Sparing } from "./health.ts"
 import type { Cause, Incident } from "./history.ts"
 import type { TaskVolume } from "./kept-volumes.ts"
@@ -9,7 +10,7 @@ import type { UpcomingFiles } from "./project-files.ts"
 import type { GenericResource } from "./resources.ts"
 import type { RollbackCopy } from "./rollback-copy.ts"
 import type { TaskSpec } from "./task-spec.ts"
-import type { TaskState } from "./task-state.ts"
+import { isToRun, type TaskState } from "./task-state.ts"
 
 export * from "./task-state.ts"
 
@@ -49,6 +50,8 @@ export interface TaskStatus {
   readonly Spared?: Sparing
   /** Such a replica has ended before its health check had passed (not shown by the Engine API). */
   readonly NeverHealthy?: true
+  /** A project's database has begun on empty data with init scripts, and has not been healthy since. */
+  readonly ImportingSince?: string
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }
@@ -80,6 +83,8 @@ export interface Task extends Meta {
   readonly Withdrawn?: true
   /** The scheduler leaves the pending task alone until this is gone (not shown by the Engine API). */
   readonly WaitsFor?: "volume"
+  /** What the nodes have in its host folders, until it runs (not shown by the Engine API). */
+  readonly Folders?: FolderSurvey
   /** Its node is to pull the image and unpack the files of this revision of the service (not shown by the Engine API). */
   readonly Prefetch?: {
     readonly Revision: number
@@ -115,6 +120,10 @@ export interface SpecRecord extends Meta {
 
 /** Whether the task still runs but is being replaced, because of a rebalance or a drain. */
 export const isLeaving = (task: Task): boolean => task.Moving === true || task.DrainDeadline !== undefined
+
+/** Whether nodes are asked about its host folders. */
+export const isBeingSurveyed = ({ Folders, Status, DesiredState }: Task): boolean =>
+  Folders !== undefined && (Status.State === "new" || Status.State === "pending") && isToRun(DesiredState)
 
 export function specId(serviceId: string, { Index }: Version): string {
   // Tasks of one spec come in a row, and a new string would be hashed again for each lookup.

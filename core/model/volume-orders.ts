@@ -54,7 +54,7 @@ export type VolumeOrder = {
       /** Another host has a copy of this node's disk. A new revision tells the two apart. */
       readonly isCloned?: true
     }
-  /** Report whether the volume exists, and its mark. `repeats`: look again while the order stands. */
+  /** Report whether the volume or host folder exists, and its mark. `repeats`: look again while the order stands. */
   | { readonly type: "look"; readonly repeats: boolean }
   | {
       readonly type: "send"

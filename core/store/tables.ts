@@ -17,7 +17,7 @@ import type {
 import { originKey } from "../model/kept-volumes.ts"
 import type { ImageRecord } from "../model/shipped-image.ts"
 import { type ReleaseRecord, stackNameOf } from "../model/stack.ts"
-import { specId } from "../model/task.ts"
+import { isBeingSurveyed, specId } from "../model/task.ts"
 import { nodesOfVolume, type VolumeRecord } from "../model/volume.ts"
 
 /** The tables, and the type of their objects. */
@@ -116,6 +116,7 @@ export const indexes = {
     slot: (task: Task) => slotKey(task),
     network: (task: Task) => task.NetworksAttachments?.map(({ NetworkID }) => NetworkID),
     spec: (task: Task) => specId(task.ServiceID, task.SpecVersion),
+    state: (task: Task) => (isBeingSurveyed(task) ? "surveying" : undefined),
   },
   attachments: {
     node: ({ NodeID }: ContainerAttachment) => NodeID,
@@ -178,6 +179,7 @@ const sameTaskKeys: Readonly<Record<IndexName<"tasks">, (a: Task, b: Task) => bo
   network: (a, b) => a.NetworksAttachments === b.NetworksAttachments,
   slot: (a, b) => sameService(a, b) && a.Slot === b.Slot && (a.Slot !== undefined || a.NodeID === b.NodeID),
   spec: (a, b) => sameService(a, b) && a.SpecVersion.Index === b.SpecVersion.Index,
+  state: (a, b) => isBeingSurveyed(a) === isBeingSurveyed(b),
 }
 
 const everySameKeys: {

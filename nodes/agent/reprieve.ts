@@ -3,6 +3,8 @@
 // - Only a project's replica with data is spared, and only if a user's command runs in it when it turns unhealthy.
 // - Failed checks do not count while a command runs, for an hour at most. Then the check has all its retries again.
 // - A task that the leader stops does not wait. Neither does one whose release is being judged (`Task.IsOnTrial`).
+//
+// A database's first import is spared too, also during its release, until it is first healthy or an hour has passed.
 
 import { fromRfc3339, type Instant, minutes, seconds, toRfc3339 } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
@@ -40,6 +42,12 @@ export class Reprieve {
     if (this.#excused === undefined || (runsCommand && !isOverdue)) this.#excused = failures
     this.nextLook = now + lookInterval_ms
     return failures - this.#excused < retries
+  }
+
+  /** Returns whether the import that has begun at that time is still spared. */
+  extendImport(now: Instant, since: string): boolean {
+    this.nextLook = fromRfc3339(since) + reprieve_ms_max
+    return now < this.nextLook
   }
 
   /** The container is healthy again. */

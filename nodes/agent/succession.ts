@@ -8,6 +8,7 @@
  *    container runs too, it is killed: a database that shuts down writes to its files.
  * 3. An ended task also retires once its data moves to another node, or an import replaces it.
  *
+ * Rules 1 and 2 also hold for a project's host folders, but only within a slot, because replicas may share a folder.
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
@@ -28,6 +29,8 @@ export interface LocalTask {
   readonly containerId: string | undefined
   /** The volumes that its container can write to. */
   readonly written: ReadonlyArray<string>
+  /** The same for the host folders with its data, if it belongs to a project. */
+  readonly folders: ReadonlyArray<string>
   readonly networks: ReadonlyArray<Network>
   readonly isRemoving: boolean
   /** Its container runs or is being started, by the agent or by a user. */
@@ -58,27 +61,37 @@ const writesTo = ({ written }: LocalTask, volumes: ReadonlyArray<string>): boole
 const isSameService = (a: LocalTask, b: LocalTask): boolean =>
   a.assignment?.task.ServiceID === b.assignment?.task.ServiceID
 
+const isSameSlot = (a: LocalTask, b: LocalTask): boolean =>
+  isSameService(a, b) && a.assignment?.task.Slot === b.assignment?.task.Slot
+
 const slotOf = (task: LocalTask, { controllers }: LocalTasks): ReadonlyArray<LocalTask> =>
-  [...controllers.values()].filter(
-    (other) => isSameService(task, other) && other.assignment?.task.Slot === task.assignment?.task.Slot,
-  )
+  [...controllers.values()].filter((other) => isSameSlot(task, other))
+
+const shareFolder = (a: LocalTask, b: LocalTask): boolean =>
+  isSameSlot(a, b) && a.folders.some((folder) => b.folders.includes(folder))
+
+const hasOneWriter = (task: LocalTask, node: LocalTasks): boolean =>
+  protectedVolumesOf(task, node).length > 0 || task.folders.length > 0
 
 /** Rule 1: the tasks that have yet to retire before this one starts. A removed service may be its own, renamed. */
 export function unfencedPredecessors(task: LocalTask, node: LocalTasks): ReadonlyArray<string> {
+  if (!hasOneWriter(task, node)) return []
   const volumes = protectedVolumesOf(task, node)
-  if (volumes.length === 0) return []
+  const hadVolume = (other: LocalTask): boolean =>
+    (other.isRemoving || isSameService(task, other)) && (other.assignment === undefined || writesTo(other, volumes))
   return [...node.controllers.values()]
     .filter((other) => hasEnded(other) && other.containerId !== undefined && other.retirement !== "done")
-    .filter((other) => other.isRemoving || isSameService(task, other))
-    .filter((other) => other.assignment === undefined || writesTo(other, volumes))
+    .filter((other) => hadVolume(other) || shareFolder(task, other))
     .map(({ taskId }) => taskId)
 }
 
 /** Rule 2. */
 export function hasRunningSuccessor(task: LocalTask, node: LocalTasks): boolean {
+  if (!hasOneWriter(task, node)) return false
   const volumes = protectedVolumesOf(task, node)
-  if (volumes.length === 0) return false
-  return slotOf(task, node).some((other) => !hasEnded(other) && other.mayWrite && writesTo(other, volumes))
+  return slotOf(task, node).some(
+    (other) => !hasEnded(other) && other.mayWrite && (writesTo(other, volumes) || shareFolder(task, other)),
+  )
 }
 
 /** Rule 3. */
@@ -93,7 +106,7 @@ function newHomeOf(task: LocalTask, node: LocalTasks): string | undefined {
   return ordersOf(task, node).flatMap((order) => (order.type === "watch" && order.home) || [])[0]
 }
 
-/** What a node knows of a replica that writes to a protected volume. */
+/** What a node knows of a replica that writes to a protected volume or a project's host folder. */
 export interface Replica {
   readonly service: string
   readonly slot: number | undefined
@@ -115,7 +128,7 @@ type SlotState =
   /** No task follows the last one. */
   | { readonly state: "ended"; readonly hasCompleted: boolean }
 
-/** Follows the replica of a container, also after its task is removed. Undefined if it writes to no protected volume. */
+/** Follows the replica of a container, also after its task is removed. Undefined if these rules do not cover it. */
 export function followReplica(
   containerId: string,
   node: LocalTasks,
@@ -123,7 +136,7 @@ export function followReplica(
 ): (() => Replica) | undefined {
   const task = [...node.controllers.values()].find((other) => other.containerId === containerId)
   if (task?.assignment === undefined) return undefined
-  if (task.retirement === undefined && protectedVolumesOf(task, node).length === 0) return undefined
+  if (task.retirement === undefined && !hasOneWriter(task, node)) return undefined
   const names = { service: task.assignment.serviceName, slot: task.assignment.task.Slot }
   return () => ({
     ...names,
@@ -152,7 +165,7 @@ function stateOfSlot(task: LocalTask, node: LocalTasks, hasLeader: boolean): Slo
   if (home !== undefined) return { state: "moved", home }
 
   // A low history limit removes a task before its successor is assigned.
-  if (slot.length === 0 && protectedVolumesOf(task, node).length > 0) return { state: "due" }
+  if (slot.length === 0 && hasOneWriter(task, node)) return { state: "due" }
 
   // The leader may not have heard of the exit yet, so the node applies the restart policy itself.
   const tasks = slot

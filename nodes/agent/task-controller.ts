@@ -5,8 +5,10 @@ import { reportStartLabel } from "../../core/model/carried/dependencies.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
 import { isTerminal, stateRank, type Task, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import { withFields } from "../../core/with-fields.ts"
+import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import { writtenSources } from "../../scheduler/data/sharing.ts"
 import {
   type ContainerSummary,
@@ -35,6 +37,7 @@ import {
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { CopiesFirst } from "./copies-first.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
+import { FirstStart } from "./first-start.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
@@ -83,6 +86,7 @@ export class TaskController implements LocalTask {
   readonly #stopDelay = new StopDelay()
   #retryAt: Instant | undefined
   readonly #mountCheck = new MountCheck()
+  readonly #firstStart = new FirstStart()
   readonly #copies = new CopiesFirst()
   /** The container and the task's `Retimed` for which the times of files were last set. */
   #retimed: string | undefined
@@ -147,6 +151,10 @@ export class TaskController implements LocalTask {
 
   get written(): ReadonlyArray<string> {
     return writtenSources(this.#mounts)
+  }
+
+  get folders(): ReadonlyArray<string> {
+    return isOfProject(this.#assignment?.serviceLabels) ? dataFoldersIn(this.#mounts) : []
   }
 
   get mayWrite(): boolean {
@@ -292,6 +300,7 @@ export class TaskController implements LocalTask {
           ports: reply.ports,
           isRevived: false,
         })
+        if (reply.isImporting && this.#health.delaysStart) this.#progress.showImport(now)
         break
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode, isRevived: false })
@@ -517,15 +526,19 @@ export class TaskController implements LocalTask {
     const assignment = this.#needAssignment()
     const own = { name: this.#name, mounts: this.#mounts, containerId }
     this.#awaited = unfencedPredecessors(this, this.#options)
-    const mayStart = this.#awaited.length === 0 && this.#mountCheck.passes(now, this.#options, assignment, own)
-    this.#progress.showWait(now, this.#mountCheck.obstacle)
+    const mayStart =
+      this.#awaited.length === 0 &&
+      this.#mountCheck.passes(now, this.#options, assignment, own) &&
+      this.#firstStart.isAlone(this.#options.volumes, assignment)
+    this.#progress.showWait(now, this.#mountCheck.obstacle ?? this.#firstStart.obstacle)
     if (!mayStart) {
       this.#retryAt = now + timing.engineRetry
       return undefined
     }
     if (!this.#copies.areMade(this.#options.volumes, assignment.task, containerId))
       return this.#copies.error === undefined ? undefined : this.#fail(now, this.#copies.error)
-    if (this.#hooks === undefined || this.#hooks.steps.hasSucceeded) return { op: "start", containerId }
+    if (this.#hooks === undefined || this.#hooks.steps.hasSucceeded)
+      return { op: "start", containerId, ...(this.hasData && { mayImport: true }) }
     const step = this.#hooks.beforeStart({ assignment, node, containerId })
     return this.#hooks.startFailure ? this.#fail(now, this.#hooks.startFailure) : step
   }

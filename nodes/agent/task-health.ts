@@ -55,6 +55,7 @@ export class TaskHealth {
       this.#reprieve.end()
       return
     }
+    if (this.#progress.status.ImportingSince) return
     // The engine could not tell a hook from a user's command.
     const { hasData, assignment, isRunningHook } = this.#task
     if (this.#isUnhealthy || !hasData || assignment?.task.IsOnTrial || isRunningHook) this.#giveUp()
@@ -62,13 +63,20 @@ export class TaskHealth {
 
   /** What to ask the engine about the running container, if anything. */
   question(now: Instant, { id, health = "starting" }: Container): EngineCommand | undefined {
-    if (this.isFailing) return now < (this.#reprieve.nextLook ?? now) ? undefined : { op: "activity", containerId: id }
+    const op = this.#progress.status.ImportingSince ? "health" : "activity"
+    if (this.isFailing) return now < (this.#reprieve.nextLook ?? now) ? undefined : { op, containerId: id }
     const hasNewResult = this.#isWatchingCheck && health !== "starting" && health !== this.#readHealth
     return hasNewResult ? { op: "health", containerId: id } : undefined
   }
 
   answered(now: Instant, reply: Extract<EngineReply, { op: "health" | "activity" }>): void {
-    if (reply.op === "health") {
+    const { ImportingSince } = this.#progress.status
+    if (reply.op === "health" && ImportingSince) {
+      if (!this.isFailing) return
+      const { Reason = "" } = checkResultOf(true, reply, this.#task.assignment)
+      this.#progress.showWait(now, `its first import gets up to an hour, although its health check fails: ${Reason}`)
+      if (!this.#reprieve.extendImport(now, ImportingSince)) this.#giveUp()
+    } else if (reply.op === "health") {
       this.#readHealth = this.#task.container?.health
       this.#progress.showCheck(checkResultOf(this.#readHealth === "unhealthy", reply, this.#task.assignment))
     } else if (this.isFailing && !this.#reprieve.extend(now, reply)) this.#giveUp()

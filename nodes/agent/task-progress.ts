@@ -40,9 +40,11 @@ export class TaskProgress {
     if (stateRank(state) <= stateRank(this.#status.State)) {
       throw new InvariantViolation(`task ${this.#taskId}: ${this.#status.State} -> ${state}`)
     }
-    const { Volumes } = this.#status
+    const { Volumes, ImportingSince } = this.#status
     this.#status = { Timestamp: toRfc3339(now), State: state, Message: message, ...containerStatus(state, facts) }
     if (Volumes) this.#status = { ...this.#status, Volumes }
+    // A container that exits with 0 passes through "running" without having been healthy.
+    if (ImportingSince && facts.container?.health !== "healthy") this.#status = { ...this.#status, ImportingSince }
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
     if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
     if (this.wasStopped && isTerminal(state)) this.#status = { ...this.#status, WasStopped: true }
@@ -55,10 +57,14 @@ export class TaskProgress {
     this.move(now, state, this.#status.Message ?? "", facts, error)
   }
 
-  /** Says why the container is not started yet, or takes that back. */
+  /** Says why the task does not run yet, or takes that back. */
   showWait(now: Instant, reason: string | undefined): void {
     const { Err, ...status } = this.#status
     if (Err !== reason) this.#status = { ...status, Timestamp: toRfc3339(now), ...(reason && { Err: reason }) }
+  }
+
+  showImport(now: Instant): void {
+    this.#status = { ...this.#status, ImportingSince: toRfc3339(now) }
   }
 
   showRevival(IsRunning: boolean): void {

@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import { isFolderName } from "../../core/model/folders.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
 import type { Gateway, NodeAccess } from "./backend.ts"
 import { ask, noManager } from "./control-request.ts"
@@ -47,6 +48,14 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
     route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
       onManager(() => nodes.volume(call.param("id"), call.param("name"))),
+    ),
+    route("GET", "/drydock/nodes/:id/folder-state", (call) =>
+      onManager(() => {
+        const path = call.query("path") ?? ""
+        return isFolderName(path)
+          ? nodes.volume(call.param("id"), path)
+          : Effect.fail(apiError(400, "path must be absolute"))
+      }),
     ),
     route("DELETE", "/drydock/nodes/:id/volumes/:name", (call) =>
       Effect.gen(function* () {

@@ -1,6 +1,7 @@
 /*
- * On a protected volume, a container stands for its replica: a restart stops whichever container that has now, and both
- * commands wait for the next. If the replica has moved, a manager passes the command on to its new node.
+ * On a protected volume or a project's host folder, a container stands for its replica: a restart stops whichever
+ * container that has now, and both commands wait for the next.
+ * If the replica has moved, a manager passes the command on to its new node.
  *
  * This only gives scripts a true answer. The agent keeps a second writer out (nodes/agent/succession.ts).
  */
@@ -48,6 +49,12 @@ export const startReplica = Effect.fnUntraced(function* (
   if (asked.stop === undefined && takeAttachedClient()) return yield* Effect.fail(attachError(look()))
   return true
 })
+
+/** The container in which `exec` runs instead of this one, if this one was replaced. */
+export function successorOf({ followReplica }: LocalView, containerId: string): string | undefined {
+  const replica = followReplica?.(containerId)?.()
+  return replica?.isReplaced && "containerId" in replica.now ? replica.now.containerId : undefined
+}
 
 /** Serves a command that a manager has passed on. It reaches only replicas, not the other containers of a host. */
 export const startMovedReplica = Effect.fnUntraced(function* (

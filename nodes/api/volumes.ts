@@ -30,6 +30,14 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
     route("POST", "/drydock/volumes/:name/use", (call) =>
       change({ op: "volume.use", name: name(call), node: call.query("node") ?? "", empty: call.flag("empty") }),
     ),
+    route("POST", "/drydock/folders/use", (call) =>
+      change({
+        op: "volume.use",
+        name: call.query("path") ?? "",
+        node: call.query("node") ?? "",
+        empty: call.flag("empty"),
+      }),
+    ),
     route("POST", "/drydock/volumes/:name/move", (call) => {
       const node = call.query("node")
       return change({ op: "volume.move", name: name(call), ...(node && { node }), verify: call.flag("verify") })

@@ -6,6 +6,7 @@ import { checkProblems } from "./checks.ts"
 import { closedPortProblems } from "./closed-ports.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
+import { dataProblems } from "./folders.ts"
 import { managersProblem } from "./managers.ts"
 import { networkProblems } from "./network.ts"
 import { nodeProblems } from "./nodes.ts"
@@ -27,6 +28,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
     ofContainers.push(...(yield* revivedContainers(facts, service)), ...(yield* sparedReplicas(facts, service)))
+    ofContainers.push(...dataProblems(facts, service))
     yield
   }
 

@@ -9,6 +9,7 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
+import { waitsForFolder } from "../../scheduler/data/left-folders.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { isDesiredRunning, mayBeAlive } from "../../scheduler/tasks.ts"
 import { taskOfRun } from "../../scheduler/triggers/runs.ts"
@@ -18,6 +19,7 @@ import { taskName } from "../manager/history/why-task.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
 import { failingService } from "./failures.ts"
+import { examineFolderWait, heldStarts } from "./folders.ts"
 import { composeCommandFor, jobProblems } from "./jobs.ts"
 import { examinePlacement } from "./placement.ts"
 import type { Room } from "./room.ts"
@@ -47,7 +49,14 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
   return [
     ...lostTasks(service, condition),
     ...(hasNoNode ? yield* examinePlacement(facts, room, service, []) : []),
-    ...(yield* examinePending(facts, room, service, next)),
+    ...next.filter(waitsForFolder).map((task) => examineFolderWait(facts, service, task)),
+    ...(yield* examinePending(
+      facts,
+      room,
+      service,
+      next.filter((task) => !waitsForFolder(task)),
+    )),
+    ...heldStarts(facts, service, next),
     ...unallocated(service, next),
     ...slowStart(facts, service, next),
     ...(checkKindOf(service.Spec) === "script" ? [] : yield* failingService(facts, service, condition)),

@@ -30,7 +30,8 @@ export type EngineCommand =
   | { readonly op: "create"; readonly container: ContainerRequest }
   /** Sets the times of the project's files that a container mounts, before its start or while it runs. */
   | { readonly op: "retime"; readonly containerId: string; readonly mounts: ReadonlyArray<MountTimes> }
-  | { readonly op: "start"; readonly containerId: string }
+  /** `mayImport`: first finds out whether it is a database that will run its init scripts. */
+  | { readonly op: "start"; readonly containerId: string; readonly mayImport?: true }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
   /** Makes the engine refuse every later start of a container, unless that runs. Its logs and files stay readable. */
@@ -159,6 +160,7 @@ export type EngineReply =
       readonly op: "start"
       readonly pid: number
       readonly health?: "starting"
+      readonly isImporting?: true
       readonly volumes?: ReadonlyArray<TaskVolume>
       readonly ports?: ReadonlyArray<PortConfig>
     }

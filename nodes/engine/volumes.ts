@@ -1,8 +1,10 @@
 import type { Labels } from "../../core/model/common.ts"
+import { isFolderName } from "../../core/model/folders.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
+import { folderStateOf } from "../../scheduler/volumes/folder-survey.ts"
 import type { VolumeContent } from "../protocol/node-volumes.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
@@ -20,7 +22,7 @@ export type VolumeCommand =
   | { readonly op: "retain"; readonly transfers: ReadonlyArray<VolumeJob>; readonly watches: boolean }
   /** Lists the volumes that have marks. There is no answer if none has, or if the engine is down. */
   | { readonly op: "list" }
-  /** First writes the mark that `markToWrite` returns. */
+  /** First writes the mark that `markToWrite` returns. It also takes the path of a host folder. */
   | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & VolumeJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
@@ -82,6 +84,15 @@ export function mountingContainer(name: string, labels: Labels, writes: boolean)
   return { name, ...(service && { service }), ...(nodeId && { nodeId }), ...(allowsWriters && { allowsWriters }) }
 }
 
+/** A running container's writable mount of a host folder. */
+export interface FolderWriter {
+  readonly name: string
+  readonly image: string
+  readonly labels: Labels
+  readonly folder: string
+  readonly target: string
+}
+
 export type PassProgress = Pick<MoveProgress, "Bytes" | "DoneBytes" | "Size">
 
 export type VolumeEvent =
@@ -96,6 +107,8 @@ export type VolumeEvent =
             readonly mark?: FoundMark
             readonly isEmpty?: boolean
             readonly containers: ReadonlyArray<MountingContainer>
+            /** Only of a host folder. */
+            readonly writers?: ReadonlyArray<FolderWriter>
           }
         | { readonly type: "merged"; readonly note: string | undefined }
         | { readonly type: "copied" }
@@ -116,7 +129,8 @@ export interface MarksListed {
 
 export type Inspected = Extract<VolumeEvent, { readonly type: "inspected" }>
 
-export const contentOf = ({ isEmpty = false, containers }: Inspected): VolumeContent => ({
+export const contentOf = ({ name, found, isEmpty = false, containers }: Inspected): VolumeContent => ({
+  ...(isFolderName(name) && { Folder: folderStateOf(found, isEmpty) }),
   IsEmpty: isEmpty,
   HasWriter: containers.some(({ service, allowsWriters }) => service !== undefined || !allowsWriters),
 })

@@ -204,6 +204,8 @@ export interface Assignment {
   readonly hostname?: string
   /** Shown in container names and labels. */
   readonly serviceName: string
+  /** The host folders on which its replica has not run on this node. Another database may be using them. */
+  readonly newFolders?: ReadonlyArray<string>
   readonly serviceLabels?: Labels
   /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
   readonly rotatesLog?: true

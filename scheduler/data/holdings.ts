@@ -61,6 +61,12 @@ export function volumesOfTask(reader: Reader, task: Task): ReadonlyArray<string>
 export const writtenFolders = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
   usesIn(spec).flatMap(({ kind, isWritable, volume }) => (kind === "host" && isWritable && volume) || [])
 
+/** The host folders in which these mounts keep data, in any syntax. */
+export const dataFoldersIn = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<string> =>
+  mounts
+    .map((mount) => useOf(mount))
+    .flatMap(({ folder, isWritable, isDisposable }) => (isWritable && !isDisposable && folder) || [])
+
 export const writesToHost = (spec: TaskSpec | undefined): boolean =>
   usesIn(spec).some((use) => use.isWritable && storeOf(use) === "folder")
 

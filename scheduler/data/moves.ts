@@ -14,6 +14,7 @@ import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hasAnonymousData } from "../volumes/kept/mounts.ts"
 import { hasStarted } from "../volumes/starts.ts"
 import type { ShownVolume } from "../volumes/view.ts"
+import { foldersOf } from "./folders.ts"
 import { localVolumes, volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
 import { type VolumeNodes, volumeNodes } from "./whereabouts.ts"
 
@@ -23,7 +24,8 @@ export function hasDataOnNodes(reader: Reader, service: Service): boolean {
   if (localVolumes(TaskTemplate).length > 0 || claimsOfService(reader, service, 1).length > 0) return true
   // Replicas that all name one folder take any node's, as they do with logs.
   const hasFolderForEach = writtenFolders(TaskTemplate).some((path) => path.includes(".Task.Slot"))
-  if (hasFolderForEach || (replicasOf(service.Spec) === 1 && writesToHost(TaskTemplate))) return true
+  const hasFolder = writesToHost(TaskTemplate) || foldersOf(service.Spec).length > 0
+  if (hasFolderForEach || (replicasOf(service.Spec) === 1 && hasFolder)) return true
   // An empty anonymous volume counts: it may be written at any time. A written path has a claim.
   return reader.find("tasks", "service", service.ID).some((task) => isDesiredRunning(task) && hasAnonymousData(task))
 }

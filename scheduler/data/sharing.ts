@@ -3,11 +3,11 @@
 
 import { fromRfc3339, seconds } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
+import { isKnownDatabase } from "../../core/model/databases.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { deployedImageLabel } from "../../core/model/lifecycle.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import { filesImageOf } from "../../core/model/project-files.ts"
-import { imageNameLabel } from "../../core/model/project-labels.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -141,26 +141,6 @@ export const mustStopFirst = (reader: Reader, service: Service, task: Task): boo
   isBoundTask(reader, task)
     ? !overlapsAtHome(reader, service, task)
     : (hasAnonymousData(task) && keepsVolumes(reader, service)) || returningWriter(reader, service) !== undefined
-
-/** The last part of the names of images whose servers own their folder. */
-const databases = new Set(
-  `postgres postgresql postgis pgvector pgvecto-rs timescaledb timescaledb-ha mysql mysql-server mariadb percona percona-server
-  mongo mongodb mongodb-community-server redis redis-stack redis-stack-server valkey keydb rabbitmq kafka cp-kafka zookeeper etcd
-  elasticsearch opensearch meilisearch solr clickhouse clickhouse-server influxdb prometheus cassandra couchdb cockroach neo4j`.split(
-    /\s+/,
-  ),
-)
-
-/** An image that a project builds from a database's has another name, but the same folder. */
-const databaseFolder = /^\/var\/(lib\/(postgresql|mysql)|opt\/mssql)(\/|$)/
-
-export function isKnownDatabase(spec: ServiceSpec): boolean {
-  const image = repository(spec) ?? ""
-  // A shipped image is named after its service, which proves nothing.
-  const name = isShipped(image) ? (spec.Labels?.[imageNameLabel] ?? "") : image
-  const ownsFolder = usesOf(spec).some(({ target, isWritable }) => isWritable && databaseFolder.test(target))
-  return ownsFolder || databases.has(name.replace(/^.*\//, "").replace(/[:@].*/, ""))
-}
 
 /** Whether two of its containers may use its volumes at once. Only its own label says so. */
 export const allowsOverlap = (spec: ServiceSpec): boolean =>

@@ -1,5 +1,6 @@
 // What the managers say about the volumes in a service's spec.
 
+import { isKnownDatabase } from "../../core/model/databases.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
 import { usesOf } from "../../core/model/mounts.ts"
@@ -13,7 +14,7 @@ import { acceptsNode, bindingOf, defaultPolicy, isSpread, liveUsers, protects, r
 import { claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hostOf } from "../volumes/records.ts"
 import { replicaAdvice } from "../volumes/waiting.ts"
-import { allowsOverlap, isKnownDatabase, returningWriter, secondWriters } from "./sharing.ts"
+import { allowsOverlap, returningWriter, secondWriters } from "./sharing.ts"
 
 /** Says where volumes make a service run otherwise than its spec suggests. */
 export function volumeWarnings(reader: Reader, service: Service): ReadonlyArray<string> | null {

@@ -3,13 +3,15 @@
 import type { Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
-import type { Task } from "../../core/model/task.ts"
+import { lacksUnpushableImage, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
 import { newestOf } from "../tasks.ts"
 import { bindingOf } from "../volumes/binding.ts"
 import { hasStarted } from "../volumes/starts.ts"
+import { folderHomeOf, foldersOfTask, mountingSpec, runsAlone } from "./folders.ts"
 import { volumesOfTask, writesData, writesToHost } from "./holdings.ts"
 
 export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
@@ -32,8 +34,35 @@ export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: numb
   return new Set(tasks.flatMap(({ NodeID }) => NodeID ?? []))
 }
 
-/** The node on which the only replica of a service last ran, if it can write to a folder of its host. */
-export function nodeWithFolder(reader: Reader, task: Task): string | undefined {
+/** The node to which a task returns for its host folders. */
+export const nodeWithFolder = (reader: Reader, task: Task): string | undefined =>
+  recordedNode(reader, task) ?? nodeOfLastWriter(reader, task)
+
+function recordedNode(reader: Reader, task: Task): string | undefined {
+  const home = folderHomeOf(reader, task)
+  if (home === undefined || hasRefused(reader, task, home.Node)) return undefined
+  const uses = foldersOfTask(reader, task).filter(({ folder }) => home.Paths.includes(folder))
+  if (runsAlone(mountingSpec(reader, task))) return uses.length > 0 ? home.Node : undefined
+
+  // Replicas spread. But after `docker restart`, only a successor on the same node retires the old container.
+  const last = newestOf(reader.find("tasks", "slot", slotKey(task)).filter(hadContainer))
+  return last?.Status.WasStopped && uses.some(({ isWritable }) => isWritable) ? last.NodeID : undefined
+}
+
+/** Whether the node's last attempt at this version has failed for want of a path, or of an image that it cannot pull. */
+export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean {
+  const attempts = reader
+    .find("tasks", "slot", slotKey(task))
+    .filter(
+      ({ ID, NodeID, SpecVersion }) =>
+        ID !== task.ID && NodeID === nodeId && SpecVersion.Index === task.SpecVersion.Index,
+    )
+  const last = newestOf(attempts)
+  return last !== undefined && (lacksPath(last.Status.Err) || lacksUnpushableImage(last))
+}
+
+/** A stack's single replica has no record, and neither has one that has yet to run. */
+function nodeOfLastWriter(reader: Reader, task: Task): string | undefined {
   if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
   const spec = reader.get("services", task.ServiceID)?.Spec
   if (spec === undefined || modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return undefined
@@ -44,7 +73,7 @@ export function nodeWithFolder(reader: Reader, task: Task): string | undefined {
   return last && !lacksPath(last.Status.Err) ? last.NodeID : undefined
 }
 
-const lacksPath = (error = ""): boolean => error.includes("invalid mount config")
+const lacksPath = (error = ""): boolean => /invalid mount config|failed to mount local volume/.test(error)
 
 /** Nodes that have a volume, by volume name. */
 export type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>

@@ -3,6 +3,7 @@ import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { volumesOfTask } from "../data/holdings.ts"
+import { waitsForFolder } from "../data/left-folders.ts"
 import { namesOf, volumeNodes } from "../data/whereabouts.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
@@ -119,8 +120,10 @@ const inOrder = (a: NodeExplanation, b: NodeExplanation): number =>
   a.TasksOfService - b.TasksOfService ||
   a.Tasks - b.Tasks
 
-function whyPending({ Status, WaitsFor }: Task, nodes: ReadonlyArray<NodeExplanation>): string {
-  if (WaitsFor !== undefined) return Status.Err ?? "is waiting for the nodes to report where its volumes are"
+function whyPending(task: Task, nodes: ReadonlyArray<NodeExplanation>): string {
+  const { Status, WaitsFor, Folders } = task
+  if (WaitsFor !== undefined || Folders?.IsOpen || waitsForFolder(task))
+    return Status.Err ?? "is waiting for the nodes to report where its volumes are"
   if (Status.State === "new") return Status.Err ?? "is waiting for network addresses and ports"
   if (nodes.length === 0) return "there are no nodes"
   const fitting = nodes.filter((node) => node.Fits).length

@@ -1,11 +1,11 @@
 // Chooses the node of a group's tasks.
 
 import type { Work } from "../../core/files/work.ts"
+import { isCheck } from "../../core/model/check.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
-import { type Reader, specOf } from "../../core/store/reader.ts"
-import { isOwnData, writesToHost } from "../data/holdings.ts"
-import { nodeWithFolder } from "../data/whereabouts.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { isOwnData } from "../data/holdings.ts"
 import { isLost } from "../orchestrator/nodes.ts"
 import { penaltyOf } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
@@ -13,7 +13,7 @@ import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import type { Request } from "../placement/request.ts"
-import { expectedNodes } from "../placement/returning.ts"
+import { expectedNodes, folderNodeOf, pullOfFiles, writesToFolder } from "../placement/returning.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
@@ -31,6 +31,8 @@ export interface Wanted {
   readonly data: string | undefined
   /** Where it would go alone, for volumes that it can do without, or for its ports. */
   readonly preferred: string | undefined
+  /** How much of its host folders a node has. */
+  readonly filesOn: (nodeId: string) => number
 }
 
 /** The tasks of a group, or of one of its parts. */
@@ -49,7 +51,12 @@ export function crewOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<
   return {
     wanted: tasks
       .filter(({ task }) => isDesiredRunning(task) && !isLeaving(task))
-      .map((entry) => ({ ...entry, home: homeOf(reader, entry.task), ...dataOf(reader, entry.task) })),
+      .map((entry) => ({
+        ...entry,
+        home: homeOf(reader, entry.task),
+        ...dataOf(reader, entry.task),
+        filesOn: (nodeId) => pullOfFiles(reader, entry.task, nodeId),
+      })),
     alive: tasks.filter(({ task }) => mayBeAlive(task)).map(({ task, request }) => ({ nodeId: task.NodeID, request })),
   }
 }
@@ -69,15 +76,16 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
   const writesToVolume = claimsOfTask(reader, task).some(isOwnData)
   if (mayBeAlive(task))
     return {
-      data: writesToVolume || writesToHost(specOf(reader, task)) ? task.NodeID : undefined,
+      data: writesToVolume || writesToFolder(reader, task) ? task.NodeID : undefined,
       preferred: undefined,
     }
 
   const preferred = preferredNodes(reader, task, new Map())[0]?.nodeId
-  const data = (writesToVolume ? preferred : undefined) ?? nodeWithFolder(reader, task)
+  const folder = folderNodeOf(reader, task)
+  const data = (writesToVolume ? preferred : undefined) ?? (writesToFolder(reader, task) ? folder : undefined)
   return {
     data: isLost(reader.get("nodes", data ?? "")) ? undefined : data,
-    preferred: preferred ?? expectedNodes(reader, task)[0],
+    preferred: preferred ?? folder ?? expectedNodes(reader, task)[0],
   }
 }
 
@@ -106,7 +114,9 @@ export class NodeChoice {
       const rank = [
         ...this.#fit(info, part),
         -count(part, ({ preferred }) => preferred === info.id),
+        -filesOn(info, part.wanted.filter(isServer)),
         ...this.#fit(info, group),
+        -filesOn(info, group.wanted),
         -group.alive.filter(({ nodeId }) => nodeId === info.id).length,
         count(group, ({ task, request }) => !mayBeAlive(task) && !new Pipeline(request).passes(info)),
         Math.max(0, ...group.wanted.map(({ request }) => penaltyOf(request, info, this.#isOverdue(info)))),
@@ -160,6 +170,12 @@ export class NodeChoice {
 }
 
 const count = ({ wanted }: Crew, test: (entry: Wanted) => boolean): number => wanted.filter(test).length
+
+const filesOn = ({ id }: NodeInfo, wanted: ReadonlyArray<Wanted>): number =>
+  wanted.reduce((sum, entry) => sum + entry.filesOn(id), 0)
+
+/** A job or a check needs the folder that its group uses, even if another node has more files. */
+const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatus && !isCheck(service.Spec)
 
 /** A group stays on a node that is paused, or has yet to register with a new leader, unless it is better off elsewhere. */
 function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: Crew): boolean {

@@ -1,9 +1,10 @@
 import { scan, type Work } from "../../core/files/work.ts"
-import { isTerminal, type Task } from "../../core/model/task.ts"
+import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { isKeptFrom } from "../data/folders.ts"
 import type { CycleInput } from "../loop.ts"
 import type { IsOverdue } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
@@ -20,6 +21,8 @@ interface Turn {
   readonly nodes: NodeIndex
   readonly graph: TieGraph
   readonly choice: NodeChoice
+  /** For each task that has to wait with its group, the task whose host folders are being looked for. */
+  readonly awaited: Map<string, string>
 }
 
 /** A replica whose group has to be looked at. */
@@ -33,6 +36,7 @@ export class Together {
   readonly #isOverdue: IsOverdue
   /** One replica of each group that has a task which waits for room or for a node. As a rule there are none. */
   #unsettled: Array<Replica> = []
+  readonly #awaited: Turn["awaited"] = new Map()
 
   constructor(isOverdue: IsOverdue = () => false) {
     this.#isOverdue = isOverdue
@@ -44,7 +48,13 @@ export class Together {
     if (due.length === 0 || !policyOf(tx).honoursComposeKeys) return
 
     const graph = new TieGraph(tx)
-    const turn = { tx, nodes, graph, choice: new NodeChoice(nodes, ({ id }) => this.#isOverdue(now, id)) }
+    const turn = {
+      tx,
+      nodes,
+      graph,
+      awaited: this.#awaited,
+      choice: new NodeChoice(nodes, ({ id }) => this.#isOverdue(now, id)),
+    }
     const seen = new Set<Member>()
     const memberFor = ({ ServiceID, Slot }: Replica): Member | undefined => {
       const service = tx.get("services", ServiceID)
@@ -67,12 +77,22 @@ export class Together {
     this.#unsettled = [...others, ...unsettled]
   }
 
+  /** The pending tasks that must not get a node yet, because they would draw their group away from its files. */
+  undecided(tx: Transaction): ReadonlySet<string> {
+    for (const [id, surveyed] of this.#awaited) {
+      const task = tx.get("tasks", id)
+      if (!task || task.NodeID || !isToBePlaced(task) || !awaitsAnswers(tx.get("tasks", surveyed)))
+        this.#awaited.delete(id)
+    }
+    return new Set(this.#awaited.keys())
+  }
+
   *#due({ tx, first, changes }: CycleInput): Work<ReadonlyArray<Replica>> {
     const due: Array<Replica> = []
     const noteTask = (task: Task): void => {
       const service = tx.get("services", task.ServiceID)
       if (service === undefined) return
-      if (mayHaveTies(service.Spec) || (isToBePlaced(task) && mayHaveClaims(tx, task))) due.push(task)
+      if (mayHaveTies(service.Spec) || task.Folders || (isToBePlaced(task) && mayHaveClaims(tx, task))) due.push(task)
     }
     if (first) yield* scan(tx.all("tasks"), noteTask)
     yield* scan(changes, ({ table, id, after }) => {
@@ -91,6 +111,8 @@ const mayChangeChoice = ({ table, after }: Applied): boolean =>
 const isToBePlaced = (task: Task): boolean =>
   task.Status.State === "pending" && task.WaitsFor === undefined && isDesiredRunning(task)
 
+const awaitsAnswers = (task: Task | undefined): boolean => task?.Folders?.IsOpen === true && isBeingSurveyed(task)
+
 /** Returns whether nothing is left to do. */
 function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   const parts = partsOf(turn, group)
@@ -98,6 +120,12 @@ function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
   const movable = new Set(parts.flatMap((part) => movableIn(turn, part)))
   for (const part of parts) if (isUnited(part.wanted)) for (const entry of part.wanted) noteTie(turn, entry)
   if (movable.size === 0) return true
+
+  const surveyed = whole.wanted.find(({ task }) => awaitsAnswers(task))
+  if (surveyed) {
+    for (const { task } of movable) turn.awaited.set(task.ID, surveyed.task.ID)
+    return false
+  }
 
   // Parts that have a place go first, so that the others know what room is left beside them.
   const hasPlace = ({ wanted }: Crew): boolean => wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
@@ -160,7 +188,7 @@ function bring(turn: Turn, entry: Wanted, part: Crew, info: NodeInfo): void {
 
   // Only a key makes a task wait for room that may never come. Otherwise it is placed like any task, and `why` reports the split.
   const mayWait = hasKey(turn, entry) || (choice.hasRoom(info, part) && isAboutToFit(info, part))
-  if (passes || (mayWait && suits(info, request))) {
+  if ((passes || (mayWait && suits(info, request))) && !isKeptFrom(tx, task, info.id)) {
     if (task.NodeID !== info.id) change(tx, task, { NodeID: info.id })
     noteTie(turn, entry)
   } else if (task.NodeID !== undefined) {

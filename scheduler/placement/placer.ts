@@ -5,6 +5,8 @@ import type { GenericResource } from "../../core/model/resources.ts"
 import { lacksUnpushableImage, specId, type Task } from "../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { folderHomeOf, isKeptFrom } from "../data/folders.ts"
+import { folderWaitReason } from "../data/left-folders.ts"
 import { nodeWithFolder } from "../data/whereabouts.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
@@ -16,7 +18,15 @@ import { type Pin, PinnedSlots } from "./pinned-slots.ts"
 import { Pipeline } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
-import { hasGivenUpOn, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
+import {
+  hasGivenUpOn,
+  nodesWithMostFiles,
+  nodeWithData,
+  nodeWithImage,
+  nodeWithTies,
+  pullerFor,
+  staysOnNode,
+} from "./returning.ts"
 import { RoomKeeper } from "./room-keeper.ts"
 import { SpreadRanking } from "./spreading.ts"
 import { type Group, Verdicts, Waiting } from "./waiting.ts"
@@ -64,6 +74,8 @@ export class Placer {
   readonly #returning = new Map<string, ReadonlyArray<string>>()
   /** Those of them that wait for the node with their data. They are in no group. */
   readonly #held = new Set<string>()
+  /** Tasks whose group has yet to choose its node. */
+  #undecided: ReadonlySet<string> = new Set()
   /** Where this round has placed the users of each volume. */
   readonly #chosen = new Map<string, string>()
   readonly #keeper = new RoomKeeper()
@@ -140,12 +152,22 @@ export class Placer {
       pullerFor(reader, task) ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
       this.pins.pinOf(reader, task) ||
-      (request.writesToHost && nodeWithFolder(reader, task))
+      task.Folders ||
+      ((request.writesToHost || folderHomeOf(reader, task)) && nodeWithFolder(reader, task))
     )
       this.#returning.set(
         id,
         claimsOfTask(reader, task).flatMap(({ name, isShared }) => (isShared ? [] : [name])),
       )
+  }
+
+  /** Holds these pending tasks, and releases those of the last call. */
+  holdUndecided(taskIds: ReadonlySet<string>): void {
+    this.#undecided = taskIds
+    for (const id of taskIds) {
+      if (!this.#returning.has(id)) this.#returning.set(id, [])
+      this.#held.add(id)
+    }
   }
 
   /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. */
@@ -155,7 +177,7 @@ export class Placer {
     this.#chosen.clear()
     const changedNodes = this.#changedNodes
     this.#changedNodes = new Set()
-    yield* each(changedNodes, (nodeId) => this.#confirmOn(nodeId))
+    yield* each(changedNodes, (nodeId) => this.#confirmOn(reader, nodeId))
     // These go first, so that no other task takes the room beside their data.
     const hasNews = this.#hasFreedResources || this.#fresh.size > 0
     if (this.#returning.size > 0) yield* this.#returnToData(reader, now, hasNews ? this.#returning.keys() : this.#held)
@@ -208,12 +230,14 @@ export class Placer {
     if (info) this.#failures.note(specId(after.ServiceID, after.SpecVersion), info, now, isLasting)
   }
 
-  #confirmOn(nodeId: string): void {
+  #confirmOn(reader: Reader, nodeId: string): void {
     const info = this.nodes.get(nodeId)
     if (!info?.node) return
     for (const [id, request] of this.#waiting.onNode(nodeId)) {
       const pipeline = new Pipeline(request)
-      if (pipeline.passes(info)) {
+      const task = reader.get("tasks", id)
+      if (task && isKeptFrom(reader, task, nodeId)) this.#waitForFolder(reader, task, [info])
+      else if (pipeline.passes(info)) {
         this.#assign(id, info, request, true)
         this.#waiting.remove(id)
       } else this.#unplaced.push({ taskId: id, reason: new Verdicts(pipeline, [info], info.order + 1).explain() })
@@ -225,16 +249,7 @@ export class Placer {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
       const pin = this.pins.pinOf(reader, task)
-      const found = pin
-        ? this.#pinnedNode(reader, task, pin)
-        : (nodeWithData(reader, this.nodes, task, this.#chosen) ??
-          nodeWithTies(
-            reader,
-            this.nodes,
-            task,
-            this.#failures.avoided(specId(task.ServiceID, task.SpecVersion), now),
-          ) ??
-          nodeWithImage(reader, this.nodes, task))
+      const found = pin ? this.#pinnedNode(reader, task, pin) : this.#preferredNode(reader, now, task)
 
       const wasHeld = this.#held.delete(id)
       if (found !== undefined) this.#waiting.remove(id)
@@ -243,6 +258,41 @@ export class Placer {
       else if (wasHeld) this.take(reader, id, task)
       yield
     }
+  }
+
+  #preferredNode(reader: Reader, now: Instant, task: Task): NodeInfo | "wait" | undefined {
+    if (this.#undecided.has(task.ID)) return "wait"
+    const found =
+      nodeWithData(reader, this.nodes, task, this.#chosen) ??
+      nodeWithTies(reader, this.nodes, task, this.#failures.avoided(specId(task.ServiceID, task.SpecVersion), now))
+    if (found === "wait" || (found && !isKeptFrom(reader, task, found.id))) return found
+    return this.#nodeWithFiles(reader, now, task) ?? nodeWithImage(reader, this.nodes, task)
+  }
+
+  /** Undefined if its host folders make no difference between the nodes that have room. */
+  #nodeWithFiles(reader: Reader, now: Instant, task: Task): NodeInfo | "wait" | undefined {
+    if (task.Folders === undefined) return undefined
+    if (task.Folders.IsOpen) return "wait"
+    const request = this.nodes.requestOf(reader, task)
+    const pipeline = new Pipeline(request)
+    const passing = [...this.nodes.present()].filter((info) => pipeline.passes(info))
+    const best = nodesWithMostFiles(
+      reader,
+      task,
+      passing.filter(({ id }) => !isKeptFrom(reader, task, id)),
+    )
+    if (best.length === passing.length) return undefined
+    return this.ranking(now, { ...request, preferences: [] }, best).next() ?? this.#waitForFolder(reader, task, passing)
+  }
+
+  #waitForFolder(reader: Reader, task: Task, nodes: ReadonlyArray<NodeInfo>): "wait" {
+    const reason = folderWaitReason(
+      reader,
+      task,
+      nodes.map(({ id }) => id),
+    )
+    if (reason !== undefined && reason !== task.Status.Err) this.#unplaced.push({ taskId: task.ID, reason })
+    return "wait"
   }
 
   #pinnedNode(reader: Reader, task: Task, { node, label }: Pin): NodeInfo | "wait" {

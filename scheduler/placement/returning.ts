@@ -11,8 +11,9 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { lifeOf, regularLife_ms, shortLife_ms } from "../condition/slot.ts"
+import { filesScore, folderHomeOf, foldersOfTask } from "../data/folders.ts"
 import { writesToHost } from "../data/holdings.ts"
-import { hadContainer, nodeWithFolder } from "../data/whereabouts.ts"
+import { hadContainer, hasRefused, nodeWithFolder } from "../data/whereabouts.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
 import { awaitsSurvey, preferredNodes } from "../volumes/preference.ts"
@@ -32,7 +33,7 @@ export function nodeWithData(
   chosen: ReadonlyMap<string, string>,
 ): NodeInfo | "wait" | undefined {
   if (awaitsSurvey(reader, task)) return "wait"
-  const own = [nodeWithFolder(reader, task), task.Inherited?.NodeID].filter((nodeId) => nodeId !== undefined)
+  const own = [folderNodeOf(reader, task), task.Inherited?.NodeID].filter((nodeId) => nodeId !== undefined)
   const preferred = [...preferredNodes(reader, task, chosen), ...own.map((nodeId) => ({ nodeId, isShared: false }))]
   for (const { nodeId, isShared } of preferred) {
     const info = nodes.get(nodeId)
@@ -46,6 +47,34 @@ export function nodeWithData(
     if (node.Status.State !== "ready" || isBeingFreed(reader, nodeId)) return "wait"
   }
   return undefined
+}
+
+/** A reader leaves its folder if it cannot start there, as when another program has its port. */
+export function folderNodeOf(reader: Reader, task: Task): string | undefined {
+  const nodeId = nodeWithFolder(reader, task)
+  return nodeId && !writesToFolder(reader, task) && hasGivenUpOn(reader, task, nodeId) ? undefined : nodeId
+}
+
+export const writesToFolder = (reader: Reader, task: Task): boolean =>
+  writesToHost(specOf(reader, task)) || foldersOfTask(reader, task).some(({ isWritable }) => isWritable)
+
+/** Files do not draw a task to a node on which it cannot start. */
+export function pullOfFiles(reader: Reader, task: Task, nodeId: string): number {
+  const score = filesScore(reader, task, nodeId)
+  return score === 0 || hasRefused(reader, task, nodeId) || hasGivenUpOn(reader, task, nodeId) ? 0 : score
+}
+
+/** Those of these nodes that have most of a task's files. If its last node is among them, only that. */
+export function nodesWithMostFiles(
+  reader: Reader,
+  task: Task,
+  nodes: ReadonlyArray<NodeInfo>,
+): ReadonlyArray<NodeInfo> {
+  const scores = nodes.map(({ id }) => pullOfFiles(reader, task, id))
+  const highest = Math.max(...scores)
+  const best = nodes.filter((_, index) => scores[index] === highest)
+  const last = best.find(({ id }) => id === folderHomeOf(reader, task)?.Node)
+  return last && highest > 0 ? [last] : best
 }
 
 /** What the only replica of a service has on one host, where a proxy, a DNS record or its own containers expect it. */
@@ -160,4 +189,9 @@ const isBeingFreed = (reader: Reader, nodeId: string): boolean =>
   reader
     .find("tasks", "node", nodeId)
     .filter((task) => mayBeAlive(task) && !isDesiredRunning(task))
-    .some((task) => hasPlainVolume(specOf(reader, task)) || writesToHost(specOf(reader, task)))
+    .some(
+      (task) =>
+        hasPlainVolume(specOf(reader, task)) ||
+        writesToHost(specOf(reader, task)) ||
+        foldersOfTask(reader, task).length > 0,
+    )

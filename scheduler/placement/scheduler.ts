@@ -34,6 +34,7 @@ export class Scheduler implements ControlLoop {
     const written = turn.tx.steps.length
     yield* this.#together.gather(turn, this.#placer.nodes)
     for (const change of turn.tx.steps.slice(written)) this.#placer.note(turn.tx, turn.now, change)
+    this.#placer.holdUndecided(this.#together.undecided(turn.tx))
 
     const decisions = yield* this.#placer.decide(turn.tx, turn.now)
     if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)

@@ -8,6 +8,7 @@ import { isProjectFolder } from "../data/outside.ts"
 import { sharingOf } from "../data/sharing.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
+import { folderOrders } from "./folder-survey.ts"
 import { importOrder } from "./imports.ts"
 import { mergeOrder } from "./kept/strays.ts"
 import { lacksHome } from "./other-copies.ts"
@@ -16,7 +17,7 @@ import { copyOn, expectedCopy, hostOf } from "./records.ts"
 /** All that a node has to do about volumes. It follows from the records alone, so every leader orders the same. */
 export function volumeOrders(reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> {
   const records = new Set([...reader.find("volumes", "node", nodeId), ...reader.find("volumes", "state", "surveying")])
-  return [...records].flatMap((record) => ordersFor(reader, record, nodeId))
+  return [...records].flatMap((record) => ordersFor(reader, record, nodeId)).concat(folderOrders(reader, nodeId))
 }
 
 export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {

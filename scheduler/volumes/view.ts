@@ -80,6 +80,8 @@ export interface ClusterVolumes {
   readonly Volumes: ReadonlyArray<ShownVolume>
   /** The anonymous volumes of one stack that will be deleted with their tasks. Only if a stack was asked for. */
   readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
+  /** About the data of that stack's services, as sentences. Managers before 0.10.0 have none. */
+  readonly Warnings?: ReadonlyArray<string>
 }
 
 export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {

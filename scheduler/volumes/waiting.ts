@@ -3,6 +3,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { isKeptFrom } from "../data/folders.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "./advice.ts"
 import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
@@ -100,7 +101,8 @@ function closedHome(reader: Reader, task: Task, record: VolumeRecord): string | 
 
 /** The scheduler's reason for a task that does not fit on its home, with the volume that keeps it there. */
 export function withHome(reader: Reader, task: Task, reason: string): string {
-  const record = task.NodeID === undefined ? undefined : boundVolumes(reader, task).find(({ Fixed }) => Fixed)
+  if (task.NodeID === undefined || isKeptFrom(reader, task, task.NodeID)) return reason
+  const record = boundVolumes(reader, task).find(({ Fixed }) => Fixed)
   return record
     ? `${reason}; the task must run on ${hostOf(reader, record.Home)}, which has volume ${record.ID}`
     : reason

@@ -8,6 +8,7 @@ import { createPathLabel } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
+import { foldersOf } from "../../../scheduler/data/folders.ts"
 import { writesToHost } from "../../../scheduler/data/holdings.ts"
 import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 
@@ -42,7 +43,8 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
   const folders = Object.entries(service.Labels ?? {}).filter(
     ([label]) => label.startsWith(createPathLabel) || label.startsWith(dataFolderLabel),
   )
-  const needsNode = nodeId !== undefined && (optOuts.length > 0 || writesToHost(service.TaskTemplate))
+  const needsNode =
+    nodeId !== undefined && (optOuts.length > 0 || writesToHost(service.TaskTemplate) || foldersOf(service).length > 0)
   const claims = claimsOfSpec(service)
   const Mounts = (ContainerSpec.Mounts ?? []).map((mount) => {
     const name = claims.find((claim) => claim.mount === mount)?.name

@@ -5,7 +5,7 @@ import { type MarkedVolume, markedVolumes_max } from "../../../core/model/volume
 import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/volume-orders.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
-import type { MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
+import type { FolderWriter, MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 import { GuardJob, type PendingStart } from "./guard-job.ts"
 import type { Job, JobContext } from "./job.ts"
@@ -45,6 +45,8 @@ export class VolumeController {
   readonly #engineCommands = new Map<number, (error: string | undefined) => void>()
   /** The copies under way, by their task. */
   readonly #copies = new Map<string, (error: string | undefined) => void>()
+  /** The searches for writers of host folders, by their ID. */
+  readonly #searches = new Map<string, (writers: ReadonlyArray<FolderWriter> | undefined) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The state that was last sent for each job, in this session. */
@@ -125,7 +127,23 @@ export class VolumeController {
     this.#options.command({ op: "copy-aside", name, id, containerId, target, ...(IsVolume && { volume: Of }) })
   }
 
+  /** `done` gets no writers if the engine has failed, and returns whether to resume the task. */
+  findWriters(
+    taskId: string,
+    folder: string,
+    done: (writers: ReadonlyArray<FolderWriter> | undefined) => boolean,
+  ): void {
+    const id = `writers ${taskId}`
+    this.#searches.set(id, (writers) => {
+      this.#searches.delete(id)
+      if (done(writers)) this.#options.resume(taskId)
+    })
+    this.#options.command({ op: "inspect", name: folder, id })
+  }
+
   handle(now: Instant, event: VolumeEvent | MarksListed): void {
+    if (event.type === "inspected") this.#searches.get(event.id)?.(event.writers)
+    if (event.type === "failed") this.#searches.get(event.id)?.(undefined)
     if ((event.type === "copied" || event.type === "failed") && this.#copies.has(event.id)) {
       this.#copies.get(event.id)?.(event.type === "failed" ? reportable(event.error) : undefined)
       this.#copies.delete(event.id)

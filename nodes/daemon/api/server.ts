@@ -8,7 +8,14 @@ import type { EngineState } from "../engine-state.ts"
 import { type ApiHandlerOptions, makeApiHandlers } from "./handlers.ts"
 import { type ApiHost, type ApiTls, type ListenError, listen } from "./listen.ts"
 import { type AttachOptions, namesNetworks, withEngineNames } from "./merged/attach.ts"
-import { containerRoutes, showsNetworks, startReplicas, startsContainer } from "./merged/containers.ts"
+import {
+  containerRoutes,
+  createsExec,
+  execInReplicas,
+  showsNetworks,
+  startReplicas,
+  startsContainer,
+} from "./merged/containers.ts"
 import { engineWideRoutes } from "./merged/engine-wide.ts"
 import { eventRoutes } from "./merged/events.ts"
 import { infoRoutes } from "./merged/info.ts"
@@ -69,10 +76,13 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       taskExec: options.taskExec,
       attached,
       changed: {
-        when: (method, url) => startsContainer(method, url) || (attach ? namesNetworks : createsContainer)(method, url),
+        when: (method, url) =>
+          startsContainer(method, url) ||
+          createsExec(method, url) ||
+          (attach ? namesNetworks : createsContainer)(method, url),
         change: startReplicas(
           { engine: address, gateway, attached, hold: attach?.hold },
-          refuseDistantVolumes(address, gateway, attach && withEngineNames(attach)),
+          execInReplicas(address, gateway, refuseDistantVolumes(address, gateway, attach && withEngineNames(attach))),
         ),
       },
       ...(answered && { answered }),

@@ -4,12 +4,17 @@ import { basename } from "node:path"
 import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 import * as Schema from "effect/Schema"
+import { cleanPath } from "../../../core/go/path.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
+import { boundDevice } from "../../../core/model/mounts.ts"
 import { copyErrorLabel, userMappingLabel } from "../../../core/model/volume.ts"
 import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
+import { inspectedFolder } from "../../engine/folders.ts"
 import { type Inspected, mountingContainer, type VolumeJob } from "../../engine/volumes.ts"
+import { readFolderState } from "./folder-state.ts"
 import { readMark } from "./marks.ts"
 import { copyError } from "./programs.ts"
 import { isEmptyFolder } from "./tree.ts"
@@ -21,9 +26,10 @@ const decodeVolume = Schema.decodeUnknownSync(Volume)
 export const decodeVolumeList = Schema.decodeUnknownSync(
   Schema.Struct({ Volumes: Schema.NullOr(Schema.Array(Schema.Struct({ ...Volume.fields, Name: Schema.String }))) }),
 )
-const Mounts = Schema.Array(Schema.Struct({ Name: Schema.optionalKey(Schema.String), RW: Schema.Boolean }))
+const Text = Schema.optionalKey(Schema.String)
+const Mounts = Schema.Array(Schema.Struct({ Name: Text, Source: Text, Destination: Text, RW: Schema.Boolean }))
 const decodeContainers = Schema.decodeUnknownSync(
-  Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Labels: Texts, Mounts })),
+  Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Image: Text, Labels: Texts, Mounts })),
 )
 const decodeInfo = Schema.decodeUnknownSync(Schema.Struct({ ID: Schema.String, DockerRootDir: Schema.String }))
 
@@ -101,6 +107,7 @@ export class EngineVolumes {
   }
 
   async inspect({ name, id }: VolumeJob): Promise<Inspected> {
+    if (isFolderName(name)) return this.#inspectFolder({ name, id })
     const [volume, running, engine] = await Promise.all([
       this.find(name),
       this.#call({ path: "/containers/json", query: { filters: { volume: [name] } } }),
@@ -116,6 +123,28 @@ export class EngineVolumes {
     const mark = data ? readMark(data) : undefined
     const isEmpty = data !== undefined && mark !== undefined && isEmptyFolder(data)
     return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty }
+  }
+
+  async #inspectFolder(job: VolumeJob): Promise<Inspected> {
+    const [running, listed, { dataRoot }] = await Promise.all([
+      this.#call({ path: "/containers/json" }),
+      this.#call({ path: "/volumes" }),
+      this.identify(),
+    ])
+    const devices = new Map(
+      decodeVolumeList(listed).Volumes?.map(({ Name, Options }) => [Name, boundDevice(Options ?? {})]),
+    )
+    const writers = decodeContainers(running).flatMap(({ Names: [first = ""], Image: image = "", Labels, Mounts }) =>
+      Mounts.filter(({ RW }) => RW).map(({ Name = "", Source = "", Destination = "" }) => ({
+        name: first.replace(/^\//, ""),
+        image,
+        labels: Labels ?? {},
+        folder: devices.get(Name) ?? cleanPath(Source),
+        target: cleanPath(Destination),
+      })),
+    )
+    // An engine in a virtual machine has other folders than this daemon.
+    return inspectedFolder(job, existsSync(dataRoot) ? await readFolderState(job.name) : "unknown", writers)
   }
 
   /** Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is away are missed. */

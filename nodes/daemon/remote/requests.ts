@@ -4,6 +4,7 @@ import * as Result from "effect/Result"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { folderStates } from "../../../core/model/folders.ts"
 import { ReportedMark } from "../../transport/codec/volume-report.ts"
 
 /* What a manager asks of another node, each on a stream of its own. */
@@ -122,7 +123,13 @@ export const volumesAnswer = {
 }
 
 export const volumeAnswer = {
-  decode: Schema.decodeUnknownResult(Schema.Struct({ IsEmpty: Schema.Boolean, HasWriter: Schema.Boolean })),
+  decode: Schema.decodeUnknownResult(
+    Schema.Struct({
+      IsEmpty: Schema.Boolean,
+      HasWriter: Schema.Boolean,
+      Folder: Schema.optionalKey(Schema.Literals(folderStates)),
+    }),
+  ),
   bytes_max: 2 ** 16,
   timeout_ms: 30_000,
 }

@@ -28,6 +28,8 @@ export interface ContainerInspect {
   }
   readonly Config: {
     readonly Labels: Readonly<Record<string, string>>
+    readonly Env?: ReadonlyArray<string> | null
+    readonly Cmd?: ReadonlyArray<string> | null
     readonly Tty: boolean
     readonly Hostname?: string
     readonly Healthcheck?: Healthcheck

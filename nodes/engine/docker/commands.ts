@@ -18,6 +18,7 @@ import type { ContainerObservation, ContainerTracker } from "./container-tracker
 import { type Attachment, createBody } from "./create-body.ts"
 import { EngineError } from "./error.ts"
 import { missingSource, type TaskFiles } from "./files.ts"
+import { willImport } from "./first-import.ts"
 import { readActivity, withEarlyChecks } from "./health.ts"
 import { runHook } from "./hook.ts"
 import { LogReaders } from "./log-readers.ts"
@@ -168,7 +169,12 @@ export class Commands {
       case "start":
         return this.#options.networks.beforeStart(command.containerId).pipe(
           Effect.andThen(() => this.#projectFiles.beforeStart(command.containerId)),
-          Effect.andThen(this.#start(command.containerId, answer)),
+          Effect.andThen(
+            command.mayImport ? willImport(this.#options.docker, command.containerId) : Effect.succeed(false),
+          ),
+          Effect.flatMap((isImporting) =>
+            this.#start(command.containerId, (reply) => answer({ ...reply, ...(isImporting && { isImporting }) })),
+          ),
           Effect.andThen(this.#projectFiles.afterStart),
         )
       case "stop":

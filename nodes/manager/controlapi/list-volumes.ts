@@ -1,6 +1,8 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { each, type Work } from "../../../core/files/work.ts"
+import { cutImports } from "../../../scheduler/data/first-imports.ts"
+import { leftFolders, warningText } from "../../../scheduler/data/left-folders.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
 import {
   type ClusterVolumes,
@@ -21,9 +23,14 @@ export function* listVolumes(
   // The store may change between two portions of a read.
   const records = name === undefined ? [...tx.all("volumes")] : [tx.get("volumes", name) ?? []].flat()
   yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
+  const services = stack ? tx.find("services", "stack", stack) : []
+  const Warnings = services
+    .flatMap((service) => [...leftFolders(tx, service), ...cutImports(service, tx.wallTime)])
+    .map(warningText)
   return Result.succeed({
     Default: defaultPolicy(tx),
     Volumes,
+    ...(Warnings.length > 0 && { Warnings }),
     ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),
   })
 }

@@ -1,12 +1,16 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
 import type { Work } from "../../../core/files/work.ts"
-import type { Node } from "../../../core/model/node.ts"
+import { cleanPath } from "../../../core/go/path.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
+import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { acceptFolder } from "../../../scheduler/data/left-folders.ts"
 import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { removeCopy } from "../../../scheduler/volumes/reports.ts"
 import { beginImport, cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
+import { closed } from "../../../scheduler/volumes/targets.ts"
 import { homesError } from "../cluster-format.ts"
 import type { ControlContext } from "./context.ts"
 import type { ControlRequest } from "./request.ts"
@@ -23,9 +27,40 @@ export function setDefaultPolicy({ tx }: ControlContext, policy: VolumePolicy): 
 
 export function useVolume(context: ControlContext, { name, node, empty }: Request<"volume.use">): Answer<null> {
   const { tx } = context
+  if (isFolderName(name) && empty)
+    return refuse(
+      400,
+      `${name} is a host folder, which Drydock never empties. To accept it as it is, run 'drydock volume use PATH NODE'`,
+    )
+  if (isFolderName(name)) return Result.flatMap(resolve(tx, "nodes", node), (found) => useFolder(context, name, found))
   return Result.flatMap(findVolume(tx, name), (record) =>
-    Result.flatMap(resolve(tx, "nodes", node), (found) => useCopy(context, record, found, empty)),
+    Result.flatMap(resolve(tx, "nodes", node), (found) => {
+      const answer = useCopy(context, record, found, empty)
+      // Whoever chooses an anchor's node has chosen its folder too.
+      if (Result.isSuccess(answer) && record.HostFolder) acceptFolder(tx, cleanPath(record.HostFolder), found.ID)
+      return answer
+    }),
   )
+}
+
+function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<null> {
+  const host = nodeName(node)
+  if (node.Status.State !== "ready" || node.Spec.Availability !== "active")
+    return refuse(409, `${host} is ${closed(node)}, so no task can start there`)
+  const anchor = [...tx.all("volumes")].find(
+    (record) =>
+      record.HostFolder === path &&
+      record.Fixed &&
+      record.Home !== node.ID &&
+      liveUsers(tx, record).some(({ tasks }) => tasks.some(({ WaitsFor }) => WaitsFor)),
+  )
+  if (anchor)
+    return refuse(
+      409,
+      `volume ${anchor.ID} pins the services of ${path}: run 'drydock volume use --empty ${anchor.ID} ${host}'`,
+    )
+  if (acceptFolder(tx, cleanPath(path), node.ID)) return Result.succeed(null)
+  return refuse(409, `no service that may run on ${host} waits for ${path}, or has found it empty there`)
 }
 
 export const beginVolumeImport = ({ tx }: ControlContext, { name, node, id }: Request<"volume.import">): Answer<null> =>

@@ -5,6 +5,7 @@ import { isOfProject, rotateLogsLabel } from "../../../core/model/project-labels
 import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { newDataFolders } from "../../../scheduler/data/folders.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { withInherited } from "../../../scheduler/volumes/inherited.ts"
@@ -43,8 +44,10 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const volumes = volumesToMount(store, task)
   const fileTimes = isEnding(task) ? [] : fileTimesOf(store, spec)
   const hostname = keptHostname(service, spec, task)
+  const newFolders = newDataFolders(store, task)
   return {
     task,
+    ...(newFolders.length > 0 && { newFolders }),
     ...(fileTimes.length > 0 && { fileTimes }),
     ...(hostname && { hostname }),
     ...(volumes && { volumes }),

@@ -50,6 +50,7 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (facts !== 0) return facts > 0
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
   if (after.IsUnhealthy !== before.IsUnhealthy) return after.IsUnhealthy === true
+  if (after.ImportingSince !== before.ImportingSince) return after.ImportingSince !== undefined
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
   const sparings = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)

@@ -1,6 +1,8 @@
 import type { Work } from "../../../core/files/work.ts"
 import { supports } from "../../../core/model/features.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
 import { hasClone, type Node } from "../../../core/model/node.ts"
+import { isBeingSurveyed } from "../../../core/model/task.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../../core/model/volume.ts"
 import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../../core/model/volume-orders.ts"
@@ -8,6 +10,7 @@ import { isolatedCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { applyFolderReport, isFolderAnswer } from "../../../scheduler/volumes/folder-survey.ts"
 import { ordersFor, volumeOrders } from "../../../scheduler/volumes/orders.ts"
 import { noteCopy } from "../../../scheduler/volumes/other-copies.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
@@ -59,7 +62,8 @@ export class VolumeReports {
       }
       // A node can only report on what it was ordered to do, which also bounds what waits here.
       const record = this.#store.get("volumes", name)
-      if (record && ordersFor(this.#store, record, nodeId).some((order) => order.id === id))
+      const isOrdered = record && ordersFor(this.#store, record, nodeId).some((order) => order.id === id)
+      if (isOrdered || isFolderAnswer(this.#store, nodeId, report))
         this.#reports.set(`${nodeId} ${name} ${id}`, { nodeId, report })
     }
   }
@@ -76,8 +80,10 @@ export class VolumeReports {
       for (const { name, mark } of marks) forVolume(name, () => noteCopy(tx, name, nodeId, mark))
     this.#marks.clear()
 
-    for (const { nodeId, report } of this.#reports.values())
-      forVolume(report.name, () => applyVolumeReport(tx, nodeId, report))
+    for (const { nodeId, report } of this.#reports.values()) {
+      const apply = isFolderName(report.name) ? applyFolderReport : applyVolumeReport
+      forVolume(report.name, () => apply(tx, nodeId, report))
+    }
     if (this.#reports.size > 0) this.#reports = new Map()
     for (const name of this.#complete) {
       const survey = this.#surveys.get(name)
@@ -105,6 +111,8 @@ export class VolumeReports {
       // A stray copy of a path is merged once its last writer has ended.
       if (table === "tasks" && before?.NodeID && before.Status.Volumes?.some(({ Written }) => Written))
         nodes.add(before.NodeID)
+      if (table === "tasks" && ((before && isBeingSurveyed(before)) || (after && isBeingSurveyed(after))))
+        concernsAll = true
       if (table !== "volumes") continue
       const survey = after?.Query?.Of === "all" ? after.Query.ID : undefined
       if (survey !== this.#surveys.get(id)?.id) {

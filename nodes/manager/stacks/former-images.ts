@@ -1,13 +1,13 @@
 // Data outlasts `down`, and releases do not. So the cluster notes which version of an image has last had the data.
 
 import type { FormerImage } from "../../../core/model/cluster.ts"
+import { isKnownDatabase } from "../../../core/model/databases.ts"
 import { isOfProject } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { writesData } from "../../../scheduler/data/holdings.ts"
-import { isKnownDatabase } from "../../../scheduler/data/sharing.ts"
 import { clusterOf } from "../controlapi/swarm.ts"
 
 /** Of databases, and again of other services. Nothing reports that a bind mount's data was deleted, so the oldest go. */

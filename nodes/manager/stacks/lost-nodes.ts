@@ -8,6 +8,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { waitsForFolder } from "../../../scheduler/data/left-folders.ts"
 import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
@@ -45,6 +46,7 @@ export function* missingServices(tx: Transaction, stack: string): Work<ReadonlyA
     const slots = service.Hold ? [] : condition.slots
     const isStranded =
       lacksNode(tx, service, condition) ||
+      slots.some(({ next }) => next && waitsForFolder(next)) ||
       slots.some(({ next }) => next?.WaitsFor === "volume" && !isBeingCopied(tx, next))
     const isReturning = slots.some(
       ({ state, task, next }) =>

@@ -1,7 +1,9 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
+import type { Gateway } from "../../../nodes/api/backend.ts"
 import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
+import { successorOf } from "../../../nodes/api/replica-starts.ts"
 import { json, nothing } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import { isUp } from "../engine/container.ts"
@@ -13,9 +15,13 @@ import type { ExecInstance, LocalEngine } from "./local-engine.ts"
 const instances_max = 100
 
 /** `docker exec` in simulated containers. attachment.ts starts them. */
-export const execRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
+export const execRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/:name/exec", (call) =>
-    Effect.map(createExec(engine, call.param("name"), engineBody(call)), (Id) => json({ Id }, 201)),
+    Effect.gen(function* () {
+      const name = call.param("name")
+      const successor = successorOf(gateway.local(), (yield* findContainer(engine, name)).Id)
+      return json({ Id: yield* createExec(engine, successor ?? name, engineBody(call)) }, 201)
+    }),
   ),
   route("POST", "/exec/:id/resize", (call) =>
     Effect.gen(function* () {

@@ -20,7 +20,7 @@ import { volumeRoutes } from "./volumes.ts"
 export const localEngineRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   ...pruneRoutes(gateway, engine),
   ...containerRoutes(gateway, engine),
-  ...execRoutes(engine),
+  ...execRoutes(gateway, engine),
   ...attachmentRoutes(engine),
   ...pluginRoutes(engine),
   ...archiveRoutes(engine),

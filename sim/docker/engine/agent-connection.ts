@@ -2,9 +2,11 @@ import { textOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { type EngineCommand, type EngineOp, type EngineReply, hookOutput_max } from "../../../nodes/engine/engine.ts"
 import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
+import { containerFiles } from "./container-kernel.ts"
 import type { ContainerLifecycle } from "./container-lifecycle.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { ExecResult, Execs } from "./exec.ts"
+import { willImport } from "./folders.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import type { LatencyModel, LaterCommand } from "./latency-model.ts"
 import type { LogReaders } from "./log-readers.ts"
@@ -156,10 +158,7 @@ export class AgentConnection {
         this.projectFiles.retime(command.containerId, command.mounts)
         return { op: "retime" }
       case "start":
-        return (
-          this.projectFiles.renew(command.containerId, "start") ??
-          this.#engine.lifecycle.start(now, command.containerId)
-        )
+        return this.projectFiles.renew(command.containerId, "start") ?? this.#start(now, command)
       case "stop":
         return this.#signal(now, number, command) ? undefined : this.#stopped(command.containerId)
       case "remove":
@@ -183,6 +182,17 @@ export class AgentConnection {
         return undefined
       }
     }
+  }
+
+  #start(
+    now: Instant,
+    { containerId, mayImport }: Extract<EngineCommand, { readonly op: "start" }>,
+  ): EngineReply | string {
+    const { containers, disks, lifecycle } = this.#engine
+    const container = mayImport && containers.get(containerId)
+    const isImporting = container && willImport(container, () => containerFiles(container, disks, () => now))
+    const reply = lifecycle.start(now, containerId)
+    return typeof reply === "string" ? reply : { ...reply, ...(isImporting && { isImporting }) }
   }
 
   /** An anonymous volume that the managers have adopted has a mark, and stays. */

@@ -1,4 +1,4 @@
-import { type Folder, folder } from "../../../core/files/entry.ts"
+import { type Entry, type Folder, folder } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
@@ -423,6 +423,11 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
 
   volumeFiles(name: string): Folder {
     return this.#lifecycle.volumes.has(name) ? this.#disks.volume(name).snapshot() : folder()
+  }
+
+  /** What a bind mount of this path would show. */
+  hostEntry(path: string): Entry | undefined {
+    return this.#disks.host.get(path)
   }
 
   /** Creates a volume with these files, or replaces its files. */

@@ -1,6 +1,7 @@
 import { type Folder, folder } from "../../../core/files/entry.ts"
 import { complete } from "../../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
 import { stagedName } from "../../../core/model/volume-import.ts"
 import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "../../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../../core/model/volume-orders.ts"
@@ -20,6 +21,7 @@ import {
 } from "../../../nodes/engine/volumes.ts"
 import { layerBetween } from "../files/layer.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
+import { inspectFolder } from "./folders.ts"
 import { type LocalVolume, plainVolume } from "./mounts.ts"
 import type { SimulatedEngine } from "./simulated-engine.ts"
 import { copyAside, installImport } from "./volume-archives.ts"
@@ -296,6 +298,7 @@ export class SimulatedVolumes {
 }
 
 export function inspect(engine: SimulatedEngine, { name, id }: VolumeJob): Inspected {
+  if (isFolderName(name)) return inspectFolder(engine, { name, id })
   const volume = engine.volumes().find(({ Name }) => Name === name)
   const isPlain = volume?.Driver === "local" && Object.keys(volume.Options).length === 0
   const containers = engine

@@ -16,6 +16,8 @@ export interface Setting {
   /** The options of the volume "data". */
   readonly volume?: object
   readonly labels?: Readonly<Record<string, string>>
+  readonly image?: string
+  readonly constraints?: ReadonlyArray<string>
   /** What a deploy makes of a project's path. */
   readonly shipped?: Mount
   /** The image declares the volume. */
@@ -48,6 +50,17 @@ export const kinds = {
     },
   },
   "a host folder": { volumes: ["/srv/data:/data"] },
+  "a read-only host folder": { volumes: ["/srv/data:/data:ro"] },
+  "a host folder with a hostname constraint": { volumes: ["/srv/data:/data"], constraints: ["node.hostname==node1"] },
+  "a host folder in the long syntax": { volumes: [{ type: "bind", source: "/srv/data", target: "/data" }] },
+  "a database's folder in the long syntax": {
+    volumes: [{ type: "bind", source: "/srv/data", target: "/data" }],
+    image: "redis:7",
+  },
+  "a volume with o: bind": {
+    volumes: named,
+    volume: { driver_opts: { type: "none", o: "bind", device: "/srv/data" } },
+  },
   "a stack's host folder": { isOfStack: true, volumes: ["/srv/data:/data"] },
   "a system path": { volumes: ["/etc/localtime:/data"], swapped: ["/etc/timezone:/data"] },
   "a socket": { volumes: ["/var/run/docker.sock:/data"], swapped: ["/run/docker.sock:/data"] },

@@ -9,6 +9,7 @@ import { takesData } from "../../../scheduler/data/finding.ts"
 import { dataFactsOf } from "../../../scheduler/data/known-data.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
 import { homeElsewhere, missedData } from "../../../scheduler/data/outside.ts"
+import { overlapError } from "../../../scheduler/data/sharing.ts"
 import { coveredData, lossWarnings, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { rebalancing } from "../../../scheduler/rebalance.ts"
@@ -78,7 +79,12 @@ export const operations = {
   update: (site: Site) => orderOfUpdate(site, { version: 2 }),
 
   /** The same with the label drydock.overlap. A stack file keeps its default order. */
-  overlap: (site: Site) => orderOfUpdate(site, { version: 2, overlaps: true }),
+  overlap(site: Site) {
+    const variant = { version: 2, overlaps: true } as const
+    return site.wanted(variant).Services.some((spec) => overlapError(spec, undefined))
+      ? "refused"
+      : orderOfUpdate(site, variant)
+  },
 
   /** `stack rollback` to a release without the mount. */
   rollback(site: Site) {
@@ -135,7 +141,7 @@ export const operations = {
   repair(site: Site) {
     site.release({ mount: "swapped" })
     for (const [image, behaviour] of site.behaviours)
-      if (image.startsWith("db:")) site.behaviours.set(image, { ...behaviour, exit: { after: 1_000, code: 1 } })
+      if (!image.startsWith("app:")) site.behaviours.set(image, { ...behaviour, exit: { after: 1_000, code: 1 } })
     const { TaskTemplate, Labels } = site.wanted({ version: 2 }).Services.find(({ Name }) => Name === "shop_db") ?? {}
     site.edit("db", (spec) => ({
       ...spec,

@@ -11,7 +11,7 @@ import type { ControlRequest } from "../../../nodes/manager/controlapi/request.t
 import type { Deployed, WantedStack } from "../../../nodes/protocol/release.ts"
 import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
 import { contextOf } from "../../nodes/manager/stacks/deciding-leader.ts"
-import { on, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
+import { on, placed, StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 import { asProject, asStack } from "../../nodes/manager/stacks/wanted.ts"
 import type { Setting } from "./kinds.ts"
 
@@ -38,7 +38,7 @@ export class Site extends StackWorld {
     super(["node1"])
     this.#setting = setting
     this.hasData = hasData
-    for (const image of ["db:1", declaringImage])
+    for (const image of [setting.image ?? "db:1", declaringImage])
       this.behaviours.set(image, { volumes: (task) => this.#volumesOf(task) })
   }
 
@@ -54,12 +54,15 @@ export class Site extends StackWorld {
     const { isOfStack, volume = {}, labels = {}, shipped, isDeclared, hasPeer, ...given } = this.#setting
     const volumes = { own: given.volumes ?? [], dropped: [], swapped: given.swapped ?? ["other:/data"] }[mount ?? "own"]
     const db = {
-      image: isDeclared && mount !== "dropped" ? declaringImage : "db:1",
+      image: isDeclared && mount !== "dropped" ? declaringImage : (given.image ?? "db:1"),
       environment: { VERSION: version },
       healthcheck: { test: "true" },
       restart: "always",
       volumes,
-      deploy: { labels: { ...labels, ...(overlaps && { "drydock.overlap": "true" }) } },
+      deploy: {
+        ...(given.constraints && placed(...given.constraints)),
+        labels: { ...labels, ...(overlaps && { "drydock.overlap": "true" }) },
+      },
     }
     const services = {
       ...(!lacksDb && { db }),

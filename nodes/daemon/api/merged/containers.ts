@@ -4,7 +4,7 @@ import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"
 import { ApiLevel, splitVersion } from "../../../api/protocol-version.ts"
 import { wordOf } from "../../../api/prune.ts"
-import { startReplica } from "../../../api/replica-starts.ts"
+import { startReplica, successorOf } from "../../../api/replica-starts.ts"
 import { json } from "../../../api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
@@ -86,6 +86,23 @@ export const startReplicas = ({ engine, gateway, attached, hold }: StartOptions,
     const host = replicaHost(engine, gateway.local().followReplica, hold)
     const isDone = yield* startReplica(gateway, host, request, () => attached.take(String(Id), String(Name)))
     return isDone ? ("done" as const) : yield* next(asked)
+  })
+
+const executing = /^\/containers\/([^/?]+)\/exec(\?.*)?$/
+
+export const createsExec = (method: string, url: string): boolean =>
+  method === "POST" && executing.test(splitVersion(url).url)
+
+/** Sends an `exec` in a replaced container to its successor, and passes other requests to `next`. */
+export const execInReplicas = (engine: UnixAddress, gateway: Gateway, next: Change): Change =>
+  Effect.fnUntraced(function* (asked) {
+    const [, name] = executing.exec(splitVersion(asked.url).url) ?? []
+    if (name === undefined) return yield* next(asked)
+
+    const { Id } = yield* inspectIfPresent(engine, name)
+    const successor = successorOf(gateway.local(), String(Id))
+    const url = successor ? asked.url.replace(`/containers/${name}/`, `/containers/${successor}/`) : asked.url
+    return { ...asked, url, release: () => {} }
   })
 
 const taskLabel = "com.docker.swarm.task.id"

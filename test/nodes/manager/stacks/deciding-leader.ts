@@ -8,7 +8,9 @@ import type { ControlContext } from "../../../../nodes/manager/controlapi/contex
 import { HistoryRecorder } from "../../../../nodes/manager/history/recorder.ts"
 import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.ts"
 import type { ControlPlane } from "../../../../scheduler/control-plane.ts"
+import { foldersOfTask } from "../../../../scheduler/data/folders.ts"
 import { claimsOfTask } from "../../../../scheduler/volumes/claims.ts"
+import { applyFolderReport, folderOrders } from "../../../../scheduler/volumes/folder-survey.ts"
 import { applyVolumeReport } from "../../../../scheduler/volumes/reports.ts"
 import { finishSurvey } from "../../../../scheduler/volumes/survey.ts"
 import type { Leader } from "../../../scheduler/world.ts"
@@ -40,22 +42,28 @@ export function decidingLeader(plane: ControlPlane, store: Reader): Leader {
       complete(plane.turn(now, tx))
       complete(releases.observe(tx, now))
       complete(history.write(tx))
-      answerAt = [...tx.all("volumes")].some(({ Query }) => Query) ? now + answer_ms : undefined
+      const asksForFolders = tx.find("tasks", "state", "surveying").some(({ Folders }) => Folders?.IsOpen)
+      answerAt = asksForFolders || [...tx.all("volumes")].some(({ Query }) => Query) ? now + answer_ms : undefined
     },
     pending: () => plane.pending(),
     nextWake: () => earliest(earliest(plane.nextWake(), releases.nextWake()), answerAt),
   }
 }
 
-/** A node has a volume once a container has mounted it there. Nothing copies or removes volumes. */
+/** A node has a volume, or files in a folder, once a container has mounted it there. Nothing copies or removes volumes. */
 function noteVolumes(tx: Transaction, disks: Set<string>): void {
-  for (const task of tx.all("tasks"))
-    for (const { name } of task.Status.ContainerStatus ? claimsOfTask(tx, task) : [])
-      disks.add(`${task.NodeID} ${name}`)
+  for (const task of tx.all("tasks")) {
+    if (!task.Status.ContainerStatus) continue
+    for (const { name } of claimsOfTask(tx, task)) disks.add(`${task.NodeID} ${name}`)
+    for (const { folder } of foldersOfTask(tx, task)) disks.add(`${task.NodeID} ${folder}`)
+  }
 }
 
 function answerQueries(tx: Transaction, disks: ReadonlySet<string>): void {
   const ready = [...tx.all("nodes")].filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID)
+  for (const nodeId of ready)
+    for (const { name, id } of folderOrders(tx, nodeId))
+      applyFolderReport(tx, nodeId, { name, id, state: disks.has(`${nodeId} ${name}`) ? "plain" : "absent" })
   for (const { ID: name, Query, Home = "" } of [...tx.all("volumes")]) {
     if (Query === undefined) continue
     const reportOf = (nodeId: string): VolumeReport => {

@@ -52,7 +52,7 @@ export class StackWorld extends World {
   join(name: string): void {
     const plugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
     this.node(name, { plugins, engineLabels })
-    this.changeNode(name, (node) => ({ ...node, Features: ["volumes", "releases", "keep"] }))
+    this.changeNode(name, (node) => ({ ...node, Features: ["volumes", "releases", "keep", "folders"] }))
   }
 
   /** Throws if it is refused. */

@@ -1,0 +1,20 @@
+import * as api from "../../client/api/index.ts"
+import { ifAnswered } from "../../client/errors.ts"
+import { linesOf } from "../../client/output.ts"
+import { stackFilter } from "../../client/release/namespace.ts"
+import { cutImportWarning } from "../../scheduler/data/first-imports.ts"
+import { warningText } from "../../scheduler/data/left-folders.ts"
+import type { Cli } from "../cli.ts"
+
+/** Call it before these services are removed. The cluster's own warning goes with its service, but the data stays. */
+export async function warnOfCutImports(
+  cli: Cli,
+  stack: string,
+  services: ReadonlyArray<{ readonly id: string; readonly name: string }>,
+): Promise<void> {
+  const tasks = (await ifAnswered(api.listTasks(cli.engine, { filters: [stackFilter(stack)] }))) ?? []
+  const importing = tasks.filter(({ Status }) => Status.State === "starting" && Status.ImportingSince)
+  for (const { id, name } of services)
+    if (importing.some(({ ServiceID }) => ServiceID === id))
+      cli.err(linesOf([`Warning: ${warningText(cutImportWarning(name))}`]))
+}

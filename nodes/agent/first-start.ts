@@ -1,0 +1,55 @@
+import { isDataFolder, isSameDatabase } from "../../core/model/databases.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import { hasShareLabel, shareLabel } from "../../core/model/volume-labels.ts"
+import { type FolderUse, foldersOf } from "../../scheduler/data/folders.ts"
+import type { FolderWriter } from "../engine/volumes.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+import type { VolumeController } from "./volumes/controller.ts"
+
+const serviceSpecOf = ({ serviceName, serviceLabels = {}, spec }: Assignment): ServiceSpec => ({
+  Name: serviceName,
+  Labels: serviceLabels,
+  TaskTemplate: spec,
+})
+
+/** Holds a database's first start on a host folder while another container of that database, such as compose's, writes there. */
+export class FirstStart {
+  /** How many of its folders are known to be free. */
+  #free = 0
+  #isLooking = false
+  obstacle: string | undefined
+
+  /** If not, it has to be called again later. The task is resumed as soon as a folder is free. */
+  isAlone(volumes: VolumeController | undefined, assignment: Assignment): boolean {
+    const { newFolders, task } = assignment
+    if (volumes === undefined || newFolders === undefined) return true
+    const spec = serviceSpecOf(assignment)
+    const use = foldersOf(spec).filter((own) => newFolders.includes(own.folder) && isDataFolder(spec, own))[this.#free]
+    if (use === undefined) return true
+    if (this.#isLooking) return false
+
+    this.#isLooking = true
+    volumes.findWriters(task.ID, use.folder, (writers) => {
+      this.#isLooking = false
+      if (writers === undefined) return false
+      const rival = writers.find((writer) => isRival(spec, use, writer))
+      this.obstacle = rival && describeRival(use, rival)
+      if (rival === undefined) this.#free++
+      return rival === undefined
+    })
+    return false
+  }
+}
+
+/** The project's own tasks share a folder because its file says so. */
+const isRival = (spec: ServiceSpec, use: FolderUse, writer: FolderWriter): boolean =>
+  stackNameOf({ Labels: writer.labels }) !== stackNameOf(spec) &&
+  !hasShareLabel(writer.labels) &&
+  isSameDatabase(spec, use, writer)
+
+function describeRival({ folder }: FolderUse, { name, labels }: FolderWriter): string {
+  const service = labels["com.docker.swarm.service.name"]
+  const remedy = service ? `stop the service ${service}` : `stop it with 'docker stop ${name}' on that node`
+  return `waiting for ${folder}, on which the database in the container ${name} runs; ${remedy}, or set the label ${shareLabel}=true if both may write`
+}

@@ -1,0 +1,40 @@
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { cutImports } from "../../scheduler/data/first-imports.ts"
+import { folderHomeOf } from "../../scheduler/data/folders.ts"
+import { leftFolders } from "../../scheduler/data/left-folders.ts"
+import { hostOf } from "../../scheduler/volumes/records.ts"
+import type { Problem } from "../protocol/problem.ts"
+import { about, type ClusterFacts, type Finding, isLost, ofService } from "./facts.ts"
+
+export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
+  [...leftFolders(reader, service), ...cutImports(service, now)].map(({ key, cause, advice }) => ({
+    ...about("volume", ofService(service), key),
+    Level: "warning",
+    Cause: cause,
+    Advice: advice,
+  }))
+
+/** For a database that does not start on an empty folder. */
+export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): Finding {
+  const { Name } = service.Spec
+  const text = `${Name} is ${task.Status.Err}`
+  const nodeId = folderHomeOf(facts.reader, task)?.Node ?? ""
+  if (facts.reader.get("nodes", nodeId) && isLost(facts, nodeId)) return { nodeId, service: Name, text }
+  const Advice = "let it run on the node with its data again, or copy the folder before you run that command"
+  return { ...about("volume", ofService(service)), Cause: text, Advice }
+}
+
+/** Tasks that their nodes do not start beside another writer. */
+export const heldStarts = (
+  { reader }: ClusterFacts,
+  service: Service,
+  tasks: ReadonlyArray<Task>,
+): ReadonlyArray<Problem> =>
+  tasks
+    .filter(({ Status }) => Status.State === "starting" && Status.Err?.startsWith("waiting for "))
+    .map(({ NodeID, Status }) => ({
+      ...about("volume", ofService(service), "writer"),
+      Cause: `${service.Spec.Name} on ${hostOf(reader, NodeID)} is ${Status.Err}`,
+      Advice: "it starts by itself once that container has stopped",
+    }))
