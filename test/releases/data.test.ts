@@ -40,7 +40,10 @@ const releases = [
   },
 ]
 
-describe.each(releases)("the data of $release:", ({ release, day, themes, site, conf }) => {
+describe.each([
+  ...releases.map((release) => ({ ...release, home: "manager1" })),
+  { release: "0.9.0", day: "2027-01-02", themes: "themes-3c3e2c_80136b0e", home: "manager2" },
+])("the data of $release:", ({ release, day, themes, home }) => {
   const kept = (name: string): string => join(process.cwd(), "test/releases", release, name)
 
   it("its nodes' volumes have what their containers wrote", async () => {
@@ -52,38 +55,10 @@ describe.each(releases)("the data of $release:", ({ release, day, themes, site, 
       return entry?.type === "file" ? entry.data.trim() : undefined
     }
     for (const volume of ["data-c2bbd0", themes, "app.1_scratch-ad8614"])
-      expect(read("manager1", `notes_${volume}`, "mark")).toBe("written")
-    expect(read("manager1", `notes_${themes}`, "base")).toBe("theme two")
-    expect(read("manager1", "notes_uploads-1e7611", "first")).toBe("seeded")
+      expect(read(home, `notes_${volume}`, "mark")).toBe("written")
+    expect(read(home, `notes_${themes}`, "base")).toBe("theme two")
+    expect(read(home, "notes_uploads-1e7611", "first")).toBe("seeded")
     expect(read("worker1", "shop_db-data", "mark")).toBe("kept")
-  })
-
-  it("the copies of a project's paths that it kept on a real engine have their manifests and marks", async () => {
-    const folder = join(await unpacked(release, "paths"), "volumes")
-    const files = new DiskFiles(folder)
-    expect(readManifest(files, site)).toMatchObject({ written: "upload", owners: [{ uid: 1000, isWriter: true }] })
-    expect(readManifest(files, conf).isFile).toBe(true)
-    for (const [volume, name] of [
-      [site, "index.html"],
-      [conf, "file"],
-    ] as const) {
-      const { entries, services, image } = readManifest(files, volume)
-      expect(hasContent(files, `${volume}/_data/${name}`, entries.get(name))).toBe(true)
-      expect([...services]).toEqual([["blog_web", image]])
-    }
-    for (const volume of [site, "blog_web.1_scratch-ad8614"])
-      expect(readMark(join(folder, volume, "_data"))).toMatchObject({ generation: 1, revision: 1 })
-  })
-
-  it("a volume that it exported from a real engine is imported with its links and owners", async () => {
-    const shop = new Checkout({ workers: 0 })
-    shop.save({ db: { ...sleeper, volumes: ["data:/data"] } }, { volumes: { data: {} } })
-    await shop.deploys()
-    writeFileSync(join(shop.folder, "data.tar"), brotliDecompressSync(readFileSync(kept("volume-export.tar.br"))))
-    expect(await shop.run("volume", "import", "-i", "data.tar", "shop_data")).toMatchObject({ code: 0 })
-    shop.cluster.run(30_000)
-    const found = shop.shell("db", "cd /data; cat mark hard soft; readlink soft; stat -c %u private/*1.txt")
-    expect(found.split("\n")).toEqual(["kept", "kept", "kept", "mark", "999"])
   })
 
   it("its docker context has its servers, and leads to both managers", async () => {
@@ -114,6 +89,39 @@ describe.each(releases)("the data of $release:", ({ release, day, themes, site, 
     expect(await other.run("stack", "rollback", "--detach", "notes")).toMatchObject({ code: 0 })
     other.cluster.run(60_000)
     expect(page()).toBe("page one")
+  })
+})
+
+describe.each(releases)("the data of $release:", ({ release, site, conf }) => {
+  it("the copies of a project's paths that it kept on a real engine have their manifests and marks", async () => {
+    const folder = join(await unpacked(release, "paths"), "volumes")
+    const files = new DiskFiles(folder)
+    expect(readManifest(files, site)).toMatchObject({ written: "upload", owners: [{ uid: 1000, isWriter: true }] })
+    expect(readManifest(files, conf).isFile).toBe(true)
+    for (const [volume, name] of [
+      [site, "index.html"],
+      [conf, "file"],
+    ] as const) {
+      const { entries, services, image } = readManifest(files, volume)
+      expect(hasContent(files, `${volume}/_data/${name}`, entries.get(name))).toBe(true)
+      expect([...services]).toEqual([["blog_web", image]])
+    }
+    for (const volume of [site, "blog_web.1_scratch-ad8614"])
+      expect(readMark(join(folder, volume, "_data"))).toMatchObject({ generation: 1, revision: 1 })
+  })
+
+  it("a volume that it exported from a real engine is imported with its links and owners", async () => {
+    const shop = new Checkout({ workers: 0 })
+    shop.save({ db: { ...sleeper, volumes: ["data:/data"] } }, { volumes: { data: {} } })
+    await shop.deploys()
+    writeFileSync(
+      join(shop.folder, "data.tar"),
+      brotliDecompressSync(readFileSync(`test/releases/${release}/volume-export.tar.br`)),
+    )
+    expect(await shop.run("volume", "import", "-i", "data.tar", "shop_data")).toMatchObject({ code: 0 })
+    shop.cluster.run(30_000)
+    const found = shop.shell("db", "cd /data; cat mark hard soft; readlink soft; stat -c %u private/*1.txt")
+    expect(found.split("\n")).toEqual(["kept", "kept", "kept", "mark", "999"])
   })
 })
 

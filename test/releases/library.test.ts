@@ -23,7 +23,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
@@ -38,6 +38,8 @@ it.each([
   ["0.7.0", "releases"],
   ["0.8.0", "releases"],
   ["0.8.0", "routines"],
+  ["0.9.0", "releases"],
+  ["0.9.0", "routines"],
 ])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
   const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
   const setup = (cluster: Cluster): void => {
@@ -91,3 +93,11 @@ it.each(releases)(
     expect(await locks.call.acquire("ann")).toBe(8)
   },
 )
+
+it("a Raft schedule that 0.9.0 printed without its defaults means the same as the whole one", () => {
+  const { schedule, whole } = JSON.parse(readFileSync("test/releases/0.9.0/chaos-raft-short.json", "utf8"))
+  const outcome = runSchedule(schedule, [invariants()])
+  expect(outcome.failure).toBeUndefined()
+  const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+  expect(plain(outcome)).toEqual(plain(runSchedule(whole, [invariants()])))
+})

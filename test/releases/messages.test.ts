@@ -58,6 +58,12 @@ const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "x-drydock-release": "0.8.0",
     "x-drydock-format": "5",
   },
+  "0.9.0": {
+    "x-drydock-instance": instanceId,
+    "x-drydock-life": instanceId,
+    "x-drydock-release": "0.9.0",
+    "x-drydock-format": "5",
+  },
 }
 const releases = Object.keys(hellos)
 

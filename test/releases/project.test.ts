@@ -17,6 +17,7 @@ it.each([
   { release: "0.6.0", day: "2026-12-30", Home: "manager1", more: ["themes-3c3e2c_b6f8d0a2", "app.1_scratch-ad8614"] },
   { release: "0.7.0", day: "2027-01-01", Home: "manager1", more: ["themes-3c3e2c_1a824c94", "app.1_scratch-ad8614"] },
   { release: "0.8.0", day: "2027-01-02", Home: "manager1", more: ["themes-3c3e2c_fbae60b7", "app.1_scratch-ad8614"] },
+  { release: "0.9.0", day: "2027-01-02", Home: "manager2", more: ["themes-3c3e2c_80136b0e", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -33,6 +34,7 @@ it.each([
   ["0.6.0", "2026-12-30"],
   ["0.7.0", "2027-01-01"],
   ["0.8.0", "2027-01-02"],
+  ["0.9.0", "2027-01-02"],
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {

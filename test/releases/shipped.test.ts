@@ -41,11 +41,14 @@ it("the shipped layers of 0.5.0 are read as format 1, and get that number with t
   expect(JSON.parse(readFileSync(join(folder, "manager1/shipped/version.json"), "utf8"))).toMatchObject({ format: 1 })
 })
 
-it.each(["0.6.0", "0.7.0", "0.8.0"])("the shipped layers of every manager of %s are whole", async (release) => {
-  await unpack(release, folder)
-  for (const name of ["manager1", "manager2", "manager3"]) await expectWhole(join(folder, name))
-  expect(ownImagesFile(join(folder, "worker2")).read()?.images).toContainEqual(expect.stringContaining("notes/site:"))
-})
+it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0"])(
+  "the shipped layers of every manager of %s are whole",
+  async (release) => {
+    await unpack(release, folder)
+    for (const name of ["manager1", "manager2", "manager3"]) await expectWhole(join(folder, name))
+    expect(ownImagesFile(join(folder, "worker2")).read()?.images).toContainEqual(expect.stringContaining("notes/site:"))
+  },
+)
 
 it.each([
   [1, "shipped"],

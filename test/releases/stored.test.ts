@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
+import { releaseSupports } from "../../core/model/features.ts"
 import type { ReleaseRecord } from "../../core/model/stack.ts"
 import { Random } from "../../core/random.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
@@ -19,6 +20,7 @@ const releases = [
   { release: "0.6.0", day: "2026-12-30" },
   { release: "0.7.0", day: "2027-01-01" },
   { release: "0.8.0", day: "2027-01-02" },
+  { release: "0.9.0", day: "2027-01-02" },
 ]
 
 let folder = ""
@@ -90,7 +92,7 @@ describe.each(releases)("what a cluster of $release has stored", ({ release, day
     managers.settle(60_000)
 
     const stored = all()
-    expect(stored.length > 0).toBe(release >= "0.5.0")
+    expect(stored.length > 0).toBe(releaseSupports(release, "releases"))
     for (const { Stack: name, Release } of stored) {
       managers.ask({ op: "stack.rollback", name, to: Release.Number, stopMigrations: true, timeout: 5_000 })
       managers.settle(10_000)

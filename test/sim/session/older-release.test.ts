@@ -65,6 +65,7 @@ describe("a recording of another release", () => {
     ["0.6.0", "recording.jsonl", "10f87dc6ec13"],
     ["0.7.0", "recording.jsonl", "7ee7971c983a"],
     ["0.8.0", "recording.jsonl", "febdd72705a4"],
+    ["0.9.0", "recording.jsonl", "82e4304dc4fd"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -75,12 +76,15 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0"])("of %s with requests to a published port ends with its rollback", async (release) => {
-    const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
-    expect(services).toMatchObject([
-      { Spec: { Name: "site_web", TaskTemplate: { ContainerSpec: { Image: "nginx:1.26" } } } },
-    ])
-  })
+  it.each(["0.7.0", "0.8.0", "0.9.0"])(
+    "of %s with requests to a published port ends with its rollback",
+    async (release) => {
+      const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
+      expect(services).toMatchObject([
+        { Spec: { Name: "site_web", TaskTemplate: { ContainerSpec: { Image: "nginx:1.26" } } } },
+      ])
+    },
+  )
 
   it("of 0.4.0 ends with the services, the rollback and the drained node that its screen showed", async () => {
     const { services, nodes } = (await replayFile(keptOf("0.4.0"))).end.status
