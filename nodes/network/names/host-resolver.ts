@@ -19,8 +19,8 @@ export interface HostResolverOptions {
   readonly engine?: string
 }
 
-/** The only name server where systemd-resolved answers. */
-const resolvedStub = "127.0.0.53"
+/** Where systemd-resolved answers. It knows names that its upstream servers do not: those of /etc/hosts, and of a VPN. */
+export const resolvedStub = "127.0.0.53"
 
 /** Reads the host's resolver settings, and again whenever one of their files changes. */
 export function hostResolver({
@@ -39,9 +39,10 @@ export function hostResolver({
       const own = parseResolvConf(readText(resolvConf))
       const isStub = own.nameServers.length === 1 && own.nameServers[0] === resolvedStub
       const host = isStub && readText(resolved) !== "" ? parseResolvConf(readText(resolved)) : own
+      const ofHost = isStub ? [...new Set([resolvedStub, ...host.nameServers])] : host.nameServers
       const ofEngine = parseEngineConfig(readText(engine))
       known = {
-        nameServers: [nameServers, ofEngine.nameServers].find((servers) => servers.length > 0) ?? host.nameServers,
+        nameServers: [nameServers, ofEngine.nameServers].find((servers) => servers.length > 0) ?? ofHost,
         options: ofEngine.options.length > 0 ? ofEngine.options : host.options,
       }
     }

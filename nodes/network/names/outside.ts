@@ -1,4 +1,6 @@
+import dns from "dns-packet"
 import { exchange, type OutsideQuestion } from "./exchange.ts"
+import { resolvedStub } from "./host-resolver.ts"
 
 export interface OutsideOptions {
   readonly port?: number
@@ -16,6 +18,9 @@ const retry_ms = 5_000
 /**
  * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. The first answer wins. A
  * silent server is tried last until it responds again.
+ *
+ * The servers after systemd-resolved are only its stand-ins, and would deny the names of a VPN. So it is not passed
+ * over because one name is slow, but only if it does not resolve "localhost" either.
  */
 export class OutsideServers {
   readonly #port: number
@@ -32,7 +37,8 @@ export class OutsideServers {
 
   /** The first answer; undefined when no server has one. */
   ask(servers: ReadonlyArray<string>, question: OutsideQuestion): Promise<Buffer | undefined> {
-    const { silent, due, heard } = this.#sorted(servers.slice(0, servers_max))
+    const count = servers.includes(resolvedStub) ? servers_max + 1 : servers_max
+    const { silent, due, heard } = this.#sorted(servers.slice(0, count))
     const deadline = performance.now() + this.#deadline_ms
     const queue = [...heard, ...silent]
     /** Those that may still answer. */
@@ -59,7 +65,9 @@ export class OutsideServers {
         if (queue.length === 0) queue.push(...hopeful)
         const server = queue.shift() ?? ""
         current = server
-        turn = setTimeout(() => {
+        turn = setTimeout(async () => {
+          if (server === resolvedStub && (await this.#stubResponds())) return
+          if (isOver || server !== current) return
           this.#silent.set(server, performance.now() + retry_ms)
           next()
         }, this.#timeout_ms)
@@ -80,6 +88,12 @@ export class OutsideServers {
       }
       next()
     })
+  }
+
+  async #stubResponds(): Promise<boolean> {
+    const message = dns.encode({ flags: dns.RECURSION_DESIRED, questions: [{ type: "A", name: "localhost" }] })
+    const stub = { host: resolvedStub, port: this.#port }
+    return Buffer.isBuffer(await exchange(stub, { message, isStream: false }, this.#timeout_ms / 2))
   }
 
   #sorted(servers: ReadonlyArray<string>) {

@@ -37,12 +37,12 @@ test("name servers are those of now, also when the file was not there before", (
   expect(read().nameServers).toEqual(["192.0.2.1", "192.0.2.2"])
 })
 
-test("with systemd-resolved, its upstream servers are used", () => {
+test("systemd-resolved is asked first, and then its upstream servers", () => {
   writeFileSync(file("resolv.conf"), "nameserver 127.0.0.53\noptions edns0 trust-ad\n")
   const read = hostResolver(files())
   expect(read().nameServers).toEqual(["127.0.0.53"])
   writeFileSync(file("resolved.conf"), "nameserver 192.0.2.3\n")
-  expect(read().nameServers).toEqual(["192.0.2.3"])
+  expect(read().nameServers).toEqual(["127.0.0.53", "192.0.2.3"])
 })
 
 test("the name servers of the engine's configuration come in place of the host's", () => {

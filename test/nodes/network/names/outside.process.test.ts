@@ -128,3 +128,30 @@ test("a TCP query is forwarded over TCP", async () => {
   expect(await ask(true)).toBe("127.0.0.2")
   expect(asked).toEqual(["127.0.0.1 by TCP", "127.0.0.2 by TCP"])
 })
+
+test.each([
+  ["slow for one name, its answer is awaited", true, 1],
+  ["silent, its upstream server answers", false, 0],
+])("if systemd-resolved is %s", async (_, isAlive, records) => {
+  const port = await reservePorts()
+  const [stub, upstream] = [await openSockets(port, "127.0.0.53"), await openSockets(port, "127.0.0.1")]
+  open.push(stub, upstream)
+  const events = new EventEmitter()
+  serveNames(upstream, async ({ query }) => noSuchName(query.name, query.id))
+  serveNames(stub, async ({ query }) => {
+    events.emit(query.name)
+    if (!isAlive || query.name !== "localhost") await once(events, "the VPN answers")
+    return { code: responseCode.ok, records: [{ type: "A", data: "192.0.2.1" }] }
+  })
+  const servers = new OutsideServers({ port })
+  const ask = (name: string) =>
+    servers.ask(["127.0.0.53", "127.0.0.1"], { message: question(name, "A", 1), isStream: false })
+
+  const reply = ask("ledger.vpn.test")
+  await once(events, "ledger.vpn.test")
+  vi.advanceTimersByTime(1_000)
+  await once(events, "localhost")
+  if (isAlive) await ask("localhost").then(() => events.emit("the VPN answers"))
+  else vi.advanceTimersByTime(500)
+  expect(dns.decode((await reply) ?? expect.unreachable()).answers).toHaveLength(records)
+})
