@@ -307,6 +307,18 @@ export const features = {
     shownBy: "nothing",
     what: "[sparing a database's first import](project-reference.md#health-checks)",
   },
+  "full-packets": {
+    since: "0.10.0",
+    on: "all nodes",
+    shownBy: "response",
+    what: "published ports that carry [full packets on any path](networking.md#mtu), and the doctor's test of them",
+  },
+  "visitor-streams": {
+    since: "0.10.0",
+    on: "all nodes",
+    shownBy: "release",
+    what: "separate [limits](thresholds.md#connections) for visitors and for the cluster's own connections, and faster ones on long links",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -124,13 +124,24 @@ export const wireLimits = {
 
   /** Flow-control window of a stream. */
   streamWindow_bytes: 256 * 1024,
+  /**
+   * Window of a stream whose reader has taken two usual ones, and how many streams of a link may have it. At a round
+   * trip of 50 ms, the usual window carries 42 Mbit/s, and this one 168.
+   */
+  busyStreamWindow_bytes: 1024 * 1024,
+  busyStreams_max: 16,
   /** Window of a stream whose reader asks for more, since it never lets data wait: what a link carries in a round trip. */
   streamWindow_bytes_max: 4 * 1024 * 1024,
   /** Most data in one frame, so that streams take turns; the rest of the frame is its head and its checksum. */
   streamChunk_bytes: 64 * 1024 - 16,
   streamHeader_bytes: 4 * 1024,
-  /** Streams that a peer may open on one link. Times the window, this is the most memory it can use. */
+  /**
+   * Streams that a peer may open on one link: so many for visitors of published ports, and as many for the cluster's
+   * own work. Times the window, this is the most memory it can use.
+   */
   streams_max: 256,
+  /** A peer before 0.10.0 takes `streams_max` in all. Visitors leave so many of those to the cluster. */
+  streamsReserved: 32,
   /** Control frames that may wait. A peer that reads nothing exceeds this, and is disconnected. */
   streamControl_frames: 4_096,
 } as const

@@ -8,6 +8,7 @@ import { homeElsewhere } from "../../../scheduler/data/outside.ts"
 import type { Gateway, NodeAccess } from "../../api/backend.ts"
 import { acceptTaskExec, endSession, errorFrame, type TaskPlace } from "../../api/task-exec.ts"
 import type { NodeUsage } from "../../protocol/usage.ts"
+import { StreamLimitError } from "../../transport/link/stream-quota.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
 import { describeImage } from "./engine-image.ts"
@@ -170,10 +171,10 @@ export class LinkedNodes implements NodeAccess {
       if (direct?.destroyed === false) return { stream: direct, name }
       const leader = this.#leader
       if (leader === undefined || leader === nodeId || this.#isSelf(leader))
-        return yield* Effect.fail(notAnswering(name))
+        return yield* Effect.fail(notOpened(name, direct))
       yield* this.#checkRelease(leader, request)
       const relayed = links.openStream(leader, header)
-      return relayed?.destroyed === false ? { stream: relayed, name } : yield* Effect.fail(notAnswering(name))
+      return relayed?.destroyed === false ? { stream: relayed, name } : yield* Effect.fail(notOpened(name, relayed))
     })
     return awaitLink(request, attempt)
   }
@@ -193,6 +194,11 @@ export class LinkedNodes implements NodeAccess {
   #isSelf(nodeId: string): boolean {
     return nodeId === this.#options.streams().nodeId
   }
+}
+
+function notOpened(name: string, stream: Duplex | undefined): ApiError {
+  const error = stream?.errored
+  return error instanceof StreamLimitError ? apiError(503, `node ${name}: ${error.message}`) : notAnswering(name)
 }
 
 /** Why a node is too old to serve or relay requests. */

@@ -1,9 +1,10 @@
 import type { Duplex } from "node:stream"
+import { visitorType } from "../../transport/link/stream-quota.ts"
 import type { IngressTarget } from "./routes.ts"
 
 /** The header that opens a tunnel. */
 export interface TunnelHeader {
-  readonly type: "ingress"
+  readonly type: typeof visitorType
   readonly protocol: "tcp" | "udp"
   readonly taskId: string
   readonly port: number
@@ -22,7 +23,7 @@ export const accepted = 1
 export const refused = 0
 
 export const headerOf = (protocol: TunnelHeader["protocol"], { taskId, port }: IngressTarget): TunnelHeader => ({
-  type: "ingress",
+  type: visitorType,
   protocol,
   taskId,
   port,
@@ -34,7 +35,7 @@ export function isTunnelHeader(
 ): header is Readonly<Record<string, unknown>> & TunnelHeader {
   const { type, protocol, taskId, port } = header
   return (
-    type === "ingress" &&
+    type === visitorType &&
     (protocol === "tcp" || protocol === "udp") &&
     typeof taskId === "string" &&
     typeof port === "number" &&

@@ -14,6 +14,7 @@ import type { FrameSocket } from "./frame-socket.ts"
 import type { Intake } from "./intake.ts"
 import { laneOf, Outbox } from "./outbox.ts"
 import type { TokenBucket } from "./rate-limiter.ts"
+import type { StreamLimitError } from "./stream-quota.ts"
 import { Streams } from "./streams.ts"
 
 /** Why a link was closed after a timeout. Unlike a closed connection, that does not show that the peer has exited. */
@@ -90,7 +91,12 @@ export class Link {
     this.#counters = counters
     const incoming = () => new IncomingEnvelope(wireLimits.managerEnvelope_bytes)
     this.#incoming = { urgent: incoming(), log: incoming(), bulk: incoming(), images: incoming() }
-    this.#streams = new Streams({ odd: options.dialled, ready: () => this.#scheduleFlush(), opened: options.stream })
+    this.#streams = new Streams({
+      odd: options.dialled,
+      release: options.release,
+      ready: () => this.#scheduleFlush(),
+      opened: options.stream,
+    })
     this.#outbox = new Outbox(this.#streams)
     this.#pingTimer = setInterval(() => this.#checkAlive(), timing.ping_ms)
     socket.attach({
@@ -154,8 +160,8 @@ export class Link {
     return true
   }
 
-  /** Returns undefined if there are too many streams or the header is too large. */
-  openStream(header: StreamHeader): Duplex | undefined {
+  /** Returns undefined if the link is closed. */
+  openStream(header: StreamHeader): Duplex | StreamLimitError | undefined {
     return this.#closed === undefined ? this.#streams.open(header) : undefined
   }
 

@@ -6,6 +6,8 @@ export interface StreamHost {
   /** The stream can send. The link calls chunk() when it is its turn. */
   ready(stream: LinkStream): void
   window(stream: LinkStream, bytes: number): void
+  /** Asks for a larger window, which the stream keeps until it is closed. */
+  admitAsBusy(stream: LinkStream): boolean
   end(stream: LinkStream): void
   reset(stream: LinkStream): void
   /** The stream is closed. */
@@ -27,7 +29,11 @@ export class LinkStream extends Duplex {
   #received: Uint8Array[] = []
   /** Bytes that the peer may still send. */
   #receiveWindow: number = wireLimits.streamWindow_bytes
+  /** What the receive window is when everything has been read. */
+  #windowSize: number = wireLimits.streamWindow_bytes
+  /** Bytes that were read: since the window last opened, and before that. */
   #consumed = 0
+  #acknowledged = 0
   #readRequested = false
   #remoteEnded = false
   #localEnded = false
@@ -79,9 +85,10 @@ export class LinkStream extends Duplex {
     return true
   }
 
-  /** Opens the window as far as it goes. */
-  openWindow(): void {
-    const bytes = wireLimits.streamWindow_bytes_max - wireLimits.streamWindow_bytes
+  /** Enlarges the window, by default as far as it goes. */
+  openWindow(size: number = wireLimits.streamWindow_bytes_max): void {
+    const bytes = size - this.#windowSize
+    this.#windowSize = size
     this.#receiveWindow += bytes
     this.#host.window(this, bytes)
   }
@@ -141,11 +148,18 @@ export class LinkStream extends Duplex {
     if (this.#remoteEnded && this.#received.length === 0) {
       if (!this.#endDelivered && !this.destroyed) this.push(null)
       this.#endDelivered = true
-    } else if (this.#consumed >= wireLimits.streamWindow_bytes / 2) {
-      this.#receiveWindow += this.#consumed
-      this.#host.window(this, this.#consumed)
-      this.#consumed = 0
-    }
+    } else if (this.#consumed >= wireLimits.streamWindow_bytes / 2) this.#acknowledge()
+  }
+
+  #acknowledge(): void {
+    this.#receiveWindow += this.#consumed
+    this.#host.window(this, this.#consumed)
+    this.#acknowledged += this.#consumed
+    this.#consumed = 0
+
+    const { streamWindow_bytes: usual, busyStreamWindow_bytes: busy } = wireLimits
+    const needsMore = this.#windowSize === usual && this.#acknowledged >= 2 * usual && !this.destroyed
+    if (needsMore && this.#host.admitAsBusy(this)) this.openWindow(busy)
   }
 }
 

@@ -1,15 +1,19 @@
 import type { Duplex } from "node:stream"
+import { releaseSupports } from "../../../core/model/features.ts"
 import { jsonOr } from "../../../core/unexpected.ts"
 import { encodeFrame, type Frame } from "../codec/frame.ts"
 import { wireLimits } from "../limits.ts"
 import type { StreamHeader } from "../links/links.ts"
 import { LinkStream, type StreamHost } from "./stream.ts"
+import { StreamLimitError, StreamQuota } from "./stream-quota.ts"
 
 type StreamFrame = Extract<Frame, { readonly stream: number }>
 
 export interface StreamsOptions {
   /** Whether this end uses odd stream IDs; the other end uses even ones. */
   readonly odd: boolean
+  /** The release that the peer runs. */
+  readonly release: string
   /** Called when there are frames to send. */
   readonly ready: () => void
   readonly opened: (header: StreamHeader, stream: Duplex) => void
@@ -22,13 +26,18 @@ export class Streams {
   readonly #streams = new Map<number, LinkStream>()
   /** Streams with data to send, in the order of their turns. */
   readonly #sendable = new Set<LinkStream>()
+  /** Streams that have got a larger window because they carry much. */
+  readonly #busy = new Set<LinkStream>()
   #control: Frame[] = []
   #lastLocalId: number
   #lastRemoteId: number
-  #remoteCount = 0
+  readonly #localQuota: StreamQuota
+  readonly #remoteQuota = new StreamQuota({ isShared: false })
 
   constructor(options: StreamsOptions) {
     this.#options = options
+    const isOlder = !releaseSupports(options.release, "visitor-streams")
+    this.#localQuota = new StreamQuota({ isShared: isOlder })
     this.#lastLocalId = options.odd ? -1 : 0
     this.#lastRemoteId = options.odd ? 0 : -1
     this.#host = {
@@ -37,6 +46,10 @@ export class Streams {
         options.ready()
       },
       window: ({ id }, bytes) => this.#sendControl({ type: "window", stream: id, bytes }),
+      admitAsBusy: (stream) => {
+        if (!isOlder && this.#busy.size < wireLimits.busyStreams_max) this.#busy.add(stream)
+        return this.#busy.has(stream)
+      },
       end: ({ id }) => this.#sendControl({ type: "end", stream: id }),
       reset: ({ id }) => this.#sendControl({ type: "reset", stream: id }),
       gone: (stream) => this.#remove(stream),
@@ -52,15 +65,13 @@ export class Streams {
     return this.#control.length
   }
 
-  /** Returns undefined if the header is too large or there are too many streams. */
-  open(header: StreamHeader): Duplex | undefined {
+  open(header: StreamHeader): Duplex | StreamLimitError {
     const body = Buffer.from(JSON.stringify(header))
-    if (
-      body.length > wireLimits.streamHeader_bytes ||
-      this.#streams.size - this.#remoteCount >= wireLimits.streams_max
-    ) {
-      return undefined
-    }
+    if (body.length > wireLimits.streamHeader_bytes)
+      return new StreamLimitError(`a request to a node may have at most ${wireLimits.streamHeader_bytes} bytes`)
+    const refusal = this.#localQuota.admit(this.#lastLocalId + 2, header)
+    if (refusal) return refusal
+
     this.#lastLocalId += 2
     const stream = this.#add(this.#lastLocalId)
     this.#sendControl({ type: "open", stream: stream.id, body })
@@ -109,11 +120,10 @@ export class Streams {
     this.#lastRemoteId = id
     const header = body.length > wireLimits.streamHeader_bytes ? undefined : parsedHeader(body)
     if (header === undefined) return false
-    if (this.#remoteCount >= wireLimits.streams_max) {
+    if (this.#remoteQuota.admit(id, header) !== undefined) {
       this.#sendControl({ type: "reset", stream: id })
       return true
     }
-    this.#remoteCount++
     this.#options.opened(header, this.#add(id))
     return true
   }
@@ -128,7 +138,10 @@ export class Streams {
 
   #remove(stream: LinkStream): void {
     this.#sendable.delete(stream)
-    if (this.#streams.delete(stream.id) && !this.#isLocal(stream.id)) this.#remoteCount--
+    this.#busy.delete(stream)
+    this.#streams.delete(stream.id)
+    this.#localQuota.release(stream.id)
+    this.#remoteQuota.release(stream.id)
   }
 
   #sendControl(frame: Frame): void {

@@ -1,4 +1,4 @@
-import { type Duplex, PassThrough } from "node:stream"
+import { Duplex, PassThrough } from "node:stream"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
@@ -134,18 +134,17 @@ export class LinkTable implements Links {
 
   openStream(to: string, header: StreamHeader): Duplex {
     const peer = this.#peers.get(to)
-    const stream = peer?.live?.link.openStream(header)
-    if (stream !== undefined) return stream
+    const opened = peer?.live?.link.openStream(header)
+    if (opened instanceof Duplex) return opened
     if (peer?.address !== undefined && !peer.live) {
       peer.lastUsedAt = performance.now()
       if (peer.redial === undefined) this.#dial(peer)
     }
 
-    const error = new Error(peer?.live ? "no stream can be opened: too many, or its header is too large" : "no link")
-    if (peer?.live) reportUnless(`the link to a node carries at most ${wireLimits.streams_max} connections`, error)
+    if (opened) reportUnless(opened.message, "further ones are refused")
     const none = new PassThrough()
     none.on("error", () => {})
-    none.destroy(error)
+    none.destroy(opened ?? new Error("no link"))
     return none
   }
 

@@ -320,7 +320,7 @@ export function linksContract(name: string, begin: () => Promise<Setting>): void
       const surplus = a.links.openStream(b.id, {})
       reportUnexpectedTo(before)
       expect(surplus.destroyed).toBe(true)
-      expect(reports).toEqual(["the link to a node carries at most 256 connections"])
+      expect(reports).toEqual(["the link to a node carries at most 256 connections for exec, tunnels and copies"])
 
       const [first] = streams
       first?.end("still here")
@@ -328,6 +328,19 @@ export function linksContract(name: string, begin: () => Promise<Setting>): void
       for (const stream of streams) stream.destroy()
       await eventually("all are gone", () => b.links.metrics().links[0]?.streams === 0)
       expect(a.links.openStream(b.id, {}).destroyed).toBe(false)
+    })
+
+    it("keep room for the cluster's own streams when visitors have taken all of theirs", async () => {
+      const [a, b] = await linked("manager", "manager")
+      b.seen.onStream = (_, stream) => stream.pipe(stream)
+      const reports: string[] = []
+      const before = reportUnexpectedTo((what) => reports.push(what))
+      const visitors = Array.from({ length: 300 }, () => a.links.openStream(b.id, { type: "ingress" }))
+      reportUnexpectedTo(before)
+      expect(reports).toEqual(["the link to a node carries at most 256 clients of published ports"])
+
+      expect((await contents(a.links.openStream(b.id, {}).end("exec"))).toString()).toBe("exec")
+      expect(visitors.filter((stream) => !stream.destroyed)).toHaveLength(256)
     })
 
     it("join two streams through a node between two that do not see each other", async () => {
