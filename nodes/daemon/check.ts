@@ -8,6 +8,7 @@ import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/json.ts"
 import { missingSource } from "../engine/docker/files.ts"
 import { mountTmpfs, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
+import { smallConnectionTable } from "../network/driver/connection-limits.ts"
 import { hostFeatures, missingFeatures, missingForOverlay } from "../network/driver/support.ts"
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
@@ -250,7 +251,7 @@ const checkNetworks: Effect.Effect<ReadonlyArray<Finding>> = Effect.suspend(() =
   }
   const fine = [
     ok("networks can span hosts, and published ports keep the client's address"),
-    ...missingFeatures(hostFeatures()).map(({ what, fix }) => warning(what, fix)),
+    ...[...missingFeatures(hostFeatures()), ...smallConnectionTable()].map(({ what, fix }) => warning(what, fix)),
   ]
   return Effect.match(tryNameNamespace, {
     onSuccess: () => [...fine, ok("containers can find services by name")],

@@ -24,7 +24,9 @@ export const mayExamine = (
 export interface NetworkDoctorOptions {
   readonly nodeId: () => string
   /** Undefined: this node's networks end at its host, for the reason given. */
-  readonly examiner: () => Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "report"> | undefined
+  readonly examiner: () =>
+    | Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "probePorts" | "report">
+    | undefined
   readonly missing: string | undefined
   readonly open: (nodeId: string, header: StreamHeader) => Duplex
   readonly warn: (message: string) => void
@@ -63,10 +65,13 @@ export class NetworkDoctor {
     const askAll = (act: "probe" | "report") =>
       Effect.forEach(nodes, ({ nodeId }) => this.#ask(nodeId, { ...question, act }), { concurrency: 32 })
     return Effect.gen(function* () {
-      yield* askAll("probe")
+      const probed = yield* askAll("probe")
       yield* Effect.sleep(travel_ms)
       const reports = yield* askAll("report")
-      const examined = nodes.map((node, index) => ({ ...node, ...(reports[index] && { report: reports[index] }) }))
+      const examined = nodes.map((node, index) => ({
+        ...node,
+        ...(reports[index] && { report: { ...probed[index], ...reports[index] } }),
+      }))
       return { nodes: examined, findings: diagnose(examined) }
     })
   }
@@ -136,7 +141,9 @@ export class NetworkDoctor {
     const nothing: NetworkReport = { peers: [], conflicts: [] }
     if (examiner === undefined)
       return Effect.succeed({ ...nothing, missing: this.#options.missing ?? "a place in the swarm" })
-    return act === "probe" ? Effect.as(examiner.probe(networkId, round), nothing) : examiner.report(networkId, round)
+    if (act !== "probe") return examiner.report(networkId, round)
+    const probes = Effect.all([examiner.probe(networkId, round), examiner.probePorts(networkId)], { concurrency: 2 })
+    return Effect.map(probes, ([, ports]): NetworkReport => ({ ...nothing, ...ports }))
   }
 
   #ask(nodeId: string, question: { networkId: string; round: number; act: "probe" | "report" }) {

@@ -18,6 +18,11 @@ export interface NetworkReport {
   readonly nodeAddresses?: ReadonlyArray<string>
   /** The addresses of its host and containers on the network. Earlier releases do not report them. */
   readonly addresses?: ReadonlyArray<string>
+  /**
+   * On the ingress network: the IDs of the nodes whose tasks get only small packets from this node's published ports.
+   * Absent before 0.10.0.
+   */
+  readonly losesFullPacketsTo?: ReadonlyArray<string>
 }
 
 export interface PeerReport {
@@ -74,7 +79,15 @@ export function diagnose(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<stri
       .filter((from) => from !== to && !to.report?.peers.some(({ nodeId }) => nodeId === from.nodeId))
       .map((from) => `${to.name} does not know that ${from.name} is on the network: it has not been notified yet`),
   )
-  return [...own, ...unknown, ...hiddenNodes(nodes), ...twice(nodes), ...blocked(pairs), ...cut(pairs)]
+  return [
+    ...own,
+    ...unknown,
+    ...hiddenNodes(nodes),
+    ...twice(nodes),
+    ...blocked(pairs),
+    ...cut(pairs),
+    ...cutPorts(nodes),
+  ]
 }
 
 function hiddenNodes(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
@@ -138,4 +151,13 @@ function cut(pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
   return [
     `packets of more than ${mtu} bytes are lost ${[...shown, ...more].join(", ")}: create the network with --opt ${mtuOption}=${mtu + vxlanOverhead_bytes}`,
   ]
+}
+
+/** Full packets that are lost between a published port and a task. */
+function cutPorts(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
+  return nodes.flatMap(({ name, report }) => {
+    const lost = nodes.filter(({ nodeId }) => report?.losesFullPacketsTo?.includes(nodeId)).map((node) => node.name)
+    if (lost.length === 0) return []
+    return `the published ports of ${name} lose full packets on the way to tasks on ${lost.join(", ")}, so large requests fail: check the MTU and the firewalls on that path, or start the daemon of ${name} with --data-path tunnel`
+  })
 }

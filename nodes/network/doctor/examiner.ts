@@ -15,6 +15,7 @@ import { isNameServer } from "../names/exchange.ts"
 import { type Peer, vxlanPort } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 import type { NetworkReport } from "./diagnose.ts"
+import { losesFullPackets } from "./full-packets.ts"
 import { encodeProbe, largestProbe, probeSizes, smallestProbe } from "./probe.ts"
 
 type ExaminedDriver = Pick<NetworkDriver, "view" | "containerAddresses" | "answers" | "underlay">
@@ -77,6 +78,18 @@ export class NetworkExaminer {
       const probes = probeSizes(device.mtu).map((size) => encodeProbe(id, { round, size, address }))
       yield* Effect.promise(() => sendAll(local, port, [...hosts], probes))
     }).pipe(orReport("cannot send probes"))
+
+  /** Sends full packets to one task of each node, the way that published ports do. */
+  readonly probePorts = (networkId: string): Effect.Effect<Pick<NetworkReport, "losesFullPacketsTo">> =>
+    Effect.promise(async () => {
+      const own = ownPeer(this.#view, this.#nodeId, networkId)
+      if (own === undefined || !this.#view.network(networkId)?.Spec.Ingress) return {}
+      const local = localAddressOf(own, this.#driver.underlay().nat)
+      const active = this.#view.endpoints(networkId).filter(({ isActive, address }) => isActive && address !== "")
+      const tasks = new Map(active.map(({ nodeId, address }) => [nodeId, address]))
+      const lost = [...tasks].map(async ([nodeId, task]) => ((await losesFullPackets(local, task)) ? [nodeId] : []))
+      return { losesFullPacketsTo: (await Promise.all(lost)).flat() }
+    })
 
   readonly report = (networkId: string, round: number): Effect.Effect<NetworkReport, HostNetworkError> =>
     Effect.gen({ self: this }, function* () {

@@ -9,6 +9,25 @@ export interface ConnectionLimitsOptions {
   readonly read?: (path: string) => string
 }
 
+const tableSizeFile = "/proc/sys/net/netfilter/nf_conntrack_max"
+/** What the kernel gives a host with more than 1 GB of memory. */
+const tableSize_min = 65_536
+
+/** A warning if the kernel can track only few connections. It keeps a closed one for two minutes. */
+export function smallConnectionTable(
+  read = readOrEmpty,
+): ReadonlyArray<{ readonly what: string; readonly fix: string }> {
+  const size = Number(read(tableSizeFile))
+  if (!(size > 0 && size < tableSize_min)) return []
+  const what = `the host can track only ${size} connections, and drops new ones above about ${Math.floor(size / 120)} a second`
+  return [
+    {
+      what,
+      fix: "set net.netfilter.nf_conntrack_max=262144 in /etc/sysctl.d, and list nf_conntrack in /etc/modules-load.d",
+    },
+  ]
+}
+
 /** How long the same warning is not repeated. */
 const quiet_ms = 600_000
 
@@ -28,7 +47,7 @@ export class ConnectionLimits {
   /** `pids`: of the containers behind published ports. `isDivided`: whether this node has only a range of source ports. */
   check(now: number, pids: ReadonlyArray<number>, isDivided: boolean): void {
     const count = Number(this.#read("/proc/sys/net/netfilter/nf_conntrack_count"))
-    const max = Number(this.#read("/proc/sys/net/netfilter/nf_conntrack_max"))
+    const max = Number(this.#read(tableSizeFile))
     if (max > 0 && count >= 0.95 * max) {
       const reason = `the host tracks nearly as many connections as it can (${max}), and drops new ones when it is full`
       this.#warnSeldom(now, `${reason}: raise net.netfilter.nf_conntrack_max`)

@@ -8,8 +8,9 @@ import type { Peer } from "../record.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "./commands.ts"
-import { dataPathOf, mtuOf, type Nat } from "./data-path.ts"
+import { dataPathOf, directPeers, mtuOf, type Nat } from "./data-path.ts"
 import { deviceName, vxlanDevice } from "./overlay.ts"
+import { forwardedMtu } from "./packet-sizes.ts"
 import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortRules } from "./published-ports.ts"
 import { earlierConnectionRules, sourcePortRange, zoneRules, zonesTable } from "./source-ports.ts"
 import { tableName } from "./virtual-ips.ts"
@@ -121,6 +122,8 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     const endpoints = known.flatMap((entry) =>
       entry.kind === "endpoint" && entry.address !== "" ? [entry.address] : [],
     )
+    const vxlanNodes = new Set(directPeers(network, node, here.peers).map(({ nodeId }) => nodeId))
+    const sizes = { vxlanNodes, vxlanMtu: forwardedMtu(network), mtu: mtuOf(network) }
     const sourcePorts = dividesSourcePorts() ? sourcePortRange(nodes.indexOf(address)) : undefined
     const addresses = new Set([unnumbered, addressText(`${linkLocal(address)}/64`)])
     return {
@@ -133,7 +136,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
       neighbours: new Set(endpoints.map((address) => `${address} lladdr ${macOf(address)} dev ${bridge}`)),
       settings: new Map([[reversePath, looseReversePath], ...(forwards ? [[forwarding, "1"] as const] : [])]),
       passable: new Set([bridge]),
-      tables: new Map([[tableName, publishedPortRules({ bridge, subnet, host, routes, sourcePorts })]]),
+      tables: new Map([[tableName, publishedPortRules({ bridge, subnet, host, routes, sourcePorts, sizes })]]),
     }
   }
 
@@ -169,10 +172,9 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     )
     const rules = here.nodes.map((node) => `rule add pref 30000 fwmark ${markOf(node)} lookup ${markOf(node)}`)
     yield* batch(rules, pid).pipe(orReport("cannot add the ingress rules", /File exists|No such file/))
-    yield* hostCommand("tee", [`/proc/sys/net/ipv4/conf/${ingressInterface}/rp_filter`], {
-      input: looseReversePath,
-      pid,
-    })
+    // A host without a default route sends its ICMP errors from the dummy address, which the container has too.
+    const settings = `cd /proc/sys/net/ipv4/conf/${ingressInterface}; echo ${looseReversePath} >rp_filter; echo 1 >accept_local`
+    yield* hostCommand("sh", ["-ec", settings], { pid })
     const [route]: ReadonlyArray<{ readonly prefsrc?: string }> = JSON.parse(
       yield* hostCommand("ip", ["-j", "route", "get", "192.0.2.1"], { pid }),
     )

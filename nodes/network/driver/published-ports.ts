@@ -1,5 +1,6 @@
 import { macOf } from "../../../core/ip.ts"
 import type { IngressRoute, IngressTarget } from "../ingress/routes.ts"
+import { limitSegments } from "./packet-sizes.ts"
 import { taskProbePort } from "./prober.ts"
 import { tableName } from "./virtual-ips.ts"
 
@@ -13,6 +14,8 @@ export interface PublishedPorts {
   readonly routes: ReadonlyArray<IngressRoute>
   /** The range of source ports for connections that this host forwards (source-ports.ts). Undefined: clients keep theirs. */
   readonly sourcePorts: string | undefined
+  /** The IDs of the nodes that VXLAN leads to, and the largest packets for their tasks and for all others. */
+  readonly sizes: { readonly vxlanNodes: ReadonlySet<string>; readonly vxlanMtu: number; readonly mtu: number }
 }
 
 /** The packet mark, and the number of the routing table, of what this host sends to the ingress network. */
@@ -22,7 +25,7 @@ export const ingressMark = 0xdd01
  * The nftables rules of a host: a new connection to a published port goes to one of the service's active endpoints, in turn, and keeps its source
  * address. A port with an endpoint that is not on the ingress network is left to the daemon, which listens on it, and so are clients at 127.0.0.1.
  */
-export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }: PublishedPorts): string {
+export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts, sizes }: PublishedPorts): string {
   const isEverywhere = host === "::" || host === "0.0.0.0"
   const isIpv4 = isEverywhere || !host.includes(":")
   const own = `ip daddr != 127.0.0.0/8 ${isEverywhere ? "fib daddr type local" : `ip daddr ${host}`}`
@@ -39,17 +42,24 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
   const mark = forwarded.map(({ isOwn }) => `${isOwn} meta mark set ${ingressMark}`)
   // The failure detector's probes take the same route as published ports.
   const markProbes = `ip daddr ${subnet} meta l4proto { tcp, udp } th dport ${taskProbePort} meta mark set ${ingressMark}`
+  // So does the error that a task's reply is too large for the way to its client.
+  const markErrors = `ip daddr ${subnet} icmp type destination-unreachable ct status dnat ct direction original meta mark set ${ingressMark}`
   const divide = (protocol: string): string =>
     `oifname ${bridge} ct status dnat meta l4proto ${protocol} snat to :${sourcePorts}`
+  const fit = sizeRules(subnet, routes, sizes)
   return table(tableName, [
     ...chain("nat hook prerouting priority -101", redirect),
     ...chain("nat hook output priority -101", redirect),
     // The subnet has no route on the host: another network nearby may use it too.
-    ...chain("filter hook prerouting priority -90", [`ip daddr ${subnet} ct status dnat meta mark set ${ingressMark}`]),
-    ...chain("route hook output priority -150", [...mark, markProbes]),
+    ...chain("filter hook prerouting priority -90", [
+      `ip daddr ${subnet} ct status dnat meta mark set ${ingressMark}`,
+      ...fit,
+    ]),
+    ...chain("route hook output priority -150", [...mark, markProbes, markErrors]),
     ...chain("filter hook output priority -90", [
       // While the route to the ingress network is missing, clients should retransmit instead of failing.
-      `icmp type destination-unreachable ct state related ct reply ip saddr ${subnet} drop`,
+      `icmp type destination-unreachable icmp code != frag-needed ct state related ct reply ip saddr ${subnet} drop`,
+      ...fit,
     ]),
     ...chain(
       "filter hook prerouting priority -150",
@@ -65,6 +75,21 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
       `oifname ${bridge} drop`,
     ]),
   ])
+}
+
+/** Makes the TCP packets of both directions fit their path (packet-sizes.ts). */
+function sizeRules(
+  subnet: string,
+  routes: ReadonlyArray<IngressRoute>,
+  { vxlanNodes, vxlanMtu, mtu }: PublishedPorts["sizes"],
+): ReadonlyArray<string> {
+  const targets = routes.flatMap((route) => route.targets).filter(({ nodeId }) => vxlanNodes.has(nodeId))
+  const far = [...new Set(targets.flatMap(({ address }) => address ?? []))]
+  const leadsTo = (tasks: string): string => `ct status dnat ct reply ip saddr ${tasks}`
+  return [
+    `${leadsTo(subnet)} ${limitSegments(mtu)}`,
+    ...(far.length > 0 ? [`${leadsTo(`{ ${far.join(", ")} }`)} ${limitSegments(vxlanMtu)}`] : []),
+  ]
 }
 
 /** One rule for each target port, which takes its share of the connections that the rules before it leave. */

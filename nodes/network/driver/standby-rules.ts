@@ -9,7 +9,9 @@ import { withoutPrefix } from "../../../core/ip.ts"
 import type { HostState } from "../host/state.ts"
 import type { Peer } from "../record.ts"
 import type { NetworkView } from "../view.ts"
+import { directPeers } from "./data-path.ts"
 import { bridgeName } from "./overlay.ts"
+import { forwardedMtu, limitSegments } from "./packet-sizes.ts"
 import { inTurn } from "./virtual-ips.ts"
 
 export const standbyTable = "ip drydock-standby"
@@ -22,6 +24,8 @@ export interface StandbyNetwork {
   readonly subnet: string
   /** The node's own address. */
   readonly node: string
+  /** The largest packet that the host forwards; undefined if VXLAN leads to no other node. */
+  readonly vxlanMtu: number | undefined
   /** The addresses behind each virtual IP. */
   readonly targets: ReadonlyMap<string, ReadonlyArray<string>>
 }
@@ -40,7 +44,8 @@ export function standbyNetwork(view: NetworkView, own: Peer | undefined): Standb
     targets.set(virtualIp, addresses)
   }
   if (targets.size === 0) return undefined
-  return { id, bridge: bridgeName(id), subnet, node: withoutPrefix(own.address), targets }
+  const vxlanMtu = directPeers(network, own, view.peers(id)).length > 0 ? forwardedMtu(network) : undefined
+  return { id, bridge: bridgeName(id), subnet, node: withoutPrefix(own.address), vxlanMtu, targets }
 }
 
 /**
@@ -81,20 +86,24 @@ export function standbyChanges(
 /** The table without its services. */
 function frameOf(networks: ReadonlyArray<StandbyNetwork>): ReadonlyArray<string> {
   if (networks.length === 0) return []
-  const chain = (name: string, hook: string, rule: (network: StandbyNetwork) => string): ReadonlyArray<string> => [
-    `chain ${name} {`,
-    `type ${hook};`,
-    ...networks.map(rule),
-    "}",
-  ]
+  const chain = (
+    name: string,
+    hook: string,
+    rules: (network: StandbyNetwork) => string | ReadonlyArray<string>,
+  ): ReadonlyArray<string> => [`chain ${name} {`, `type ${hook};`, ...networks.flatMap(rules), "}"]
   const isWithin = ({ bridge, subnet }: StandbyNetwork): string => `iifname ${bridge} ip daddr ${subnet}`
   const isBalanced = ({ bridge, subnet, node }: StandbyNetwork): string =>
     `oifname ${bridge} ip saddr ${subnet} ct status dnat ct original ip daddr ${subnet} ct original ip daddr != ${node}`
+  const fit = ({ bridge, subnet, vxlanMtu }: StandbyNetwork): ReadonlyArray<string> => {
+    const isForwarded = `iifname ${bridge} ct status dnat ct original ip daddr ${subnet}`
+    return vxlanMtu === undefined ? [] : [`${isForwarded} ${limitSegments(vxlanMtu)}`]
+  }
   return [
     `table ${standbyTable} {`,
     "map services { type ipv4_addr : verdict; }",
     "chain closed { meta l4proto tcp reject with tcp reset; drop; }",
     ...chain("balance", "nat hook prerouting priority -120", (on) => `${isWithin(on)} ip daddr vmap @services`),
+    ...chain("fit", "filter hook prerouting priority -80", fit),
     // Otherwise the replies would cross the bridge untranslated.
     ...chain("leave", "nat hook postrouting priority 90", (on) => `${isBalanced(on)} snat to ${on.node}`),
     // A service without tasks must not lead to the host's own servers. The host can send no ICMP from a virtual IP.

@@ -14,7 +14,8 @@ export function missingForOverlay(): { readonly missing: string; readonly fix: s
   const absent = programs.filter((program) => !isInstalled(program))
   if (absent.length > 0) return { missing: absent.join(", "), fix: "install iproute2, nftables and util-linux" }
   // What the daemon will ask of the kernel, in a network namespace that ends with the command.
-  const ports = { bridge: "none", subnet: "10.0.0.0/24", host: "::", sourcePorts: "1024-2047" }
+  const sizes = { vxlanNodes: new Set([""]), vxlanMtu: 1_230, mtu: 1_450 }
+  const ports = { bridge: "none", subnet: "10.0.0.0/24", host: "::", sourcePorts: "1024-2047", sizes }
   const targets = [{ nodeId: "", taskId: "", port: 80, address: "10.0.0.2" }]
   const routes = [{ protocol: "tcp" as const, publishedPort: 80, targets }]
   const tried = tryRules([

@@ -12,6 +12,7 @@ import { flowsTable } from "./flow-mover.ts"
 import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } from "./ingress-network.ts"
 import { isolationRules, isolationTable } from "./isolation.ts"
 import { bridgeName, deviceName, leftovers, overlayDevices } from "./overlay.ts"
+import { forwardsByPathMtu } from "./packet-sizes.ts"
 import { ingressMark } from "./published-ports.ts"
 import { standbyNetwork, standbyRouting, standbyRoutingTable } from "./standby-rules.ts"
 import { type LocalOverlay, probeTable, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
@@ -22,7 +23,7 @@ export const hostPlaces: KernelOptions = {
   ingress: ingressBridge,
   routingTables: [ingressMark, underlayTable, probeTable, standbyRoutingTable],
   tables: [tableName, tunnelTable, isolationTable, flowsTable],
-  settings: ingressSettings,
+  settings: [...ingressSettings, forwardsByPathMtu],
 }
 
 /** This host's use of the swarm networks. */
@@ -153,6 +154,7 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
       ...routing.routes,
       ...standby.flatMap(({ routes }) => [...routes]),
     ]),
+    settings: new Map([...(wanted.settings ?? []), ...(hasVxlan ? [[forwardsByPathMtu, "1"] as const] : [])]),
     tables: new Map([...wanted.tables, ...(uses.routes ? [[flowsTable, uses.flowRules] as const] : [])]),
     guards: new Map([...(wanted.guards ?? []), [isolationTable, isolation]]),
   }

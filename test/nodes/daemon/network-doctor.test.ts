@@ -48,6 +48,7 @@ class Nodes {
         ping: () => Effect.void,
         silentPeers: () => ["a", "b", "c"].filter((other) => other !== id),
         probe: () => Effect.void,
+        probePorts: () => Effect.succeed({}),
         report: (networkId) => Effect.sync(() => this.#report(id, networkId === "vault")),
       }),
       open: (to, header) => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { ConnectionLimits } from "../../../../nodes/network/driver/connection-limits.ts"
+import { ConnectionLimits, smallConnectionTable } from "../../../../nodes/network/driver/connection-limits.ts"
 
 const statistics = (entries: number, failed: number): string =>
   `entries  clashres found insert insert_failed drop\n${[0, failed].map((one) => `${entries.toString(16)} 0 0 0 ${one.toString(16)} 0`).join("\n")}\n`
@@ -35,4 +35,9 @@ test.each([
   expect(warnings).toEqual([])
   check(60_000, 26)
   expect(warnings).toEqual([expect.stringContaining(limit)])
+})
+
+test("the check of a host warns of the connection table of a 1 GB server, but not of a large or unknown one", () => {
+  expect(smallConnectionTable(() => "7680\n")[0]?.what).toContain("only 7680 connections")
+  for (const size of ["65536\n", "0\n", ""]) expect(smallConnectionTable(() => size)).toEqual([])
 })

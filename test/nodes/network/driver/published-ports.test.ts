@@ -9,17 +9,25 @@ const target = (slot: number, address?: string) => ({
   ...(address !== undefined && { address }),
 })
 
-/** The rules that send something on, of a host that publishes on this address. */
-const redirects = (targets: IngressRoute["targets"], host = "::"): ReadonlyArray<string> =>
+/** The rules of a host that publishes on this address, and reaches n2 over VXLAN. */
+const rulesFor = (targets: IngressRoute["targets"], host = "::"): ReadonlyArray<string> =>
   publishedPortRules({
     bridge: "bridge",
     subnet: "10.0.0.0/24",
     host,
     sourcePorts: "1024-2047",
+    sizes: { vxlanNodes: new Set(["n2"]), vxlanMtu: 1_230, mtu: 1_450 },
     routes: [{ protocol: "tcp", publishedPort: 5000, targets }],
-  })
-    .split("\n")
-    .filter((rule) => rule.includes("dnat to"))
+  }).split("\n")
+
+const redirects = (...args: Parameters<typeof rulesFor>) => rulesFor(...args).filter((rule) => rule.includes("dnat to"))
+
+test("only connections that cross VXLAN get small segments, and no segment size is raised", () => {
+  const limits = rulesFor([target(1, "10.0.0.5"), target(2, "10.0.0.6")]).flatMap(
+    (rule) => /saddr (.*) tcp flags .* size > (\d+) .* set \2$/.exec(rule)?.slice(1).join(": ") ?? [],
+  )
+  expect(new Set(limits)).toEqual(new Set(["10.0.0.0/24: 1410", "{ 10.0.0.6 }: 1190"]))
+})
 
 test("the kernel spreads a port's connections over its endpoints, for clients elsewhere and on the host", () => {
   const rules = redirects([target(1, "10.0.0.5"), target(2, "10.0.0.6")])

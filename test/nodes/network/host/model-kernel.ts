@@ -157,6 +157,7 @@ export class ModelKernel implements HostKernel {
         return
       case "sysctl net/ipv4/conf/dd-ingress/rp_filter=2":
       case "sysctl net/ipv4/ip_forward=1":
+      case "sysctl net/ipv4/ip_forward_use_pmtu=1":
         this.settings.set(...(verb.split("=") as [string, string]))
         return
       case "iptables -I": {
