@@ -11,6 +11,8 @@ services:
     volumes:
       - ./conf:/etc/caddy:ro
       - certificates:/data
+    # In a deploy, the old Caddy has this long to finish its uploads and downloads.
+    stop_grace_period: 90s
     healthcheck:
       test: wget -q -O /dev/null http://127.0.0.1:2020
       interval: 2s

@@ -49,6 +49,8 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
     cpSync(path("site"), path("blog"), { recursive: true })
     replaceIn(path("blog/compose.yaml"), "name: site", "name: blog")
     replaceIn(path("blog/app/server.mjs"), "Hello", "Blog")
+    const drop = 'if (request.headers.drop) return console.log("dropped"), request.socket.destroy()'
+    replaceIn(path("blog/app/server.mjs"), "const client", `${drop}\nconst client`)
   })
 
   afterAll(async () => {
@@ -68,7 +70,15 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
 
   /** Rejects if the wrong project answers. It is a POST request, which neither curl nor Caddy sends twice. */
   async function visit(host: number, domain: string, ...options: string[]) {
-    const page = await visitSite(fleet.outside, node(host).address, domain, pebble, "--data", "x", ...options)
+    const page = await visitSite(
+      fleet.outside,
+      node(host).address,
+      domain,
+      pebble,
+      "--data",
+      "x".repeat(64_000),
+      ...options,
+    )
     expect(page).toMatch(domain === "blog.test" ? /^Blog/ : /^Hello/)
     return page
   }
@@ -134,6 +144,11 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
   it("gives the app the visitor's address, and not one that the visitor claims", async () => {
     for (const page of await visitEveryCaddy(1, "site.test", "--header", "X-Forwarded-For: 192.0.2.1"))
       expect(page).toBe(`Hello, ${fleet.outside.address}\n`)
+  })
+
+  it("delivers a GET request only once if the app drops its connection", async () => {
+    await expect(visitSite(fleet.outside, node(0).address, "blog.test", pebble, "-H", "Drop: 1")).rejects.toThrow("502")
+    expect((await drydock("service logs --raw blog_app")).match(/dropped/g)).toHaveLength(1)
   })
 
   it("loses no request in a deploy of an app", async () => {
@@ -206,6 +221,18 @@ describe.skipIf(isMissing)("examples/edge in front of two copies of examples/htt
     expect(await failuresDuring("its return", restore, others)).toEqual([])
     await eventually("it serves again", () => visitEveryCaddy(victim, "blog.test"), slowly)
     expect(pebble.issued()).toBe(issued + 2)
+  })
+
+  it("finishes uploads of a minute while the guide's redirect is deployed, which gets its certificates", async () => {
+    writeFileSync(path("upload"), Buffer.alloc(6_000_000))
+    appendFileSync(caddyfile(), /^import site www.example.com \S+ \{[^`]*/m.exec(guide)?.[0] ?? "")
+    pebble.setRecord("example.com", node(0).address)
+    const slow = ["--data-binary", `@${path("upload")}`, "--limit-rate", "100000", "--max-time", "200"]
+    await Promise.all([visitEveryCaddy(0, "site.test", ...slow), deploy("edge")])
+    await settled()
+
+    const redirect = () => visitSite(fleet.outside, node(0).address, "example.com", pebble, "-w", "%{redirect_url}")
+    for (const _ of hosts) expect(await redirect()).toBe("https://www.example.com/")
   })
 
   it("loses no request while every certificate is renewed twice, and the first ones expire", async () => {
