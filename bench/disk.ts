@@ -83,6 +83,7 @@ let fleet: Fleet | undefined
 try {
   const clock = new FakeClock(join(laptop.folder, "clock"))
   fleet = await startFleet({
+    links: "fast",
     managers: 1,
     workers: 1,
     engineFlagsAt: (index) => storeFlags(index === 1),

@@ -39,7 +39,7 @@ async function tryOrders(name: string, socketPath: string, worker: Dockerd, daem
 }
 
 if (missingDockerd() === undefined) {
-  const lan = new Lan()
+  const lan = new Lan({ links: "fast" })
   const engines: Array<Dockerd> = []
   const host = async (hostname: string) => {
     const machine = lan.add()

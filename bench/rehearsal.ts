@@ -338,7 +338,7 @@ function shownRange(figures: ReadonlyArray<Figures>): string {
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
 
 async function run(only: string): Promise<void> {
-  const lan = new Lan()
+  const lan = new Lan({ links: "fast" })
   const hosts: Array<Host> = []
   const chosen = acts.filter(({ name }) => name.includes(only))
   const rows = new Map<string, Array<string>>(chosen.map(({ name }) => [name, []]))

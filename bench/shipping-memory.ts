@@ -23,7 +23,7 @@ function cpuSeconds(pid: number | undefined): number {
   return (Number(user) + Number(system)) / 100
 }
 
-const fleet = await startFleet({ managers: 2, workers: 1 })
+const fleet = await startFleet({ links: "fast", managers: 2, workers: 1 })
 let isRunning = true
 
 async function measure(): Promise<void> {

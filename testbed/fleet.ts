@@ -1,7 +1,7 @@
 import { type HostPlace, LiveCluster, nodeName } from "./cluster.ts"
 import { type Dockerd, startDockerd } from "./dockerd.ts"
 import { hostState } from "./host-state.ts"
-import type { Lan, Machine } from "./lan.ts"
+import type { Lan, LanOptions, Machine } from "./lan.ts"
 import { HostWithSetups, lanFor, setupsNamed } from "./setups/apply.ts"
 import type { HostSetup } from "./setups/setup.ts"
 
@@ -18,7 +18,7 @@ export interface Fleet {
   readonly end: (options?: { readonly keep?: boolean }) => Promise<void>
 }
 
-export interface FleetOptions {
+export interface FleetOptions extends Pick<LanOptions, "links"> {
   readonly managers: number
   readonly workers: number
   /** Whose cluster it is: Drydock's, or that of the engines' own swarm mode. */
@@ -32,13 +32,14 @@ export interface FleetOptions {
   /** Changes the hosts before their daemons begin. */
   readonly prepare?: (engines: ReadonlyArray<Dockerd>, hosts: ReadonlyArray<Machine>, lan: Lan) => Promise<unknown>
   /** What the daemon of a host is told besides its engine; managers first. */
-  readonly settings?: (index: number) => Pick<HostPlace, "flags" | "env" | "membership">
+  readonly settings?: (index: number) => Pick<HostPlace, "flags" | "env" | "membership" | "program">
 }
 
 export async function startFleet({
   managers,
   workers,
   as,
+  links,
   setups = "",
   engineFlags = [],
   engineFlagsAt = () => [],
@@ -46,9 +47,9 @@ export async function startFleet({
   settings,
 }: FleetOptions): Promise<Fleet> {
   const chosen = setupsNamed(setups)
-  const lan = lanFor(chosen)
+  const lan = lanFor(chosen, links)
   const hosts = Array.from({ length: managers + workers }, () => lan.add())
-  const outside = lan.add()
+  const outside = lan.addClient()
   const withSetups = hosts.map((machine, index) => new HostWithSetups(nodeName(index, managers), machine, chosen))
   const engines: Array<Dockerd> = []
   let cluster: LiveCluster | undefined

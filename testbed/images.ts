@@ -1,7 +1,8 @@
 import { execFile, spawnSync } from "node:child_process"
-import { copyFileSync, existsSync, mkdirSync, symlinkSync } from "node:fs"
+import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
+import { answerScript, requestScript } from "./request.ts"
 
 /**
  * The images that scenarios and tests name, made of a busybox: there is no registry where the swarms run. What matters
@@ -17,7 +18,10 @@ const images: ReadonlyArray<{ readonly names: ReadonlyArray<string>; readonly ch
       "dockersamples/examplevotingapp_result",
       "dockersamples/examplevotingapp_worker",
     ],
-    changes: ['CMD ["sh","-c","mkdir -p /www; hostname > /www/index.html; exec httpd -f -p 80 -h /www"]', "EXPOSE 80"],
+    changes: [
+      'CMD ["sh","-c","mkdir -p /www/cgi-bin; ln -sf /bin/answer /www/cgi-bin; hostname > /www/index.html; exec httpd -f -p 80 -h /www"]',
+      "EXPOSE 80",
+    ],
   },
   { names: ["redis:alpine"], changes: ['CMD ["sleep","1d"]', "EXPOSE 6379", 'VOLUME ["/data"]'] },
   {
@@ -26,7 +30,7 @@ const images: ReadonlyArray<{ readonly names: ReadonlyArray<string>; readonly ch
   },
 ]
 
-/** Creates a tar file of a root file system that contains only busybox. */
+/** Creates a tar file of a root file system that contains only busybox, and both ends of the standard request. */
 export function makeRootfs(folder: string, busybox: string): string {
   const bin = join(folder, "rootfs/bin")
   mkdirSync(bin, { recursive: true })
@@ -35,6 +39,8 @@ export function makeRootfs(folder: string, busybox: string): string {
   for (const applet of stdout.split("\n")) {
     if (applet !== "" && !existsSync(join(bin, applet))) symlinkSync("busybox", join(bin, applet))
   }
+  writeFileSync(join(bin, "request"), requestScript, { mode: 0o755 })
+  writeFileSync(join(bin, "answer"), answerScript, { mode: 0o755 })
   const tar = join(folder, "rootfs.tar")
   const packed = spawnSync("tar", ["-C", join(folder, "rootfs"), "-cf", tar, "."], { encoding: "utf8" })
   if (packed.status !== 0) throw new Error(packed.stderr)

@@ -11,6 +11,8 @@ export interface Path {
   readonly server: string
   /** Where the client reaches the server. */
   readonly address: string
+  /** The port there that leads to iperf3, if it is not the usual one. */
+  readonly iperfPort?: number
 }
 
 const namespaceOf = ({ namespace }: Machine): string => `/run/netns/${namespace}`
@@ -67,6 +69,24 @@ export async function drydockPaths({ cluster }: Fleet): Promise<ReadonlyArray<Pa
     address: address.replace(/\/\d+$/, ""),
   }
   return [direct, virtual, encrypted]
+}
+
+/** From the machine outside, through the published ports of the first node, to a task on this one. */
+export async function publishedPath({ cluster, outside }: Fleet, nodeName: string): Promise<Path> {
+  const [first] = cluster.nodes
+  const host = cli(`unix://${cluster.nodes.find(({ name }) => name === nodeName)?.socketPath}`)
+  const manager = cli(`unix://${first?.socketPath}`)
+  await manager("network", "create", "--driver", "overlay", "published")
+  const options = `--name published --network published -p 80:80 -p 5202:5201 --constraint node.hostname==${nodeName}`
+  await manager("service", "create", ...options.split(" "), "--no-resolve-image", "--quiet", "busybox", "sleep", "1d")
+  const server = await inspect(host, await host("ps", "--quiet", "--filter", "name=published"), processNamespace)
+  return {
+    name: "a published port",
+    client: namespaceOf(outside),
+    server,
+    address: first?.address ?? "",
+    iperfPort: 5_202,
+  }
 }
 
 export type DockerCli = (...args: ReadonlyArray<string>) => Promise<string>

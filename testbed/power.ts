@@ -13,8 +13,8 @@ function hostOf({ cluster, engines }: Fleet, index: number) {
 
 /** The link goes first: peers would notice closed connections much sooner than they notice silence. */
 export async function cutPower(fleet: Fleet, index: number): Promise<void> {
-  const { node, engine } = hostOf(fleet, index)
-  await engine.inNamespace("ip", "link", "set", "eth0", "down")
+  const { node, engine, machine } = hostOf(fleet, index)
+  fleet.lan.unplug(machine)
   await node.end("SIGKILL")
   // The DNS server outlives its daemon, but not its socket.
   rmSync(nameServerSocket(node.dataDir), { force: true })

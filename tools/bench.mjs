@@ -34,6 +34,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   leases: { file: "bench/leases.js", about: "elections on the real clients of Redis and Postgres", through: inRounds },
   live: { file: "bench/live/compare.js", about: "real daemons, beside Docker's swarm", requires: engines },
   migration: { file: "bench/live/migration.js", about: "migrating a real swarm under load", requires: engines },
+  tunnel: {
+    file: "bench/live/tunnel.js",
+    about: "the tunnel over long and slow links",
+    requires: [...engines, program("iperf3"), program("python3")],
+  },
   network: {
     file: "bench/live/network.js",
     about: "the data plane on real engines",

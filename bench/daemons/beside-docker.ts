@@ -20,7 +20,7 @@ export const besideDocker = (): Promise<void> =>
   })
 
 export async function onFourEngines(use: (hosts: ReadonlyArray<Host>) => Promise<void>): Promise<void> {
-  const lan = new Lan()
+  const lan = new Lan({ links: "fast" })
   const hosts: Array<Host> = []
   const play = async (): Promise<void> => {
     for (let at = 0; at < managers + workers; at++) {

@@ -99,7 +99,7 @@ async function measure({ cluster, engines }: Fleet): Promise<void> {
   console.log(`${megabytes} MB in files of ${file_megabytes} MB (load ${loadavg()[0]?.toFixed(1)})`)
 }
 
-const fleet = await startFleet({ managers: 1, workers })
+const fleet = await startFleet({ links: "fast", managers: 1, workers })
 try {
   await Promise.race([measure(fleet), interrupted()])
 } finally {

@@ -136,7 +136,8 @@ async function measure(fleets: ReadonlyArray<Fleet>): Promise<void> {
 
 const fleets: Array<Fleet> = []
 try {
-  for (const as of ["swarm", "drydock"] as const) fleets.push(await startFleet({ managers: 1, workers, as }))
+  for (const as of ["swarm", "drydock"] as const)
+    fleets.push(await startFleet({ links: "fast", managers: 1, workers, as }))
   await Promise.race([measure(fleets), interrupted()])
 } finally {
   await Promise.all(fleets.map((fleet) => fleet.end()))

@@ -98,7 +98,7 @@ async function play(site: Site): Promise<void> {
   console.log("The volume never had two writers, the secret is the same, the job has not run again, and names resolve.")
 }
 
-const site = await Site.start(managers, workers)
+const site = await Site.start(managers, workers, { links: "fast" })
 try {
   await Promise.race([play(site), interrupted()])
 } catch (error) {

@@ -21,7 +21,7 @@ type Orchestrator = "swarm" | "drydock"
 
 /** Prints a row for each delay, on the leader alone and on all managers. Each row has a new cluster. */
 export async function compareDelays(delays_ms: ReadonlyArray<number>, load: Load, only: string): Promise<void> {
-  const lan = new Lan()
+  const lan = new Lan({ links: "fast" })
   const disks = Array.from({ length: managers }, () => new SlowDisk())
   const hosts: Array<SlowHost> = []
   const compare = async (): Promise<void> => {

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { request } from "../../testbed/request.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("hosts that change while they run", () => {
@@ -29,10 +30,10 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
       `table inet wall { chain ${hook} { type filter hook ${hook} priority 0; policy drop; ${rules}; }; }`,
     )
   const documented = "ct state established,related accept; tcp dport { 80, 2377, 8080 } accept; udp dport 4789 accept"
-  const viaPort = () => at(0).inNamespace("curl", "--silent", "--fail", "--max-time", "5", "http://10.77.0.11:8080")
+  const viaPort = () => request(at(0), "10.77.0.11:8080", 5)
   const viaName = (name: string) => async () => {
     const container = await at(0).docker("ps", "--quiet", "--filter", `name=${name}`)
-    return await at(0).docker("exec", container, "timeout", "5", "wget", "-qO-", `http://${name}`)
+    return await at(0).docker("exec", container, "request", name, "5")
   }
 
   it.each([

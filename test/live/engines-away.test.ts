@@ -3,6 +3,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { rejoinWithoutData } from "../../testbed/lost-data.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
+import { request } from "../../testbed/request.ts"
 import { nodesOf, type TaskView, tasksOf } from "../../testbed/views.ts"
 import { eventually, hang_ms } from "../support/eventually.ts"
 
@@ -45,8 +46,7 @@ describe.skipIf(missingDockerd() !== undefined)(
       }
       expect((await manager().call("POST", "/services/create", { body, timeout_ms: hang_ms })).status).toBe(201)
       const before = await settled()
-      const page = () =>
-        fleet.engines[0]?.inNamespace("curl", "-sS", "-m", "10", `http://${manager().address}:${port}/`)
+      const page = () => request(fleet.outside, `${manager().address}:${port}`, 10)
       await eventually("it answers", async () => expect(await page()).toMatch(/^[0-9a-f]{12}/))
       const workers = fleet.engines.slice(1)
       const pids = workers.map(({ pid }) => pid)

@@ -3,6 +3,7 @@ import { answering } from "../../testbed/cluster.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
+import { request } from "../../testbed/request.ts"
 import { tasksOf } from "../../testbed/views.ts"
 import { acrossNodesContract, createServices, type Hosts } from "../cli/container/across-nodes.ts"
 import { drydockAt, Session } from "../cli/container/session.ts"
@@ -29,7 +30,7 @@ describe.skipIf(cannot !== undefined)("five machines, each with a real engine an
   /** The page of one of the tasks, asked for on a machine at its own published port. */
   const page = (node: NodeProcess): Promise<string> => {
     const engine = fleet.engines[fleet.cluster.nodes.indexOf(node)] ?? expect.unreachable("no engine")
-    return engine.inNamespace("curl", "-sS", "-m", "3", `http://${node.address}:${port}/`)
+    return request(engine, `${node.address}:${port}`, 3)
   }
 
   const answersOn = (nodes: ReadonlyArray<NodeProcess>) =>

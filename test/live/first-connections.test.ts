@@ -1,8 +1,10 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { missingDockerd } from "../../testbed/dockerd.ts"
-import { eventually } from "../../testbed/eventually.ts"
+import { eventually, hang_ms } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { SlowNft } from "../../testbed/slow-nft.ts"
+import { Peer, serverPort } from "../../testbed/traffic/peer.ts"
+import { namespaceOf } from "../../testbed/traffic/site.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a task whose own rules are late", () => {
@@ -57,6 +59,35 @@ describe.skipIf(missingDockerd() !== undefined)("a task whose own rules are late
     await inside("ip", "neigh", "flush", "all")
     await engine().docker("exec", id, "touch", "/go")
     await prints("near\nrefused\nfar\nopen")
+  })
+
+  it("uploads at once, and its first UDP socket carries full datagrams when the rules come", async () => {
+    nft.slowDown()
+    await create("sender", ...on("manager"), "--network", "back", "busybox", "sleep", "1d")
+    const client = new Peer(await namespaceOf(engine(), "sender"))
+    const server = new Peer(await namespaceOf(fleet.engines[1] ?? expect.unreachable(), "far"))
+    for (const peer of [client, server]) onTestFinished(() => peer.end())
+    await server.perform({ type: "serve" })
+    const [host = ""] = (
+      await swarm("service", "inspect", "-f", "{{(index .Endpoint.VirtualIPs 0).Addr}}", "far")
+    ).split("/")
+    const send = (protocol: "tcp" | "udp", size: number) =>
+      client.perform({
+        type: "send",
+        protocol,
+        up_bytes: size,
+        down_bytes: size,
+        host,
+        port: serverPort,
+        timeout_ms: hang_ms,
+      })
+
+    await send("tcp", 64_000)
+    const answered = send("udp", 1_400)
+    const flows = () => engine().inNamespace("conntrack", "-L", "-p", "udp", "--orig-dst", host)
+    await eventually("the host has forwarded a datagram", async () => (await flows()) !== "")
+    nft.speedUp()
+    await answered
   })
 
   it("can rely on the host after another program has removed its rules", async () => {

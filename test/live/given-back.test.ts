@@ -118,10 +118,7 @@ describe.skipIf(missingDockerd() !== undefined)("on real engines", () => {
       swarm("run", "--detach", "--name", name, "--network", "shared", ...flags, ...sleeper)
     const address = (name: string) => swarm("inspect", "-f", "{{.NetworkSettings.Networks.shared.IPAddress}}", name)
     const reachesWeb = (name: string) =>
-      eventually(
-        `${name} reaches web`,
-        async () => void (await swarm("exec", name, "timeout", "3", "wget", "-qO-", "http://web")),
-      )
+      eventually(`${name} reaches web`, async () => void (await swarm("exec", name, "request", "web", "3")))
     await run("any", "--network-alias", "alias")
     const first = await address("any")
     await swarm("kill", "any")

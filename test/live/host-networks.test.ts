@@ -13,6 +13,7 @@ import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { holdConnections, holdingServer } from "../../testbed/held-connections.ts"
 import { LastingClients } from "../../testbed/redeploy/lasting-clients.ts"
 import { serverCommand } from "../../testbed/redeploy/server.ts"
+import { request } from "../../testbed/request.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 const withHost = ["--mount", "type=bind,source=/,target=/host,readonly"]
@@ -71,7 +72,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
         await eventually("the host reaches it", () =>
           engine(host).inNamespace("busybox", "ping", "-c1", "-W2", address),
         )
-      const twice = "for i in 1 2; do timeout 5 wget -qO- http://web; done | sort -u | wc -l"
+      const twice = "for i in 1 2; do request web 5; done | sort -u | wc -l"
       await eventually("both tasks answer", async () => expect(await inside(host, "web", twice)).toBe("2"))
       await inside(host, "web", "ping -c1 -W20 10.0.1.1")
       expect(node(host).log()).toContain("the subnet 10.0.2.0/23 of network lan contains 10.0.2.12")
@@ -95,7 +96,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     )
     const fetch = (url: string) => `timeout 2 wget -qO- ${url} 2>/dev/null`
     await eventually("its own service answers", () => inside(0, "vault", fetch("http://vault")))
-    await eventually("its published port answers", () => engine(1).inNamespace("curl", "-sfm", "5", "10.0.1.11:7100"))
+    await eventually("its published port answers", () => request(engine(1), "10.0.1.11:7100", 5))
     const listening = [0, 1].map((host) =>
       engine(host).inNamespace(
         "sh",
@@ -149,10 +150,8 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
       ip -n ${far} route add 10.248.0.0/14 via 192.0.2.1; sysctl -qw net.ipv4.ip_forward=1
       nft 'table ip vpn { chain out { type nat hook postrouting priority 100; ip saddr 192.0.2.2 masquerade; }; }'`,
     )
-    const request = `curl -sfm 5 ${await virtualIp("client")}`
-    await eventually("both tasks answer", async () =>
-      expect(await shell(`/run/netns/${far}`, `{ ${request}; ${request}; } | sort -u | wc -l`)).toBe("2"),
-    )
+    const ask = async () => request({ namespace: far }, await virtualIp("client"), 5)
+    await eventually("both tasks answer", async () => expect(await ask()).not.toBe(await ask()))
   })
 
   it("while a target port changes, old and new tasks are each asked on their own", async () => {
@@ -207,7 +206,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks on hosts behind a rout
     const probes = async () => Number(/AttemptFails +(\d+)/.exec(await engine(0).inNamespace("nstat", "-asz"))?.[1])
     const first = await probes()
     await eventually("the manager has probed", async () => (await probes()) >= first + 4, { every_ms: 300 })
-    const twice = "for i in 1 2; do timeout 5 wget -qO- http://client; done | sort -u | wc -l"
+    const twice = "for i in 1 2; do request client 5; done | sort -u | wc -l"
     for (const host of [0, 1])
       await eventually("both tasks answer", async () => expect(await inside(host, "client", twice)).toBe("2"))
   })

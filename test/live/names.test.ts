@@ -53,7 +53,7 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
     expect(await addressesOf("web")).toBe(1)
     await eventually("both tasks are known", async () => {
       expect(await addressesOf("tasks.web")).toBe(2)
-      const answers = new Set([await ask("wget", "-qO-", "http://web"), await ask("wget", "-qO-", "http://web")])
+      const answers = new Set([await ask("request", "web"), await ask("request", "web")])
       expect(answers.size).toBe(2)
     })
   })

@@ -3,6 +3,7 @@ import { answering } from "../../testbed/cluster.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { request } from "../../testbed/request.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 /** The testbed's daemons listen at their advertised address otherwise. */
@@ -34,13 +35,13 @@ describe.skipIf(missingDockerd() !== undefined)("hosts behind one-to-one NAT, wi
   afterAll(() => fleet?.end())
 
   /** Three requests in a row get to three tasks. */
-  const reachesAll = (what: string, request: () => Promise<string>) =>
-    eventually(what, async () => new Set([await request(), await request(), await request()]).size === 3, slowly)
+  const reachesAll = (what: string, ask: () => Promise<string>) =>
+    eventually(what, async () => new Set([await ask(), await ask(), await ask()]).size === 3, slowly)
 
   async function expectOverlays(engine: Dockerd): Promise<void> {
     const container = await engine.docker("ps", "--quiet", "--filter", "name=web")
     for (const name of ["plain", "vault"])
-      await reachesAll(name, () => engine.docker("exec", container, "timeout", "3", "wget", "-qO-", `http://${name}`))
+      await reachesAll(name, () => engine.docker("exec", container, "request", name, "3"))
   }
 
   it("connect all containers, with a single manager", async () => {
@@ -50,7 +51,7 @@ describe.skipIf(missingDockerd() !== undefined)("hosts behind one-to-one NAT, wi
   it("forward a published port to all tasks", async () => {
     for (const [index, { address }] of fleet.cluster.nodes.entries()) {
       const client = fleet.engines.at(index - 1) ?? expect.unreachable()
-      await reachesAll(address, () => client.inNamespace("curl", "-fsS", "--max-time", "3", `http://${address}:8080`))
+      await reachesAll(address, () => request(client, `${address}:8080`, 3))
     }
   })
 

@@ -6,6 +6,7 @@ import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { hostState } from "../../testbed/host-state.ts"
+import { request } from "../../testbed/request.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
 const cannot = missingDockerd()
@@ -46,7 +47,7 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
 
   /** A script that prints how many containers answer at these hosts. */
   const countAnswers = (hosts: string): string =>
-    `names=$(for host in ${hosts}; do timeout 5 wget -qO- http://$host || exit; done) && echo "$names" | sort -u | wc -l`
+    `names=$(for host in ${hosts}; do request $host 5 || exit; done) && echo "$names" | sort -u | wc -l`
 
   /** No frame of the others arrives at this host meanwhile. */
   const deafen = async (host: number, act: () => Promise<void>): Promise<void> => {
@@ -150,9 +151,8 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
     await create("edge", ...quick, "--mode", "global", "--publish", "5002:80", "nginx:alpine")
     const answer = (count: number) =>
       eventually(`${count} containers answer`, async () => {
-        const ask = ["--silent", "--fail", "--max-time", "5", "http://10.77.0.11:5002"]
         const names = new Set<string>()
-        for (let i = 0; i < 3; i++) names.add(await at(2).inNamespace("curl", ...ask))
+        for (let i = 0; i < 3; i++) names.add(await request(fleet.outside, "10.77.0.11:5002", 5))
         expect(names.size).toBe(count)
       })
     await answer(3)

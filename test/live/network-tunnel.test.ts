@@ -49,8 +49,7 @@ describe.skipIf(cannot !== undefined)(
     /** The names of the containers that answer one on this host. */
     const answers = async (host: number, service: string): Promise<ReadonlySet<string>> => {
       const names = new Set<string>()
-      for (let i = 0; i < 3; i++)
-        names.add(await inside(host, service, "timeout", "5", "wget", "-qO-", `http://${service}`))
+      for (let i = 0; i < 3; i++) names.add(await inside(host, service, "request", service, "5"))
       return names
     }
 

@@ -20,7 +20,7 @@ const checked = ["--health-cmd", "wget -qO- 127.0.0.1", "--health-interval", "1s
 /** Asks a service by its name until it is told to stop; prints how many requests were made, and each that failed. */
 const clientScript = `
   n=0; rm -f /stop
-  while [ ! -e /stop ]; do n=$((n + 1)); wget -qO- http://$1 > /answer 2> /why || echo "request $n: $(cat /why)"; done
+  while [ ! -e /stop ]; do n=$((n + 1)); request $1 > /answer 2> /why || echo "request $n: $(cat /why)"; done
   echo "requests: $n"`
 
 /** Answers with the address of who asks, over TCP on port 80 and UDP on 81. */
@@ -82,13 +82,13 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     )
     for (const name of ["web", "www"]) expect(await addresses(name)).toEqual([virtualIp.Addr.split("/")[0]])
     expect(new Set(await addresses("tasks.web")).size).toBe(3)
-    const sixTimes = "set -e; for i in 1 2 3 4 5 6; do wget -qO- http://web; done"
+    const sixTimes = "set -e; for i in 1 2 3 4 5 6; do request web; done"
     expect(new Set((await inside("client", "sh", "-c", sixTimes)).split("\n")).size).toBe(3)
   })
 
   it("the first thing that a container does may be a request", async () => {
     const job = ["--mode", "replicated-job", "--replicas", "6", "--restart-condition", "none", "--network", "front"]
-    await swarm("service", "create", "--detach", "--name", "early", ...job, "busybox", "wget", "-qO-", "http://web")
+    await swarm("service", "create", "--detach", "--name", "early", ...job, "busybox", "request", "web")
     await eventually("every task has ended", async () => {
       const states = await swarm("service", "ps", "--format", "{{.CurrentState}}", "early")
       expect(states.match(/^(Complete|Failed)/gm)).toHaveLength(6)
@@ -165,15 +165,14 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     await finds(2, "bob", "guest", cyd)
     await finds(0, "cyd", "ann", ann)
     for (const [index, who] of ["cyd", "ann", "bob"].entries())
-      expect(await on(index, "exec", who, "wget", "-qO-", "http://clerk")).not.toBe("")
+      expect(await on(index, "exec", who, "request", "clerk")).not.toBe("")
     for (const ping of ["ping", "ping6"])
       expect(await inside("clerk", ping, "-c", "1", "ann")).toContain("1 packets received")
     await expect(swarm("network", "rm", "meeting")).rejects.toThrow("is in use by")
 
     // 13 addresses: three nodes, a virtual IP, three tasks. What is not given back is soon missing.
     await on(0, "network", "disconnect", "meeting", "cyd")
-    for (let i = 0; i < 8; i++)
-      await on(2, "run", "--rm", "--network", "meeting", "busybox", "wget", "-qO-", "http://clerk")
+    for (let i = 0; i < 8; i++) await on(2, "run", "--rm", "--network", "meeting", "busybox", "request", "clerk")
     await at(1).end("SIGKILL")
     await fleet.engines[1]?.docker("rm", "--force", "ann")
     at(1).start()

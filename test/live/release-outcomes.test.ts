@@ -30,7 +30,7 @@ services:
         echo $V >/db/schema; echo end $V >>/db/log
   web:
     <<: *app
-    command: [sh, -ec, "mkdir /site; echo $V >/site/index.html; exec httpd -f -h /site"]
+    command: [sh, -ec, "mkdir -p /site/cgi-bin; ln -s /bin/answer /site/cgi-bin; echo $V >/site/index.html; exec httpd -f -h /site"]
     healthcheck: { test: "test $V != 4", interval: 200ms, retries: 2 }
     depends_on: { migrate: { condition: service_completed_successfully } }
   worker: { <<: *app, command: sleep 9999 }
@@ -50,7 +50,7 @@ describe.skipIf(missingDockerd() !== undefined)("releases on real engines", () =
   }
 
   const shell = (service: string, script: string) => drydock(0, "exec", `shop_${service}`, "sh", "-c", script)
-  const versions = () => shell("worker", "echo $V $(wget -qO- web)")
+  const versions = () => shell("worker", "echo $V $(request web)")
   const history = async () => JSON.parse(await drydock(0, "stack", "history", "--json", "shop")).Releases
   const untilGood = (number: number) =>
     eventually(`release ${number} is good`, async () => (await history())[number - 1]?.Outcome.State === "good", {

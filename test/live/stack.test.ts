@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { answering, LiveCluster } from "../../testbed/cluster.ts"
 import { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
+import { request } from "../../testbed/request.ts"
 import { nodesOf, servicesOf, tasksOf } from "../../testbed/views.ts"
 import { docker } from "../conformance/docker.ts"
 import { eventually } from "../support/eventually.ts"
@@ -42,7 +43,7 @@ describe.skipIf(cannot !== undefined)("a stack on five daemons that share a real
   }
 
   const page = (node: NodeProcess, published: number): Promise<string> =>
-    engine.inNamespace("curl", "-sS", "-m", "3", `http://${node.address}:${published}/cgi-bin/page`)
+    request(engine, `${node.address}:${published}`, 3)
 
   /** Every node that runs answers on both ports, through the service behind. */
   const answersEverywhere = (nodes: ReadonlyArray<NodeProcess> = cluster.nodes) =>

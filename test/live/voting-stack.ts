@@ -8,8 +8,9 @@ export function votingStack(port: number): string {
     script(
       [
         "mkdir -p /www/cgi-bin",
-        `printf '#!/bin/sh\\necho; echo from $(hostname) by $(nc -w 2 ${name} ${listening} </dev/null)\\n' > /www/cgi-bin/page`,
+        `printf '#!/bin/sh\\necho from $(hostname) by $(nc -w 2 ${name} ${listening} </dev/null)\\n' > /www/cgi-bin/page`,
         "chmod +x /www/cgi-bin/page",
+        "ln -sf /bin/answer /www/cgi-bin",
         "exec httpd -f -p 80 -h /www",
       ].join("; "),
     )

@@ -5,7 +5,7 @@ import { promisify } from "node:util"
 import { answering } from "../cluster.ts"
 import type { Dockerd } from "../dockerd.ts"
 import { eventually } from "../eventually.ts"
-import { type Fleet, startFleet } from "../fleet.ts"
+import { type Fleet, type FleetOptions, startFleet } from "../fleet.ts"
 import { within } from "../lan.ts"
 import { main, NodeProcess } from "../node-process.ts"
 
@@ -33,8 +33,8 @@ export class Site {
   readonly hosts: ReadonlyArray<SiteHost>
   readonly first: SiteHost
 
-  static async start(managers: number, workers: number): Promise<Site> {
-    const site = new Site(await startFleet({ managers, workers, as: "swarm" }))
+  static async start(managers: number, workers: number, options: Pick<FleetOptions, "links"> = {}): Promise<Site> {
+    const site = new Site(await startFleet({ managers, workers, as: "swarm", ...options }))
     try {
       for (const { daemon } of site.hosts) daemon.start()
       for (const { daemon } of site.hosts) await answering(daemon)

@@ -1,6 +1,8 @@
+import { randomBytes } from "node:crypto"
 import { Resolver } from "node:dns/promises"
 import { connect, isIP, type Socket } from "node:net"
 import { setTimeout as pause } from "node:timers/promises"
+import { request_bytes } from "./server.ts"
 
 /*
  * Asks services again and again, each on new connections and on one that is kept open. It runs in the network namespace
@@ -40,7 +42,7 @@ const answer_ms = 30_000
 /** Where an engine answers its containers' questions for names. */
 const nameServer = "127.0.0.11"
 
-/** Sends a line and takes one. */
+/** Sends a request and checks its copy. Returns the word that follows the copy. */
 function exchange(socket: Socket): Promise<string> {
   return new Promise((resolve, reject) => {
     const settle = (act: () => void) => {
@@ -49,11 +51,18 @@ function exchange(socket: Socket): Promise<string> {
       socket.setTimeout(0)
       act()
     }
-    socket.on("data", (answer) => settle(() => resolve(String(answer).trim())))
+    const sent = randomBytes(request_bytes)
+    let answer = Buffer.alloc(0)
+    socket.on("data", (chunk) => {
+      answer = Buffer.concat([answer, chunk])
+      if (answer.length < request_bytes + "here".length) return
+      const isWhole = sent.equals(answer.subarray(0, request_bytes))
+      settle(() => (isWhole ? resolve(String(answer.subarray(request_bytes))) : reject(new Error("a damaged answer"))))
+    })
     socket.on("error", (error) => settle(() => reject(error)))
     socket.on("close", () => settle(() => reject(new Error("closed without an answer"))))
     socket.setTimeout(answer_ms, () => settle(() => reject(new Error("no answer"))))
-    socket.write("?\n")
+    socket.write(sent)
   })
 }
 
@@ -87,7 +96,7 @@ async function keepAsking(target: Target, isKept: boolean): Promise<void> {
       requests++
       slowest_ms = Math.max(slowest_ms, Date.now() - began)
       // A server that is about to end says so with its last answer.
-      if (isKept && answer !== "bye") continue
+      if (isKept && answer !== "gone") continue
       socket.end()
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)

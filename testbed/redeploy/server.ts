@@ -3,8 +3,11 @@ export const webSocketPort = 81
 /** The size of every WebSocket message. */
 export const message_bytes = 8_000
 
+/** The size of a request over TCP. Its answer is a copy, followed by "here" or "gone". */
+export const request_bytes = 64_000
+
 /**
- * On $PORT, or 80, it answers lines over TCP, and datagrams with its hostname and the sender's address. It answers
+ * On $PORT, or 80, it answers requests over TCP, and datagrams with its hostname and the sender's address. It answers
  * WebSocket messages too. After SIGTERM it says so with each connection's last answer, and exits when nobody is left.
  * In Perl, which every Debian has and which starts in a tenth of the time that Node.js takes: hundreds start in a run.
  */
@@ -14,12 +17,19 @@ const script = String.raw`
   my $port = $ENV{PORT} || 80;
   my $udp = IO::Socket::INET->new(LocalPort => $port, Proto => "udp") or die $!;
   my $upgrades = IO::Socket::INET->new(LocalPort => ${webSocketPort}, Listen => 128, ReuseAddr => 1) or die $!;
-  my $lines = IO::Socket::INET->new(LocalPort => $port, Listen => 128, ReuseAddr => 1) or die $!;
-  my $open = IO::Select->new($udp, $upgrades, $lines);
-  # What each WebSocket has sent and is not answered yet.
+  my $plain = IO::Socket::INET->new(LocalPort => $port, Listen => 128, ReuseAddr => 1) or die $!;
+  my $open = IO::Select->new($udp, $upgrades, $plain);
+  # What each client has sent and is not answered yet.
   my %unread;
 
-  # Whether the connection stays open.
+  # Both return whether the connection stays open.
+  sub request {
+    my ($client, $data, $last) = @_;
+    $unread{$client} .= $data;
+    return 1 if length($unread{$client}) < ${request_bytes};
+    return $client->print(delete($unread{$client}) . ($last ? "gone" : "here")) && !$last;
+  }
+
   sub webSocket {
     my ($client, $data, $last) = @_;
     $unread{$client} .= $data;
@@ -41,16 +51,17 @@ const script = String.raw`
     my @ready = $open->can_read(1);
     for my $one (@ready) {
       if ($one == $udp) { $udp->send("$ENV{HOSTNAME} " . $udp->peerhost) if $udp->recv(my $datagram, 4096); next }
-      if ($one == $lines || $one == $upgrades) {
+      if ($one == $plain || $one == $upgrades) {
         my $client = $one->accept or next;
         $open->add($client);
-        $unread{$client} = "" if $one == $upgrades;
+        # Room for a whole answer, so that a lost client does not block the others.
+        $client->sockopt(SO_SNDBUF, 3 * ${request_bytes});
         next;
       }
       # The signal may come at any moment.
       my $last = $ending;
-      if (sysread($one, my $data, 16384)) {
-        next if exists $unread{$one} ? webSocket($one, $data, $last) : syswrite($one, $last ? "bye\n" : "here\n") && !$last;
+      if (sysread($one, my $data, 65536)) {
+        next if $one->sockport == ${webSocketPort} ? webSocket($one, $data, $last) : request($one, $data, $last);
       }
       delete $unread{$one}; $open->remove($one); close $one;
     }

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { promisify } from "node:util"
 import { Random } from "../../core/random.ts"
 import type { Dockerd } from "../dockerd.ts"
-import { Lan, type Machine, within } from "../lan.ts"
+import { Lan, type LanOptions, type Machine, within } from "../lan.ts"
 import { redeploySetups, setups } from "./index.ts"
 import type { HostSetup, TestHost } from "./setup.ts"
 
@@ -27,8 +27,8 @@ export const drawSetups = (random: Random, probability: number): string =>
   redeploySetups.flatMap(({ name }) => (random.chance(probability) ? [name] : [])).join(",")
 
 /** The network between hosts that have these set-ups. */
-export const lanFor = (chosen: ReadonlyArray<HostSetup>): Lan =>
-  new Lan({ isRouted: chosen.some(({ lan }) => lan === "routed") })
+export const lanFor = (chosen: ReadonlyArray<HostSetup>, links: LanOptions["links"] = "cloud"): Lan =>
+  new Lan({ links, isRouted: chosen.some(({ lan }) => lan === "routed") })
 
 /** What this machine lacks for set-ups of these names; undefined: nothing. On CI nothing may be missing. */
 export function missingForSetups(names: string): string | undefined {

@@ -24,7 +24,7 @@ export const nftFirewall: HostSetup = {
           type filter hook forward priority filter + 10; policy accept;
           ct state { established, related } accept
           ct status dnat accept
-          iifname != "eth0" accept
+          iifname != { "eth0", "public" } accept
           reject with icmpx admin-prohibited
         }
       }

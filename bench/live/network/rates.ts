@@ -10,9 +10,10 @@ const webServer = `require("node:http").createServer((_, answer) => {
     answer.end("here")
   }).listen(80, "0.0.0.0")`
 
-/** Megabits per second of one TCP connection. */
-export async function throughput(path: Path, seconds: number): Promise<number> {
-  const shown = await beside(path, ["iperf3", "--server"], ["iperf3", "--json", "--time", `${seconds}`, "--client"])
+/** Megabits per second of one TCP connection. `options`: more of iperf3. */
+export async function throughput(path: Path, seconds: number, ...options: ReadonlyArray<string>): Promise<number> {
+  const client = ["iperf3", "--json", "--time", `${seconds}`, "--port", `${path.iperfPort ?? 5_201}`, ...options]
+  const shown = await beside(path, ["iperf3", "--server"], [...client, "--client"])
   const { end }: { readonly end: { readonly sum_received: { readonly bits_per_second: number } } } = JSON.parse(shown)
   return Math.round(end.sum_received.bits_per_second / 1e6)
 }

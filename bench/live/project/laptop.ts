@@ -40,6 +40,7 @@ export async function withSite(setting: Setting, act: (site: Site) => Promise<vo
   const engineFlags = ["--feature", `containerd-snapshotter=${store === "containerd"}`]
   const hosts = { managers, workers: managers === 1 ? 1 : 0 }
   const fleet = await startFleet({
+    links: "fast",
     ...hosts,
     as: drydock ? "drydock" : "swarm",
     setups: privateRegistry.name,
