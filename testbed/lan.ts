@@ -131,7 +131,7 @@ export class Lan {
     const bridge = this.#name(0)
     const address = `${this.#isRouted ? `10.0.${number}` : "10.77.0"}.${10 + number}`
     ip("netns", "add", namespace)
-    ip("link", "add", "eth0", "netns", namespace, "type", "veth", "peer", "name", `p${number}`, "netns", bridge)
+    ip("-n", namespace, "link", "add", "eth0", "type", "veth", "peer", "name", `p${number}`, "netns", bridge)
     ip("-n", bridge, "link", "set", `p${number}`, "master", "br0", "up")
     ip("-n", namespace, "link", "set", "lo", "up")
     ip("-n", namespace, "addr", "add", `${address}/24`, "dev", "eth0")
@@ -157,7 +157,7 @@ export class Lan {
     ip("netns", "add", router)
     this.#routers.push(router)
     ip("-n", namespace, "link", "set", "eth0", "netns", router)
-    ip("link", "add", "eth0", "netns", namespace, "type", "veth", "peer", "name", "eth1", "netns", router)
+    ip("-n", namespace, "link", "add", "eth0", "type", "veth", "peer", "name", "eth1", "netns", router)
 
     const bringUp = (device: string, own: string): string =>
       `ip addr add ${own}/24 dev ${device}; ip link set ${device} up`
