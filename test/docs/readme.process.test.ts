@@ -39,7 +39,6 @@ describe("the README", () => {
         /manager[23].*Leader/.test(await drydock(["node", "ls"], simulation.hosts.get("manager2") ?? "")),
       )
       for (const [line = "", ...shown] of commands.map((command) => command.trimEnd().split("\n"))) {
-        if (line.startsWith("export DOCKER_HOST=")) continue
         const [program, ...args] = line.split(" ")
         const printed =
           program === "curl"
@@ -51,6 +50,13 @@ describe("the README", () => {
       const screen = await drydock(["watch", "--once"], simulation.hosts.get("manager1") ?? "")
       expect(screen).toMatch(/1 node (down|crashed)/)
       expect(screen).not.toMatch(/quorum lost|no leader/)
+
+      const parts = [...readme.matchAll(/\| `drydock (.*)` \|$/gm)].map(([, line = ""]) =>
+        line.replace("watch", "watch --once"),
+      )
+      const signs = [/^services:/m, /TERM/, /worker2/, /worker2 +Running/, /^worker3/]
+      for (const [index, sign] of signs.entries())
+        expect(await drydock(parts[index]?.split(" ") ?? [], simulation.hosts.get("manager1") ?? "")).toMatch(sign)
     } finally {
       await simulation.close()
     }
@@ -76,15 +82,10 @@ describe("the README", () => {
       /^Passed .* and "no lost writes" in 20 runs, with [1-9]\d+ faults, [1-9]\d+ elections and [1-9]\d+ acknowledged writes\.\n$/,
     )
   })
-
-  it("shows the beginning of the report in the guide to elections", () => {
-    expect(blocks("text", elections)[1]).toContain(blocks("text").find((block) => block.startsWith("overlap")))
-  })
 })
 
 describe("the guide to elections", () => {
-  const lease = blocks("js")[2] ?? ""
-  const [lowestId = "", lock = ""] = blocks("js", elections)
+  const [lease = "", lowestId = "", lock = ""] = blocks("js", elections)
   const [result, report] = blocks("text", elections)
   const run = (source: string) => node(["--input-type=module", "-e", source])
 
