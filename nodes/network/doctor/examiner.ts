@@ -20,6 +20,8 @@ import { encodeProbe, largestProbe, probeSizes, smallestProbe } from "./probe.ts
 
 type ExaminedDriver = Pick<NetworkDriver, "view" | "containerAddresses" | "answers" | "underlay">
 
+const learning_ms = 500
+
 interface Entry {
   readonly mac?: string
   readonly dst?: string
@@ -76,7 +78,10 @@ export class NetworkExaminer {
       const entries = yield* this.#entries(networkId)
       const hosts = new Set(entries.flatMap(({ mac, dst }) => (mac === "00:00:00:00:00:00" && dst ? [dst] : [])))
       const probes = probeSizes(device.mtu).map((size) => encodeProbe(id, { round, size, address }))
-      yield* Effect.promise(() => sendAll(local, port, [...hosts], probes))
+      const send = Effect.promise(() => sendAll(local, port, [...hosts], probes))
+      yield* send
+      // A narrow router fragments VXLAN's own packets. But it refuses a socket's, until the host has learnt its MTU.
+      yield* Effect.delay(send, learning_ms)
     }).pipe(orReport("cannot send probes"))
 
   /** Sends full packets to one task of each node, the way that published ports do. */
