@@ -7,7 +7,14 @@ import { foldedList } from "../stack/plan/fold.ts"
 export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
   if (waits.length === 0) return []
   const sentences = [...describeWaits(waits, isFolded), adviceFor(waits, isFolded)]
-  return waits.length === 1 ? [sentences.join(" ")] : sentences
+  return [...(waits.length === 1 ? [sentences.join(" ")] : sentences), ...exportLines(waits)]
+}
+
+/** An export needs the name of a volume, which a path does not show. */
+function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
+  const { key, unnamed } = waits.find((wait) => wait.unnamed) ?? {}
+  if (unnamed === undefined) return []
+  return [`For example, to back up ${unnamed.path} of ${key}: drydock volume export --output FILE ${unnamed.volume}`]
 }
 
 /** Nothing says which service is a database, so the advice has to be right for one. */

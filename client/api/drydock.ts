@@ -136,10 +136,6 @@ export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<No
 export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string): Promise<VolumeContent> =>
   getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 
-/** Fails if the manager runs a release before 0.10.0. */
-export const inspectFolderState = (engine: Engine, nodeId: string, path: string): Promise<VolumeContent> =>
-  getObject(engine, at("drydock/nodes", nodeId, "/folder-state"), { query: { path } })
-
 /** Fails if the node's engine does not have the image. */
 export const inspectNodeImage = (engine: Engine, nodeId: string, name: string): Promise<NodeImage> =>
   getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name } })

@@ -59,6 +59,8 @@ export interface DataWait {
   readonly data: ReadonlyArray<string>
   /** The part of `data` that is in folders of the node, which no export has. */
   readonly folders: ReadonlyArray<string>
+  /** The volume behind a part of `data` that is called by its path in the container. */
+  readonly unnamed?: { readonly path: string; readonly volume: string }
   /** No node has its image yet. */
   readonly mayDeclare: boolean
 }

@@ -16,6 +16,7 @@ import {
   word,
 } from "../go/json/types.ts"
 import { Driver, type Meta } from "./common.ts"
+import type { FolderHome } from "./folders.ts"
 import type { Checkout } from "./in-place.ts"
 import type { Platform } from "./node.ts"
 import type { JoinTokens, RootCa, RootRotation } from "./root-ca.ts"
@@ -124,6 +125,8 @@ export interface Cluster extends Meta {
   readonly Checkouts?: ReadonlyArray<{ readonly Stack: string; readonly Checkout: Checkout }>
   /** Of removed services whose data may be kept, the oldest first (not shown by the Engine API). */
   readonly FormerImages?: ReadonlyArray<FormerImage>
+  /** Where removed databases had their host folders, the oldest first (not shown by the Engine API). */
+  readonly FormerFolders?: ReadonlyArray<{ readonly Service: string; readonly Home: FolderHome }>
   /** The latest ones, the oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }

@@ -28,4 +28,6 @@ export interface FolderHome {
   readonly Paths: ReadonlyArray<string>
   /** The folders that it has found empty, each with the node that has the files. */
   readonly Left: Readonly<Record<string, string>>
+  /** Its service was removed since. Meanwhile the folder may have been moved, or given to another container. */
+  readonly WasRemoved?: true
 }

@@ -40,21 +40,18 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
     route("POST", "/drydock/nodes/:id/folder", (call) =>
       onManager(() => {
         const path = call.query("path") ?? ""
-        return path.startsWith("/")
+        return isFolderName(path)
           ? nodes.folder(call.param("id"), path)
           : Effect.fail(apiError(400, "path must be absolute"))
       }),
     ),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
     route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
-      onManager(() => nodes.volume(call.param("id"), call.param("name"))),
-    ),
-    route("GET", "/drydock/nodes/:id/folder-state", (call) =>
       onManager(() => {
-        const path = call.query("path") ?? ""
-        return isFolderName(path)
-          ? nodes.volume(call.param("id"), path)
-          : Effect.fail(apiError(400, "path must be absolute"))
+        const name = call.param("name")
+        return isFolderName(name)
+          ? Effect.fail(apiError(400, "a path is not the name of a volume"))
+          : nodes.volume(call.param("id"), name)
       }),
     ),
     route("DELETE", "/drydock/nodes/:id/volumes/:name", (call) =>

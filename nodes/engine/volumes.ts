@@ -1,10 +1,8 @@
 import type { Labels } from "../../core/model/common.ts"
-import { isFolderName } from "../../core/model/folders.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
-import { folderStateOf } from "../../scheduler/volumes/folder-survey.ts"
 import type { VolumeContent } from "../protocol/node-volumes.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
@@ -129,8 +127,7 @@ export interface MarksListed {
 
 export type Inspected = Extract<VolumeEvent, { readonly type: "inspected" }>
 
-export const contentOf = ({ name, found, isEmpty = false, containers }: Inspected): VolumeContent => ({
-  ...(isFolderName(name) && { Folder: folderStateOf(found, isEmpty) }),
+export const contentOf = ({ isEmpty = false, containers }: Inspected): VolumeContent => ({
   IsEmpty: isEmpty,
   HasWriter: containers.some(({ service, allowsWriters }) => service !== undefined || !allowsWriters),
 })

@@ -1,5 +1,4 @@
 import type { Labels } from "../../core/model/common.ts"
-import type { FolderState } from "../../core/model/folders.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 
 /** A volume of one node's engine. */
@@ -20,6 +19,4 @@ export interface VolumeContent {
   readonly IsEmpty: boolean
   /** A running container can write to it. */
   readonly HasWriter: boolean
-  /** If the name is the path of a host folder. Releases before 0.10.0 do not say. */
-  readonly Folder?: FolderState
 }

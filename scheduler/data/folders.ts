@@ -4,7 +4,7 @@
  * 1. A single replica returns to the node where it has last run, its "folder home", if that can take it.
  * 2. Otherwise all nodes are asked, and it prefers one with files. Constraints and the homes of volumes come first.
  * 3. A replica that leaves files behind for an empty or missing folder gets a warning.
- * 4. A known database with one replica waits instead, if that is its data folder.
+ * 4. A known database with one replica waits instead, if that is its data folder. It also does so after `down`.
  *
  * A node that has not answered is not known to be empty, so it causes neither a warning nor a wait.
  */
@@ -78,7 +78,8 @@ export function homeAfterStart(reader: Reader, task: Task, nodeId: string): Fold
   const isBlankHere = (path: string): boolean => isBlank(stateOn(task, path, nodeId))
 
   const nodeWithLeftFiles = ({ folder, isWritable }: FolderUse): string | undefined => {
-    if (before === undefined) return isBlankHere(folder) ? allowedNodeWith(reader, task, folder) : undefined
+    if (before === undefined || before.WasRemoved)
+      return isBlankHere(folder) ? allowedNodeWith(reader, task, folder) : undefined
     const earlier = before.Left[folder]
     if (before.Node !== nodeId) return isBlankHere(folder) ? (earlier ?? filledHome(task, before, folder)) : undefined
     // A writer fills its folder itself, which does not bring its files back.
@@ -112,7 +113,9 @@ export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string
 
 /** Whether a task must not be given this node, or not yet. One that has joined after the survey is about to answer. */
 export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
-  if (task.Folders === undefined || folderHomeOf(reader, task)?.Node === nodeId) return false
+  if (task.Folders === undefined) return false
+  const home = folderHomeOf(reader, task)
+  if (home?.Node === nodeId) return home.WasRemoved === true && task.Folders.IsOpen === true
   if (task.Folders.IsOpen) return true
   return guardedFolders(reader, task).some((path) => {
     const state = stateOn(task, path, nodeId)
@@ -125,6 +128,6 @@ export function newDataFolders(reader: Reader, task: Task): ReadonlyArray<string
   const spec = mountingSpec(reader, task)
   if (spec === undefined || task.JobIteration !== undefined || hasShareLabel(spec.Labels)) return []
   const home = folderHomeOf(reader, task)
-  const known = home && home.Node === task.NodeID ? home.Paths : []
+  const known = home && !home.WasRemoved && home.Node === task.NodeID ? home.Paths : []
   return foldersOf(spec).flatMap((use) => (isDataFolder(spec, use) && !known.includes(use.folder) ? use.folder : []))
 }

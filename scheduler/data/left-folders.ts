@@ -72,7 +72,10 @@ export function acceptFolder(tx: Transaction, path: string, nodeId: string): boo
       const { [path]: left, ...Left } = home.Left
       if (waiting.length === 0 && (left === undefined || home.Node !== nodeId)) continue
 
-      const FolderHomes = { ...tx.get("services", service.ID)?.FolderHomes, [slot]: { ...home, Node: nodeId, Left } }
+      const FolderHomes = {
+        ...tx.get("services", service.ID)?.FolderHomes,
+        [slot]: { Node: nodeId, Paths: home.Paths, Left },
+      }
       tx.update("services", { ...service, FolderHomes })
       // The nodes are asked again, since the user may have copied the files.
       for (const { Folders: _, ...task } of waiting) tx.update("tasks", task)

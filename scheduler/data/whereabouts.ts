@@ -40,7 +40,7 @@ export const nodeWithFolder = (reader: Reader, task: Task): string | undefined =
 
 function recordedNode(reader: Reader, task: Task): string | undefined {
   const home = folderHomeOf(reader, task)
-  if (home === undefined || hasRefused(reader, task, home.Node)) return undefined
+  if (home === undefined || home.WasRemoved || hasRefused(reader, task, home.Node)) return undefined
   const uses = foldersOfTask(reader, task).filter(({ folder }) => home.Paths.includes(folder))
   if (runsAlone(mountingSpec(reader, task))) return uses.length > 0 ? home.Node : undefined
 

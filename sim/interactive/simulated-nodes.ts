@@ -6,10 +6,10 @@ import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
 import { startMovedReplica } from "../../nodes/api/replica-starts.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
 import { contentOf } from "../../nodes/engine/volumes.ts"
-import { simulatedFolderError } from "../../nodes/protocol/node-folder.ts"
 import { nodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
 import { homeElsewhere } from "../../scheduler/data/outside.ts"
+import { folderStateOf } from "../../scheduler/volumes/folder-survey.ts"
 import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
 import { replicaHost } from "../docker/api/containers.ts"
@@ -56,7 +56,11 @@ export class SimulatedNodes {
             ? Effect.succeed({ Volumes: Object.keys(image.Settings.Volumes ?? {}), RepoDigests: image.Digests })
             : Effect.fail(apiError(404, `No such image: ${name}`))
         }),
-      folder: () => Effect.fail(apiError(501, simulatedFolderError)),
+      folder: (nodeId, name) =>
+        Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
+          Effect.map(({ host }) => inspect(host.engine, { name, id: "" })),
+          Effect.map(({ found, isEmpty }) => ({ State: folderStateOf(found, isEmpty), IsSimulated: true as const })),
+        ),
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
       volume: (nodeId, name) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(

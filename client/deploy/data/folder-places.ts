@@ -1,6 +1,7 @@
 // Asks the nodes which of them have files in the host folders that a deploy mounts, so that the plan can say so.
 
 import { isDeepStrictEqual } from "node:util"
+import { supports } from "../../../core/model/features.ts"
 import { isBlank } from "../../../core/model/folders.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -40,8 +41,9 @@ export async function findFolderPlaces(
   const answers = await Deadline.within(caller, answer_ms_max, (deadline) =>
     Promise.all(
       questions.map(async ({ path, node }) => {
-        const content = await ifAnswered(api.inspectFolderState(deadline.caller.engine, node.ID, path))
-        return { path, node, state: content?.Folder ?? "unknown" }
+        if (!supports(node, "in-place")) return { path, node, state: "unknown" as const }
+        const found = await ifAnswered(api.inspectNodeFolder(deadline.caller.engine, node.ID, path))
+        return { path, node, state: found?.State ?? "unknown" }
       }),
     ),
   )

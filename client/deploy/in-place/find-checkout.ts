@@ -19,6 +19,9 @@ interface Facts {
   readonly managerId: string | undefined
 }
 
+/** Without either field, the node has no such folder. */
+type Identity = Pick<NodeFolder, "ID"> & { readonly error?: string }
+
 const nameOf = ({ ID, Description }: Node): string => Description.Hostname || ID
 
 const refusal = (...lines: ReadonlyArray<string>): CliError =>
@@ -39,7 +42,7 @@ export async function findCheckout(
     )
 
   const Folder = realpathSync(directory)
-  const isOwn = ({ ID }: NodeFolder): boolean =>
+  const isOwn = ({ ID }: Identity): boolean =>
     ID !== undefined && process.platform === "linux" && ID === folderId(statSync(Folder, { bigint: true }))
 
   if (former) {
@@ -68,16 +71,15 @@ export async function findCheckout(
   )
 }
 
-async function askNode(
-  { engine }: Deployer,
-  node: Node,
-  path: string,
-): Promise<NodeFolder & { readonly error?: string }> {
+async function askNode({ engine }: Deployer, node: Node, path: string): Promise<Identity> {
   if (!supports(node, "in-place"))
     return { error: `${nameOf(node)} needs ${releaseFor("in-place")} for a deploy in place` }
   if (node.Status.State === "down") return { error: `${nameOf(node)} is down` }
   try {
-    return await api.inspectNodeFolder(engine, node.ID, path)
+    const found = await api.inspectNodeFolder(engine, node.ID, path)
+    if (found.IsSimulated) return { error: "a simulated node cannot mount a real folder" }
+    if (found.State !== "unknown") return found
+    return { error: `${nameOf(node)} cannot read ${path}: it does not respond, or the engine has another file system` }
   } catch (error) {
     if (error instanceof ResponseError) return { error: error.message }
     throw error

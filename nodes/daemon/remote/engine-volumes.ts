@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
-import { contentOf, type VolumeHost } from "../../engine/volumes.ts"
+import { contentOf, type Inspected, type VolumeHost } from "../../engine/volumes.ts"
 import { type NodeVolume, nodeVolume, type VolumeContent } from "../../protocol/node-volumes.ts"
 import { callEngine } from "../engine-client.ts"
 
@@ -13,9 +13,12 @@ export const listVolumes = (engine: UnixAddress): Effect.Effect<ReadonlyArray<No
   })
 
 export const describeVolume = (host: VolumeHost, name: string): Effect.Effect<VolumeContent, ApiError> =>
+  Effect.map(inspectVolume(host, name), contentOf)
+
+export const inspectVolume = (host: VolumeHost, name: string): Effect.Effect<Inspected, ApiError> =>
   Effect.callback((resume) =>
     host({ op: "inspect", name, id: "" }, (event) => {
-      if (event.type === "inspected") resume(Effect.succeed(contentOf(event)))
+      if (event.type === "inspected") resume(Effect.succeed(event))
       else if (event.type === "failed") resume(Effect.fail(apiError(502, event.error)))
     }),
   )

@@ -14,7 +14,7 @@ import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archiv
 import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes } from "./engine-volumes.ts"
-import { identifyFolder } from "./folder-identity.ts"
+import { describeFolder } from "./host-folder.ts"
 import { NodeServer, type NodeServerOptions } from "./node-server.ts"
 import {
   type AnswerFormat,
@@ -74,7 +74,7 @@ export class LinkedNodes implements NodeAccess {
 
   readonly folder: NodeAccess["folder"] = (nodeId, path) =>
     this.#isSelf(nodeId)
-      ? identifyFolder(this.#options.runner, path)
+      ? describeFolder(this.#options.runner, path)
       : this.#ask(nodeId, { op: "folder", path }, folderAnswer)
 
   readonly volumes: NodeAccess["volumes"] = (nodeId) =>

@@ -19,7 +19,7 @@ import { serveExecSession } from "./engine-exec.ts"
 import { describeImage } from "./engine-image.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes, removeVolume } from "./engine-volumes.ts"
-import { identifyFolder } from "./folder-identity.ts"
+import { describeFolder } from "./host-folder.ts"
 import { HostUsage } from "./host-usage.ts"
 import { awaitLink, decodeRequest, type NodeRequest, notAnswering, requestType, sendAnswer } from "./requests.ts"
 
@@ -108,7 +108,7 @@ export class NodeServer {
     else if (request.op === "usage") sendAnswer(stream, this.usage)
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
     else if (request.op === "image") sendAnswer(stream, describeImage(this.#options.runner.address, request.name))
-    else if (request.op === "folder") sendAnswer(stream, identifyFolder(this.#options.runner, request.path))
+    else if (request.op === "folder") sendAnswer(stream, describeFolder(this.#options.runner, request.path))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))
     else if (request.op === "volume")
       sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))

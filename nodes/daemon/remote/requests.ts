@@ -123,19 +123,19 @@ export const volumesAnswer = {
 }
 
 export const volumeAnswer = {
-  decode: Schema.decodeUnknownResult(
-    Schema.Struct({
-      IsEmpty: Schema.Boolean,
-      HasWriter: Schema.Boolean,
-      Folder: Schema.optionalKey(Schema.Literals(folderStates)),
-    }),
-  ),
+  decode: Schema.decodeUnknownResult(Schema.Struct({ IsEmpty: Schema.Boolean, HasWriter: Schema.Boolean })),
   bytes_max: 2 ** 16,
   timeout_ms: 30_000,
 }
 
 export const folderAnswer = {
-  decode: Schema.decodeUnknownResult(Schema.Struct({ ID: Schema.optionalKey(Schema.String) })),
+  decode: Schema.decodeUnknownResult(
+    Schema.Struct({
+      State: Schema.Literals(folderStates),
+      IsSimulated: Schema.optionalKey(Schema.Literal(true)),
+      ID: Schema.optionalKey(Schema.String),
+    }),
+  ),
   bytes_max: 2 ** 16,
   timeout_ms: 10_000,
 }

@@ -13,6 +13,7 @@ import { noLogin } from "../../../core/registry-auth.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { portConflictAmong, portConflictMessage, publishesThroughIngress } from "../../../scheduler/allocator/ports.ts"
+import { formerFoldersOf, noteFormerFolders } from "../../../scheduler/data/former-folders.ts"
 import { volumeWarnings } from "../../../scheduler/data/warnings.ts"
 import { keepsRun } from "../../../scheduler/dependencies/run-once.ts"
 import {
@@ -100,6 +101,7 @@ export function createService(
     SpecVersion: firstSpecVersion,
     Endpoint: {},
     ...(Replaces && { Replaces }),
+    ...formerFoldersOf(context.tx, spec),
     ...firstDeploy(context.tx, spec, by),
     ...(isJob(spec) && { JobStatus: jobStatus(context, 0) }),
   })
@@ -286,6 +288,7 @@ function withNextIteration(context: ControlContext, before: Service, after: Serv
 
 export function removeService(context: ControlContext, name: string): Answer<null> {
   return Result.map(resolve(context.tx, "services", name), (service) => {
+    noteFormerFolders(context.tx, service)
     noteFormerImage(context.tx, service.Spec)
     context.tx.delete("services", service.ID)
     deleteRevisions(context.tx, service.ID)

@@ -142,6 +142,44 @@ describe("a database on a host folder", () => {
     expect((await shop.run("why")).text).not.toContain("/srv/a")
   })
 
+  it.each(["returns", "is given up"])("waits after down until its lost node %s", async (outcome) => {
+    const { shop, home, other, row } = await database()
+    await shop.does("stack rm shop")
+    shop.settle()
+    const start = shop.lose(home)
+    const { code, text } = await shop.run("deploy", "--timeout", "1m")
+    expect(text).toContain(`waiting for its data in /srv/a on ${home}`)
+    expect(code).not.toBe(0)
+    if (outcome === "returns") {
+      start()
+      expect(row()).toBe("7")
+    } else {
+      await shop.does(commandIn(text))
+      shop.cluster.run("1m")
+      expect(shop.hosts("db")).toEqual([other])
+    }
+  })
+
+  it("follows a folder that was moved after down, and waits for a container that has taken it over", async () => {
+    const shop = await shopWithFiles("worker1")
+    shop.save({ db: { ...server, volumes: [long(pgData)] } })
+    await shop.deploys()
+    shop.shell("db", `rm ${pgData}/row`)
+    await shop.does(`run -d --name old -e POSTGRES_PASSWORD=x -v /srv/a:${pgData} postgres:16`)
+    // The second time, it has run on that node before.
+    for (let round = 0; round < 2; round++) {
+      await shop.does("stack rm shop")
+      shop.settle()
+      await shop.does("start old")
+      await shop.deploys(0, "--detach")
+      shop.cluster.run("1m")
+      expect((await shop.run("why")).text).toContain("docker stop old")
+      await shop.does("stop old")
+      shop.settle()
+      expect(shop.hosts("db")).toEqual(["manager1"])
+    }
+  })
+
   it("keeps its rows when a constraint names another node", async () => {
     const short = { volumes: [`/srv/a:${pgData}`] }
     const { shop, home, other, row } = await database(short)

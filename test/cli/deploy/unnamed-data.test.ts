@@ -52,6 +52,13 @@ describe("the volume that an image declares", () => {
     expect(users()).toEqual([["shop_app"]])
   })
 
+  it("is exported by the command that the deploy advises", async () => {
+    const shop = new Shop({ workers: 1 }, { servesMachines: true })
+    shop.save({ app: redis })
+    const [, command] = /to back up \/data of app: drydock (.*)/.exec(await shop.deploys()) ?? []
+    await shop.does(command ?? expect.unreachable())
+  })
+
   it("is named to whoever exports its path", async () => {
     const shop = await deployed(redis)
     const [, name] =

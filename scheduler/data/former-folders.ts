@@ -1,0 +1,31 @@
+// A host folder outlasts `down`. So the cluster notes which node has a removed database's data, in case that node is lost.
+
+import { isDataFolder } from "../../core/model/databases.ts"
+import type { FolderHome } from "../../core/model/folders.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { foldersOf } from "./folders.ts"
+
+/** Nothing reports that a folder was deleted, so the oldest go. */
+const remembered_max = 100
+
+const hasDataAt = (spec: ServiceSpec, { Paths }: FolderHome): boolean =>
+  foldersOf(spec).some((use) => use.policy !== "per-node" && isDataFolder(spec, use) && Paths.includes(use.folder))
+
+/** For a service that is being removed. */
+export function noteFormerFolders(tx: Transaction, { Spec, FolderHomes }: Service): void {
+  const [cluster] = tx.all("clusters")
+  const Home = FolderHomes?.[1]
+  if (cluster === undefined || Home === undefined || !hasDataAt(Spec, Home)) return
+  const others = cluster.FormerFolders?.filter((entry) => entry.Service !== Spec.Name) ?? []
+  const FormerFolders = [...others, { Service: Spec.Name, Home }].slice(-remembered_max)
+  tx.update("clusters", { ...cluster, FormerFolders })
+}
+
+/** For a service that is being created. */
+export function formerFoldersOf(reader: Reader, spec: ServiceSpec): Pick<Service, "FolderHomes"> {
+  const [cluster] = reader.all("clusters")
+  const home = cluster?.FormerFolders?.find((entry) => entry.Service === spec.Name)?.Home
+  return home && hasDataAt(spec, home) ? { FolderHomes: { 1: { ...home, Left: {}, WasRemoved: true } } } : {}
+}
