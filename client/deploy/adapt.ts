@@ -29,7 +29,9 @@ export function adaptProject(
     const { build: _, container_name: __, volumes_from: ___, ...rest } = withAliases(project, service, key)
     const image = shipped.images.get(key)?.name
     const withMounts = withPathMounts(image ? withImage(rest, image) : rest, key, paths, shipped.files)
-    return withPathLabels(withMounts, key, paths)
+    // Unlike a stack file, an override file may disable a health check that has a test.
+    const health = service.healthcheck?.disable ? { healthcheck: { disable: true } } : {}
+    return withPathLabels({ ...withMounts, ...health }, key, paths)
   })
   // A secret that only a build uses stays on the user's machine.
   const mounted = [...project.services.values()].flatMap(({ secrets = [] }) => secrets.map(({ source }) => source))

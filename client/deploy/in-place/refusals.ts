@@ -67,7 +67,8 @@ function questionAbout(name: string, isWritable: boolean, facts: Facts): PathErr
     return flagged.get(old) === "detach" ? undefined : undecided(old, `${loss}. Check that it is here now`, ["detach"])
   }
   if (flagged.has(name)) return undefined
-  if (volume === undefined) return undecided(name, loss, treatments)
+  if (volume === undefined)
+    return undecided(name, `${loss}. Before you choose a copy, stop them with 'drydock compose stop'`, treatments)
   const stale = `They would get the older data in the volume ${volume}. To replace that, use 'drydock volume import'`
   return undecided(name, `${loss}. ${stale}`, [volume === dataFolder ? "empty" : "ship"])
 }

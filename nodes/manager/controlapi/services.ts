@@ -32,6 +32,7 @@ import {
 } from "../../../scheduler/orchestrator/spec-versions.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { jobsError } from "../cluster-format.ts"
+import { switchBackError } from "../stacks/checkouts.ts"
 import { noteFormerImage } from "../stacks/former-images.ts"
 import { forgetEmptyStack, releasesOf } from "../stacks/records.ts"
 import type { ControlContext } from "./context.ts"
@@ -179,6 +180,8 @@ export function updateService(
   const after = update.rollback ? rolledBack(service, context.now) : updated(context, service, spec)
   if (!after) return refuseRpc("FailedPrecondition", `service ${service.ID} does not have a previous spec`)
   if (update.version !== service.Version.Index) return Result.fail(outOfSequence)
+  const switchError = update.rollback && switchBackError(service.Spec, after.Spec)
+  if (switchError) return Result.fail(switchError)
   const isForced = (spec.TaskTemplate.ForceUpdate ?? 0) > (service.Spec.TaskTemplate.ForceUpdate ?? 0)
   if (hasTriggers(spec) && isForced && !update.rollback) return Result.fail(forcedRunError(after))
   const how = { Action: update.rollback ? "rollback" : "update", ...(update.by && { By: update.by }) } as const
@@ -242,7 +245,7 @@ export function restoreService(
   const TaskTemplate = withNewestLogin(former.Spec.TaskTemplate, service)
   const checked = checkedSpec(tx, { ...former.Spec, TaskTemplate }, service.Spec.Name)
   if (Result.isFailure(checked)) return Result.fail(checked.failure)
-  const error = changeError(context, service, checked.success)
+  const error = changeError(context, service, checked.success) ?? switchBackError(service.Spec, former.Spec)
   if (error) return Result.fail(error)
   const after = withNextIteration(context, service, rollingBack(withNewSpec(service, checked.success), context.now))
   const revised = withRevision(tx, service, after, { Action: "rollback", Restores: revision, ...(by && { By: by }) })

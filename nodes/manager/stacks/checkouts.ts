@@ -1,7 +1,11 @@
 // Remembers in which folder a project runs in place, so that no other deploy puts its services on other data.
 
+import { type ApiError, apiError } from "../../../core/errors.ts"
 import { releaseFor } from "../../../core/model/features.ts"
-import { type Checkout, isSameCheckout, otherCheckoutError } from "../../../core/model/in-place.ts"
+import { type Checkout, inPlaceLabel, isSameCheckout, otherCheckoutError } from "../../../core/model/in-place.ts"
+import { detailsLabel } from "../../../core/model/path-details.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { Refusal, WantedStack } from "../../protocol/release.ts"
@@ -26,4 +30,14 @@ export function checkoutRefusals(
   const present = checkoutOf(reader, Name)
   if (present === undefined || LeavesCheckout || isSameCheckout(present, Checkout)) return []
   return [{ Message: `${otherCheckoutError(Name, present)}. Both need ${releaseFor("in-place")} or later` }]
+}
+
+/** The rollback of one service can neither ask about its data, nor take the rest of the project along. */
+export function switchBackError(present: ServiceSpec, target: ServiceSpec): ApiError | undefined {
+  const haveFiles = [present, target].every(({ Labels }) => Labels?.[inPlaceLabel] || detailsLabel.isIn(Labels))
+  if (!haveFiles || present.Labels?.[inPlaceLabel] === target.Labels?.[inPlaceLabel]) return undefined
+  return apiError(
+    409,
+    `this rollback would move ${present.Name} into or out of its project's folder, and leave its present files behind. Use 'drydock stack rollback ${stackNameOf(present)}'`,
+  )
 }

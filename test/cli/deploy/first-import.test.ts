@@ -72,3 +72,11 @@ describe("a database's first import", () => {
     expect(shop.started("db").length).toBeGreaterThan(2)
   })
 })
+
+it("a project may disable a health check that has a test, as under compose", async () => {
+  const shop = new Shop({ workers: 0 })
+  shop.save({ db: { image: "redis:7", restart: "always", healthcheck: { test: "false", disable: true } } })
+  await shop.deploys()
+  const format = "{{.Spec.TaskTemplate.ContainerSpec.Healthcheck.Test}}"
+  expect(await shop.does(`service inspect --format ${format} shop_db`)).toBe("[NONE]\n")
+})

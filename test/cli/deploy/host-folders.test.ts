@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import * as api from "../../../client/api/index.ts"
 import { Shop, server } from "../../support/shop.ts"
 
 const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
@@ -258,4 +259,11 @@ describe("docker restart on a host folder", () => {
     expect(running(shop)).toHaveLength(before.length + surplus)
     expect(running(shop)).toEqual(expect.arrayContaining(before.filter((other) => other !== name)))
   })
+})
+
+it("a client that may only read cannot ask about a host's paths", async () => {
+  const shop = await shopWithFiles("worker1")
+  const id = (await shop.does("node inspect --format {{.ID}} worker1")).trim()
+  expect(await api.inspectNodeFolder(shop.engine(), id, "/srv/a")).toMatchObject({ State: "filled" })
+  await expect(api.inspectNodeVolume(shop.engine(), id, "/srv/a")).rejects.toThrow()
 })

@@ -208,6 +208,20 @@ describe.skipIf(process.platform !== "linux")("a switch", () => {
     expect(shop.rows()).toBe("volume")
   })
 
+  it("is not undone by the rollback of one service, in either direction", async () => {
+    const shop = new OnWorker()
+    await shop.deploys(0, "--in-place")
+    expect(await shop.deploys(1, "--in-place=false")).toContain("drydock compose stop")
+    await shop.deploys(0, "--in-place=false", "--path", "./data=empty")
+    for (const flags of ["-d", "-d --to 1"])
+      expect(await shop.does(`service rollback ${flags} shop_app`, 1)).toContain("drydock stack rollback shop")
+
+    await shop.deploys(0, "--in-place", "--path", "./data=detach")
+    expect(await shop.does("service rollback -d shop_app", 1)).toContain("drydock stack rollback shop")
+    await shop.does("service update -d --env-add V=2 shop_app")
+    await shop.does("service rollback -d shop_app")
+  })
+
   it("does not keep later releases from being rolled back", async () => {
     const shop = new OnWorker()
     await shop.deploys(0, "--in-place")
