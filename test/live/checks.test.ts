@@ -87,10 +87,12 @@ describe.skipIf(missingDockerd() !== undefined)("checks on real engines", () => 
   })
 
   it("warn of failures that are never enough in a row", async () => {
-    const isShown = async () => {
-      await inWeb("mv /site/cart /site/lost; sleep 1; mv /site/lost /site/cart")
-      return /shop_watch often fails \(\d+ of \d+ runs\)/.test(await drydock(0, "watch", "--once"))
-    }
+    // The failures must be close together, however long this host takes to start a command.
+    const flap = "for i in $(seq 200); do mv /site/cart /site/lost; sleep 1; mv /site/lost /site/cart; sleep 2; done"
+    const engine = fleet.engines[0] ?? expect.unreachable()
+    const web = await engine.docker("ps", "--quiet", "--filter", "name=shop_web")
+    await engine.docker("exec", "--detach", web, "sh", "-c", flap)
+    const isShown = async () => /shop_watch often fails \(\d+ of \d+ runs\)/.test(await drydock(0, "watch", "--once"))
     await eventually("the screen has the rate", isShown, slowly)
   })
 })
