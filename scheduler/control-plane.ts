@@ -25,6 +25,7 @@ import { DelayedStarts } from "./orchestrator/starts.ts"
 import { Stops } from "./orchestrator/stops.ts"
 import { UpdateSupervisor } from "./orchestrator/update/supervisor.ts"
 import { Pauses } from "./pauses.ts"
+import { Arrivals, type IsLostLeader } from "./placement/arrivals.ts"
 import type { IsOverdue } from "./placement/last-resort.ts"
 import { Scheduler } from "./placement/scheduler.ts"
 import { JobTimer } from "./triggers/job-timer.ts"
@@ -52,6 +53,7 @@ interface Stage {
 interface ControlPlaneOptions {
   readonly random: Random
   readonly isOverdue?: IsOverdue
+  readonly isLostLeader?: IsLostLeader
   /** No job starts on its schedule, or the cluster would never come to rest. */
   readonly isPreview?: boolean
 }
@@ -152,9 +154,11 @@ function* checkedTurn(loop: ControlLoop, input: CycleInput): Work<void> {
 function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
   const allocator = new Allocator()
   const starts = new DelayedStarts()
+  const arrivals = new Arrivals(options.isLostLeader)
 
   const loops: ReadonlyArray<ControlLoop> = [
     new Stops(starts),
+    arrivals,
     new DependencyGate(),
     allocator.services,
     ...(options.isPreview ? [] : [new JobTimer()]),
@@ -162,14 +166,14 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new VolumeKeeper(starts),
     new HomeRecorder(),
     new VolumeGatherer(),
-    new VolumeMover(starts),
+    new VolumeMover(starts, arrivals),
     new RestartSupervisor(starts),
     new UpdateSupervisor(starts),
     allocator.tasks,
     new ReconnectTimer(),
     new FolderSurveyor(options.isPreview),
     new HomeGate(),
-    new Scheduler(options.isOverdue),
+    new Scheduler(arrivals, options.isOverdue),
     new FirstHomes(),
     new RollbackCopyKeeper(),
     allocator.nodes,

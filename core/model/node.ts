@@ -191,3 +191,14 @@ export const hasClone = (node: Node | undefined): boolean =>
 
 /** The engine label of nodes whose networks end at their host: "host". */
 export const networksLabel = "drydock.networks"
+
+/** Docker's message for a node that a new leader has not heard of yet. */
+export const newLeaderMessage = 'Node moved to "unknown" state due to leadership change in cluster'
+
+/** Whether only an election has made the node's state unknown. A node that is shutting down or joining has another message. */
+export const awaitsRegistration = ({ Status }: Node): boolean =>
+  Status.State === "unknown" && Status.Message === newLeaderMessage
+
+/** The node as it will be once it has registered with the new leader, if it is healthy. */
+export const asRegistered = (node: Node): Node =>
+  awaitsRegistration(node) ? { ...node, Status: { ...node.Status, State: "ready" } } : node

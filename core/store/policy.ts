@@ -13,6 +13,12 @@ export interface Policy {
   readonly pullsBeforeStop: boolean
   /** A one-shot task that exits with 0 does not fail its update. */
   readonly acceptsOneShots: boolean
+  /** After an election, new tasks wait until the nodes have registered with the new leader. */
+  readonly awaitsNodes: boolean
+  /** A new task that is moved off its node, as in a drain, does not fail its update. */
+  readonly excusesMoves: boolean
+  /** Scaling down keeps the spread that placement preferences ask for. */
+  readonly keepsSpread: boolean
 }
 
 const policy = (isDrydock: boolean): Policy => ({
@@ -22,6 +28,9 @@ const policy = (isDrydock: boolean): Policy => ({
   drainsStartFirst: isDrydock,
   pullsBeforeStop: isDrydock,
   acceptsOneShots: isDrydock,
+  awaitsNodes: isDrydock,
+  excusesMoves: isDrydock,
+  keepsSpread: isDrydock,
 })
 
 const drydock = policy(true)

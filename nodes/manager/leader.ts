@@ -9,6 +9,7 @@ import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
+import type { IsLostLeader } from "../../scheduler/placement/arrivals.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
 import { type ConsensusGroup, groupOf } from "./consensus-group.ts"
@@ -67,6 +68,7 @@ export interface LeaderOptions {
   /** Wall clock minus `now`. */
   readonly wallOffset: Millis
   readonly unlinked: ReadonlySet<string>
+  readonly isLostLeader: IsLostLeader
   /** No control cycle runs before this instant. */
   readonly notBefore: Instant
   /** The options of a new cluster; used while the store is empty. */
@@ -134,6 +136,7 @@ export class Leader {
     this.#controlPlane = new ControlPlane({
       random: options.random.fork("control plane"),
       isOverdue: (now, nodeId) => this.dispatcher.isOverdue(now, nodeId),
+      isLostLeader: options.isLostLeader,
     })
     this.#history = new HistoryRecorder(options.raft.store, options.nodeId, options.raft.status().term)
     this.dispatcher = new Dispatcher({

@@ -17,6 +17,8 @@ export class Leadership {
    * Nodes whose links broke, until they send again. If this manager becomes leader, it gives them a shorter timeout.
    */
   readonly unlinked = new Set<string>()
+  /** The leader that this manager followed last. It is silent from the end of its lead until it sends again. */
+  #former: { readonly nodeId: string | undefined; isSilent: boolean } | undefined
   readonly #refusals = new Refusals()
   readonly #state: ManagerState
   readonly #requests: RequestRouter
@@ -26,6 +28,16 @@ export class Leadership {
   constructor(state: ManagerState, requests: RequestRouter) {
     this.#state = state
     this.#requests = requests
+  }
+
+  /** This manager no longer follows that leader. */
+  leaderLost(nodeId: string | undefined): void {
+    this.#former = { nodeId, isSilent: true }
+  }
+
+  /** A node has sent a message, or its link has broken. */
+  setSilent(nodeId: string, isSilent: boolean): void {
+    if (nodeId === this.#former?.nodeId) this.#former.isSilent = isSilent
   }
 
   start(notBefore: Instant): void {
@@ -38,6 +50,7 @@ export class Leadership {
       raft: state.raft,
       membership: state.membership,
       unlinked: this.unlinked,
+      isLostLeader: (id) => id === this.#former?.nodeId && this.#former.isSilent,
       random: random.fork(`leadership of term ${state.softState.term}`),
       now: state.now,
       wallOffset: state.wallOffset,

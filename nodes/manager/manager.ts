@@ -67,6 +67,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     const workBefore = state.raft.meter.units
     this.#route(now, input)
     this.#executeReady()
+    // Only now, because a leader that hands over starts the election with this very message.
+    if (input.type === "message") this.#leadership.setSilent(input.from.id, false)
     this.#leadership.runCycles(this.#executeReady)
     state.leader?.changeGroup(now)
     this.#executeReady()
@@ -182,6 +184,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "link-down":
         if (input.nodeId === this.leaderId) this.#timing.linkToLeaderDown()
+        this.#leadership.setSilent(input.nodeId, true)
         // Links time out sooner than heartbeats. A node that is only slow keeps its full grace period.
         if (input.timedOut) break
         if (this.store.get("nodes", input.nodeId)) this.#leadership.unlinked.add(input.nodeId)
@@ -277,6 +280,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "role":
         state.output(output)
+        if (state.softState.role === "follower" && state.softState.leader !== none)
+          this.#leadership.leaderLost(state.leaderId)
         state.softState = output
         this.#roleChanged()
     }

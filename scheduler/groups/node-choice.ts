@@ -10,7 +10,7 @@ import { isLost } from "../orchestrator/nodes.ts"
 import { penaltyOf } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
-import { Pipeline } from "../placement/pipeline.ts"
+import { Pipeline, suits } from "../placement/pipeline.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import type { Request } from "../placement/request.ts"
 import { expectedNodes, folderNodeOf, pullOfFiles, writesToFolder } from "../placement/returning.ts"
@@ -88,10 +88,6 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
     preferred: preferred ?? folder ?? expectedNodes(reader, task)[0],
   }
 }
-
-/** Whether the task could run on the node, if that were ready and empty. */
-export const suits = (info: NodeInfo, request: Request): boolean =>
-  new Pipeline(request).verdicts(info).every(({ filter, passes }) => passes || filter.varies || filter.name === "ready")
 
 /** The choices of one turn. Nodes reserve nothing for them before the next step, so they are counted here. */
 export class NodeChoice {

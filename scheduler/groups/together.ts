@@ -1,4 +1,5 @@
 import { scan, type Work } from "../../core/files/work.ts"
+import type { Instant } from "../../core/instant.ts"
 import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -6,15 +7,16 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isKeptFrom } from "../data/folders.ts"
 import type { CycleInput } from "../loop.ts"
+import type { Arrivals } from "../placement/arrivals.ts"
 import type { IsOverdue } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
-import { Pipeline } from "../placement/pipeline.ts"
+import { Pipeline, suits } from "../placement/pipeline.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { mayHaveClaims } from "../volumes/claims.ts"
 import { awaitsSurvey } from "../volumes/preference.ts"
 import { firmTies, type Group, keyTies, type Member, servicesOf, TieGraph } from "./graph.ts"
-import { type Crew, crewOf, joinCrews, NodeChoice, suits, type Wanted } from "./node-choice.ts"
+import { type Crew, crewOf, joinCrews, NodeChoice, type Wanted } from "./node-choice.ts"
 
 interface Turn {
   readonly tx: Transaction
@@ -23,6 +25,8 @@ interface Turn {
   readonly choice: NodeChoice
   /** For each task that has to wait with its group, the task whose host folders are being looked for. */
   readonly awaited: Map<string, string>
+  /** Whether a group could go to a node that has yet to register. The placer then delays each of its tasks too. */
+  readonly awaitsNodes: (crew: Crew) => boolean
 }
 
 /** A replica whose group has to be looked at. */
@@ -37,14 +41,23 @@ export class Together {
   /** One replica of each group that has a task which waits for room or for a node. As a rule there are none. */
   #unsettled: Array<Replica> = []
   readonly #awaited: Turn["awaited"] = new Map()
+  readonly #arrivals: Arrivals
+  /** When the wait for nodes ends, if a group waits for them. */
+  #awaitsNodesUntil: Instant | undefined
 
-  constructor(isOverdue: IsOverdue = () => false) {
+  constructor(arrivals: Arrivals, isOverdue: IsOverdue = () => false) {
+    this.#arrivals = arrivals
     this.#isOverdue = isOverdue
+  }
+
+  nextWake(): Instant | undefined {
+    return this.#awaitsNodesUntil
   }
 
   *gather(input: CycleInput, nodes: NodeIndex): Work<void> {
     const { tx, now } = input
     const due = yield* this.#due(input)
+    this.#awaitsNodesUntil = undefined
     if (due.length === 0 || !policyOf(tx).honoursComposeKeys) return
 
     const graph = new TieGraph(tx)
@@ -53,6 +66,12 @@ export class Together {
       nodes,
       graph,
       awaited: this.#awaited,
+      awaitsNodes: ({ wanted }: Crew): boolean => {
+        const suitsAll = (nodeId: string): boolean => wanted.every(({ request }) => suits(nodes.get(nodeId), request))
+        const until = this.#arrivals.waitUntil(now, suitsAll)
+        this.#awaitsNodesUntil ??= until
+        return until !== undefined
+      },
       choice: new NodeChoice(nodes, ({ id }) => this.#isOverdue(now, id)),
     }
     const seen = new Set<Member>()
@@ -99,7 +118,8 @@ export class Together {
       if (table === "tasks" && after) noteTask(after)
       if (table === "services" && after && mayHaveTies(after.Spec)) due.push({ ServiceID: id, Slot: 1 })
     })
-    return this.#unsettled.length > 0 && changes.some(mayChangeChoice) ? [...due, ...this.#unsettled] : due
+    if (this.#unsettled.length === 0) return due
+    return this.#awaitsNodesUntil !== undefined || changes.some(mayChangeChoice) ? [...due, ...this.#unsettled] : due
   }
 }
 
@@ -129,6 +149,8 @@ function* gatherGroup(turn: Turn, group: Group): Work<boolean> {
 
   // Parts that have a place go first, so that the others know what room is left beside them.
   const hasPlace = ({ wanted }: Crew): boolean => wanted.some(({ task, home, data }) => task.NodeID ?? home ?? data)
+  const isFree = !hasPlace(whole) && whole.wanted.every(({ preferred }) => preferred === undefined)
+  if (isFree && turn.awaitsNodes(whole)) return false
   for (const part of parts.toSorted((a, b) => Number(hasPlace(b)) - Number(hasPlace(a)))) {
     const info = yield* turn.choice.choose(part, whole)
     for (const entry of part.wanted) if (info && movable.has(entry)) bring(turn, entry, part, info)

@@ -2,7 +2,6 @@ import { each, type Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
-import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { lossOf, onNode } from "../causes.ts"
@@ -10,10 +9,9 @@ import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { mayKeepTask, meetsNeeds } from "../placement/needs.ts"
 import { isOfIteration, type NewTaskContext, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
 import { homesOfGlobal } from "../volumes/binding.ts"
-import { claimsOfService } from "../volumes/claims.ts"
-import { holdsData } from "../volumes/preference.ts"
 import { reconcileGlobalJobOnNode } from "./jobs.ts"
 import { isLost } from "./nodes.ts"
+import { inKeepingOrder } from "./scale-down.ts"
 import { type Slot, slotsOf, updatableTasksInSlot } from "./slots.ts"
 
 /**
@@ -26,7 +24,7 @@ export function* reconcileReplicated(context: ReconcileContext, service: Service
   const replicas = replicasOf(service.Spec)
   if (occupied.length < replicas) yield* addTasks(context, service, occupied, replicas - occupied.length)
   else if (occupied.length > replicas) {
-    yield* each(dataFirst(context.tx, service, byPriority(occupied)).slice(replicas), ([task]) =>
+    yield* each(inKeepingOrder(context.tx, service, occupied).slice(replicas), ([task]) =>
       removeSlot(context, service, task),
     )
   }
@@ -50,37 +48,6 @@ function* addTasks(
 /** Removes all tasks of the slot, including its history. */
 function removeSlot({ tx }: NewTaskContext, { Deploy }: Service, slot: Task): void {
   for (const task of tx.find("tasks", "slot", slotKey(slot))) stopTask(tx, task.ID, "remove", Deploy?.Revision)
-}
-
-/**
- * Orders slots for scaling down, those to keep first. Each node's first slot comes before any node's second, so that
- * the busiest nodes lose tasks. Ties prefer running tasks, then low slot numbers. Slots without exactly one node come
- * last.
- */
-function byPriority(slots: ReadonlyArray<Slot>): ReadonlyArray<Slot> {
-  const running = (slot: Slot): boolean => slot.some((task) => task.Status.State === "running")
-  const sorted = slots.toSorted(
-    (a, b) => Number(running(b)) - Number(running(a)) || (a[0].Slot ?? 0) - (b[0].Slot ?? 0),
-  )
-  const slotsOnNode = new Map<string, number>()
-  const ranked = sorted.map((slot) => {
-    const node = slot.length === 1 ? slot[0].NodeID : undefined
-    if (node === undefined) return { slot, nth: Number.POSITIVE_INFINITY }
-    const nth = (slotsOnNode.get(node) ?? 0) + 1
-    slotsOnNode.set(node, nth)
-    return { slot, nth }
-  })
-  return ranked.sort((a, b) => (a.nth === b.nth ? 0 : a.nth - b.nth)).map(({ slot }) => slot)
-}
-
-/** Slots that have volumes of their own are removed from the end, so that the first ones keep running on theirs. */
-function dataFirst(reader: Reader, service: Service, slots: ReadonlyArray<Slot>): ReadonlyArray<Slot> {
-  const claims = recordsVolumes(reader) ? claimsOfService(reader, service, 1) : []
-  if (claims.length === 0) return slots
-  const bySlot = slots.toSorted(([a], [b]) => (a.Slot ?? 0) - (b.Slot ?? 0))
-  if (claims.some(({ slot }) => slot !== undefined)) return bySlot
-  const keeper = bySlot.find((slot) => slot.some((task) => holdsData(reader, task)))
-  return keeper ? [keeper, ...slots.filter((slot) => slot !== keeper)] : slots
 }
 
 /** Whether a global service must keep off a node, because its protected volumes are elsewhere. */

@@ -52,6 +52,13 @@ export class Pipeline {
   }
 }
 
+/** Whether the task could run on the node, if that were ready and empty. */
+export const suits = (info: NodeInfo | undefined, request: Request): boolean =>
+  info !== undefined &&
+  filters.every(
+    (filter) => filter.varies || filter.name === "ready" || !filter.applies(request) || filter.check(request, info),
+  )
+
 /**
  * Swarm's explanation for pending tasks, from the number of nodes that failed each filter, the highest first. Empty if
  * none failed.

@@ -1,5 +1,5 @@
 import { each, scan, type Work } from "../../core/files/work.ts"
-import type { Instant } from "../../core/instant.ts"
+import { earliest, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { lacksUnpushableImage, specId, type Task } from "../../core/model/task.ts"
@@ -11,11 +11,12 @@ import { nodeWithFolder } from "../data/whereabouts.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
+import { Arrivals } from "./arrivals.ts"
 import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { type Pin, PinnedSlots } from "./pinned-slots.ts"
-import { Pipeline } from "./pipeline.ts"
+import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import {
@@ -68,8 +69,6 @@ export class Placer {
   #changedNodes = new Set<string>()
   /** Whether a task that did not fit may fit now. */
   #hasFreedResources = false
-  /** Nodes that have not registered with this leader yet. */
-  readonly #awaited = new Set<string>()
   /** Pending tasks that may prefer a node for its volumes, ports or images, with the names of their own volumes. */
   readonly #returning = new Map<string, ReadonlyArray<string>>()
   /** Those of them that wait for the node with their data. They are in no group. */
@@ -79,19 +78,23 @@ export class Placer {
   /** Where this round has placed the users of each volume. */
   readonly #chosen = new Map<string, string>()
   readonly #keeper = new RoomKeeper()
-  /** Groups that it has delayed. */
+  readonly #arrivals: Arrivals
+  /** Groups that wait for the keeper, or for nodes to register. */
   readonly #delayed = new Set<Group>()
+  /** When the wait for nodes ends, if a group waits for them. */
+  #awaitsNodesUntil: Instant | undefined
   #placed: Array<Placed> = []
   #unplaced: Array<Unplaced> = []
   readonly #isOverdue: IsOverdue
 
-  constructor(isOverdue: IsOverdue = () => false) {
+  constructor(arrivals: Arrivals = new Arrivals(), isOverdue: IsOverdue = () => false) {
+    this.#arrivals = arrivals
     this.#isOverdue = isOverdue
   }
 
   /** Explanations count nodes. While those register with a new leader, every cycle would rewrite all pending tasks. */
   get #isProvisional(): boolean {
-    return this.#awaited.size > 0 && this.#waiting.size > limits.changesPerEntry
+    return this.#arrivals.isIncomplete && this.#waiting.size > limits.changesPerEntry
   }
 
   *scanAll(reader: Reader): Work<void> {
@@ -100,7 +103,6 @@ export class Placer {
       this.nodes.putNode(node)
       this.pins.note(node.ID, node)
       this.#changedNodes.add(node.ID)
-      if (node.Status.State === "unknown") this.#awaited.add(node.ID)
     }
     yield* scan(reader.all("tasks"), (task) => this.take(reader, task.ID, task))
   }
@@ -116,7 +118,6 @@ export class Placer {
       if (node) this.nodes.putNode(node)
       else this.nodes.removeNode(change.id)
       this.pins.note(change.id, node)
-      if (node?.Status.State !== "unknown") this.#awaited.delete(change.id)
       this.#changedNodes.add(change.id)
       this.#hasFreedResources = true
     } else if (change.table === "specs" && !reader.get("specs", change.id)) {
@@ -193,8 +194,11 @@ export class Placer {
     this.#keeper.advance(now)
     for (const group of this.#delayed) fresh.add(group)
     this.#delayed.clear()
+    this.#awaitsNodesUntil = undefined
     for (const group of constrainedFirst(fresh)) {
-      if (this.#keeper.delays(group.request)) this.#delayed.add(group)
+      const until = this.#arrivals.waitUntil(now, (nodeId) => suits(this.nodes.get(nodeId), group.request))
+      this.#awaitsNodesUntil ??= until
+      if (until !== undefined || this.#keeper.delays(group.request)) this.#delayed.add(group)
       else if (yield* this.#joinSharers(reader, now, group)) yield* this.#place(now, group)
     }
     if (this.#waiting.isEmpty) this.nodes.changed.clear()
@@ -202,7 +206,7 @@ export class Placer {
   }
 
   nextWake(): Instant | undefined {
-    return this.#keeper.nextWake()
+    return earliest(this.#keeper.nextWake(), this.#awaitsNodesUntil)
   }
 
   /** The context that ranks nodes for tasks of one kind. */

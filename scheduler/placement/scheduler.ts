@@ -1,5 +1,5 @@
 import { each, scan, type Work } from "../../core/files/work.ts"
-import type { Instant } from "../../core/instant.ts"
+import { earliest, type Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
@@ -7,6 +7,7 @@ import { Together } from "../groups/together.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
 import { withHome } from "../volumes/waiting.ts"
+import type { Arrivals } from "./arrivals.ts"
 import type { IsOverdue } from "./last-resort.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 
@@ -19,13 +20,13 @@ export class Scheduler implements ControlLoop {
   readonly #placer: Placer
   readonly #together: Together
 
-  constructor(isOverdue?: IsOverdue) {
-    this.#placer = new Placer(isOverdue)
-    this.#together = new Together(isOverdue)
+  constructor(arrivals: Arrivals, isOverdue?: IsOverdue) {
+    this.#placer = new Placer(arrivals, isOverdue)
+    this.#together = new Together(arrivals, isOverdue)
   }
 
   nextWake(): Instant | undefined {
-    return this.#placer.nextWake()
+    return earliest(this.#placer.nextWake(), this.#together.nextWake())
   }
 
   *turn(turn: CycleInput): Work<void> {

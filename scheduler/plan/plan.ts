@@ -2,6 +2,7 @@ import { each, scan, type Work } from "../../core/files/work.ts"
 import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { describeHold } from "../../core/model/carried/dependencies.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { asRegistered } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, isToRun, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import { metered, WorkMeter } from "../../core/portion.ts"
@@ -78,11 +79,15 @@ export interface Plan {
 
 const limits = { cycles: 100_000, span: hours(24) } as const
 
-/** A store with the same objects. They are never changed in place, so they are shared. */
+/**
+ * A store with the same objects. They are never changed in place, so they are shared. No agent would register in it, so
+ * the nodes that an election has made unknown are ready.
+ */
 function* copyOf(reader: Reader): Work<ClusterStore> {
   const store = new ClusterStore()
   const copy = <T extends TableName>(name: T) => each(reader.all(name), (object) => store.table(name).put(object))
-  for (const name of tableNames) yield* copy(name)
+  for (const name of tableNames) if (name !== "nodes") yield* copy(name)
+  yield* each(reader.all("nodes"), (node) => store.table("nodes").put(asRegistered(node)))
   return store
 }
 

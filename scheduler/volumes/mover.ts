@@ -14,6 +14,7 @@ import { Timers } from "../../core/timers.ts"
 import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import type { DelayedStarts } from "../orchestrator/starts.ts"
+import type { Arrivals } from "../placement/arrivals.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf } from "./binding.ts"
 import { displaceTasks } from "./displace.ts"
@@ -47,13 +48,15 @@ interface Turn extends CycleInput {
 export class VolumeMover implements ControlLoop {
   readonly name = "move volumes"
   readonly #starts: DelayedStarts
+  readonly #arrivals: Arrivals
   readonly #timers = new Timers()
   /** When the present state of a move runs out, by the first of its volumes. */
   readonly #limits = new Map<string, { readonly state: string; readonly at: Instant }>()
   /** Volumes that found no target. They search again after a change of the nodes, or when a task has ended. */
   readonly #searching = new Set<string>()
 
-  constructor(starts: DelayedStarts) {
+  constructor(starts: DelayedStarts, arrivals: Arrivals) {
+    this.#arrivals = arrivals
     this.#starts = starts
   }
 
@@ -161,6 +164,10 @@ export class VolumeMover implements ControlLoop {
     // Two groups may have become one. This move takes over another that only waits, or each would wait for the other.
     const others = group.volumes.flatMap(({ Move }) => (Move && Move.ID !== move.ID ? Move : []))
     if (others.some(({ State, IsHalted }) => State !== "waiting" || IsHalted)) return
+    const awaitsNodesUntil = move.Chosen === undefined ? this.#arrivals.waitUntil(turn.now) : undefined
+    if (awaitsNodesUntil !== undefined)
+      return this.#timers.set(first, Math.min(awaitsNodesUntil, turn.now + searchInterval))
+
     const target = yield* turn.targets.choose(group, move, move.To)
     const members = movingTogether(tx, record)
     if (Result.isSuccess(target)) {

@@ -63,6 +63,7 @@ export interface HostEnvironment {
   readonly network: Network<Packet>
   /** The name of the host with this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  readonly dialling: Map<string, SimulatedPlatform>
   readonly observe: (host: Host, output: ManagerOutput) => void
   readonly observeRaft: ((host: Host, ...seen: Parameters<RaftObserver>) => void) | undefined
   /** Hears what an engine tells of its containers. */
@@ -217,9 +218,13 @@ export class Host {
     this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
     this.#stopping = stopping
+    const { nodeId } = this
+    const followers = this.#world.hosts().filter((host) => host !== this && host.node?.manager?.leaderId === nodeId)
     stopping?.node.stop(timeout, () =>
       this.#world.queue.after(0, () => {
-        if (this.#running === stopping) this.crash()
+        if (this.#running !== stopping) return
+        for (const { name } of followers) this.#world.network.send(this.name, name, { kind: "closed", nodeId })
+        this.crash()
       }),
     )
   }
@@ -298,7 +303,7 @@ export class Host {
   }
 
   #platform(random: Random, engine: EngineProcess): SimulatedPlatform {
-    const { queue, network, endpointAt, trace } = this.#world
+    const { queue, network, endpointAt, dialling, trace } = this.#world
     const { name, addr, size, raftLimits, raftTiming } = this.#options
     // Only the hosts of a cluster that imitates Docker's swarm do not adopt tasks.
     const ofSwarm = this.#options.adoptsTasks === false && {
@@ -313,6 +318,7 @@ export class Host {
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
+      dialling,
       cloneAddress: (nodeId, endpoint, linked) => this.#cloneAddress(nodeId, endpoint, linked),
       describe: () => describeHost(name, { ...size, ...ofSwarm }, engine.engine.plugins()),
       engine: (number, command) => engine.command(number, command),

@@ -12,6 +12,8 @@ export type Packet =
   | { readonly kind: "envelope"; readonly from: Peer; readonly to: string; readonly envelope: Envelope }
   /** Another host with the same node ID has the link. */
   | { readonly kind: "clone-refused" }
+  /** A leader has stopped, and closes its links to the other managers. */
+  | { readonly kind: "closed"; readonly nodeId: string }
   /** A host asks the manager that listens on `port` for a certificate. */
   | { readonly kind: "ask"; readonly number: number; readonly port: string; readonly ask: CertificateCall }
   | { readonly kind: "answer"; readonly number: number; readonly outcome: CertificateOutcome }

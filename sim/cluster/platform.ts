@@ -41,6 +41,8 @@ export interface SimulatedPlatformOptions {
   readonly secrets: Random
   /** Which endpoint has this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  /** By node ID, the hosts that have had a session. Like real ones, they keep a link to every manager that they know. */
+  readonly dialling: Map<string, SimulatedPlatform>
   /** The address of `endpoint`, if another host that responds has the link of that node. `linked`: the last one that had. */
   readonly cloneAddress?: (nodeId: string, endpoint: string, linked: string | undefined) => string | undefined
   readonly describe: () => NodeDescription
@@ -169,10 +171,16 @@ export class SimulatedPlatform implements Platform {
         if (packet.from.id !== packet.to && this.#isExpired) return
         if (this.#refusesClone(node, packet.from.id, from)) return
         this.#book.set(packet.from.id, from)
+        if (packet.envelope.kind === "dispatch" && packet.envelope.message.type === "session")
+          this.#options.dialling.set(packet.to, this)
         node.runtime.receive(packet.from, packet.envelope)
         break
       case "clone-refused":
         node.runtime.refusedAsClone()
+        break
+      case "closed":
+        // Like every simulated host that falls silent, the node keeps its full grace period.
+        node.runtime.linkDown(packet.nodeId, true)
         break
       case "ask":
         this.#answer(node, packet, (outcome) =>
@@ -204,10 +212,17 @@ export class SimulatedPlatform implements Platform {
 
   #send(to: string, envelope: Envelope): void {
     const from = this.#peer
-    const endpoint = to === from?.id ? this.#options.endpoint : this.#book.get(to)
+    const endpoint = to === from?.id ? this.#options.endpoint : (this.#book.get(to) ?? this.#linkFrom(to))
     if (from === undefined || endpoint === undefined) return
     if (to !== from.id && this.#isExpired) return
     this.#options.network.send(this.#options.endpoint, endpoint, { kind: "envelope", from, to, envelope })
+  }
+
+  /** The endpoint of a node that has sent nothing to this manager yet, but keeps a link to it in reserve. */
+  #linkFrom(nodeId: string): string | undefined {
+    const other = this.#options.dialling.get(nodeId)
+    const isLinked = other !== undefined && !other.#ended && other.#book.has(this.#peer?.id ?? "")
+    return isLinked ? other.#options.endpoint : undefined
   }
 
   #found(...[own, done]: Parameters<Authority["found"]>): void {

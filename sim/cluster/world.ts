@@ -124,6 +124,7 @@ export class World {
       network: this.network,
       trace: this.trace,
       endpointAt: (ip) => this.#byAddr.get(ip)?.name,
+      dialling: new Map(),
       hosts: () => this.#hosts,
       observe: (host, output) => {
         this.#withManager.add(host)

@@ -2,7 +2,7 @@ import { complete } from "../../core/files/work.ts"
 import { type Instant, millisToNanos, toRfc3339 } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import type { Node } from "../../core/model/node.ts"
+import { asRegistered, type Node, newLeaderMessage } from "../../core/model/node.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import type { JobStatus, Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task, type TaskState } from "../../core/model/task.ts"
@@ -87,14 +87,35 @@ export class World {
     })
   }
 
-  #newLeader(): Leader {
-    return this.#leaderWith(new ControlPlane({ random: new Random(`leader ${++this.#leaders}`) }), this.store)
+  #newLeader(lostLeader?: string): Leader {
+    const random = new Random(`leader ${++this.#leaders}`)
+    return this.#leaderWith(new ControlPlane({ random, isLostLeader: (id) => id === lostLeader }), this.store)
   }
 
   /** Another leader takes over: all that the old one remembered is lost. */
   changeLeader(): void {
     this.#leader = this.#newLeader()
     this.commit()
+  }
+
+  /** The same, and every node is unknown until it registers. `lostLeader`: the node whose silence caused the election. */
+  elect(lostLeader?: string): void {
+    this.#leader = this.#newLeader(lostLeader)
+    this.commit((tx) => {
+      for (const node of [...tx.all("nodes")].filter(({ Status }) => Status.State === "ready"))
+        tx.update("nodes", { ...node, Status: { ...node.Status, State: "unknown", Message: newLeaderMessage } })
+    })
+  }
+
+  register(...ids: ReadonlyArray<string>): void {
+    for (const id of ids) this.changeNode(id, asRegistered)
+  }
+
+  /** From now on, the managers decide as Docker's do. */
+  imitateSwarm(): void {
+    this.commit((tx) => {
+      for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, Imitates: "swarm" })
+    })
   }
 
   /** The wall clocks of all managers are set forward, or back. */

@@ -1,6 +1,7 @@
 import { scan, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
+import { newLeaderMessage } from "../../../core/model/node.ts"
 import type { WorkMeter } from "../../../core/portion.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied } from "../../../core/store/change.ts"
@@ -19,7 +20,6 @@ import {
   demoteLeavingManager,
   downSince,
   isStopped,
-  newLeaderMessage,
   orphanTasks,
   registerNode,
   setNodeState,

@@ -88,9 +88,6 @@ export function setStopped(tx: Transaction, nodeId: string): boolean {
 export const isStopped = ({ State, Message, IsStopped }: NodeStatus): boolean =>
   State === "unknown" && (IsStopped ?? Message === stoppedMessage)
 
-/** Docker's message for a node that a new leader has not heard of yet. */
-export const newLeaderMessage = 'Node moved to "unknown" state due to leadership change in cluster'
-
 /** Sets a node's state. Returns whether that changed anything. */
 export function setNodeState(
   tx: Transaction,

@@ -1,3 +1,4 @@
+import { asRegistered } from "../../../core/model/node.ts"
 import { mayStopFirstLabel } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
@@ -22,9 +23,9 @@ export function taskInTheWay(reader: Reader, service: Service, next: Task): Task
     .find((task) => isDesiredRunning(task) && isOnNode(task.Status.State))
   if (old?.NodeID === undefined) return undefined
 
-  if (!fitsOn(reader, next, old.NodeID, old)) return undefined
+  if (!isReady(reader, old.NodeID) || !fitsOn(reader, next, old.NodeID, old)) return undefined
   const candidates = next.NodeID ? [next.NodeID] : Array.from(reader.all("nodes"), ({ ID }) => ID)
-  return candidates.some((nodeId) => fitsOn(reader, next, nodeId)) ? undefined : old
+  return candidates.some((nodeId) => isReady(reader, nodeId) && fitsOn(reader, next, nodeId)) ? undefined : old
 }
 
 /** Whether the task's replacement belongs on the same node, and fits there only in its place. */
@@ -38,10 +39,13 @@ export function lacksRoomBeside(tx: Transaction, service: Service, old: Task): b
   return !fitsOn(tx, next, old.NodeID) && fitsOn(tx, next, old.NodeID, old)
 }
 
+const isReady = (reader: Reader, nodeId: string): boolean => reader.get("nodes", nodeId)?.Status.State === "ready"
+
+/** An election takes no room away, so a node counts as registered. */
 function fitsOn(reader: Reader, next: Task, nodeId: string, without?: Task): boolean {
   const nodes = new NodeIndex()
   const node = reader.get("nodes", nodeId)
-  if (node) nodes.putNode(node)
+  if (node) nodes.putNode(asRegistered(node))
   // Tasks that are stopping will make room by themselves.
   for (const task of reader.find("tasks", "node", nodeId))
     if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)

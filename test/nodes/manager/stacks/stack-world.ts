@@ -6,6 +6,7 @@ import type { Service, ServiceSpec } from "../../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../../core/model/stack.ts"
 import type { Task } from "../../../../core/model/task.ts"
 import { Random } from "../../../../core/random.ts"
+import type { AnswerTo } from "../../../../nodes/manager/controlapi/answers.ts"
 import { handleRequest } from "../../../../nodes/manager/controlapi/handle-request.ts"
 import type { ControlRequest } from "../../../../nodes/manager/controlapi/request.ts"
 import { releasesOf } from "../../../../nodes/manager/stacks/records.ts"
@@ -57,12 +58,20 @@ export class StackWorld extends World {
 
   /** Throws if it is refused. */
   request(request: ControlRequest): this {
+    this.ask(request)
+    return this
+  }
+
+  /** The same, for its answer. */
+  ask<R extends ControlRequest>(request: R): AnswerTo<R> {
+    let result: unknown
     this.commit((tx) => {
       const answer = handleRequest(contextOf(tx, this.#random), request)
       const refusal = Result.isFailure(answer) ? answer.failure.message : releaseRefusal(request.op, answer)
       if (refusal !== undefined) throw new Error(refusal)
+      result = Result.getOrThrow(answer)
     })
-    return this
+    return result as AnswerTo<R>
   }
 
   /** `drydock deploy --detach`. */

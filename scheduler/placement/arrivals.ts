@@ -1,0 +1,56 @@
+import { scan, type Work } from "../../core/files/work.ts"
+import { type Instant, seconds } from "../../core/instant.ts"
+import { awaitsRegistration } from "../../core/model/node.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+
+/** Healthy nodes usually register within a second. One that does not must not delay new tasks for long. */
+const wait_ms_max = seconds(5)
+
+/** Whether this node was the last leader, and has been silent since. Only the new leader's Raft member knows. */
+export type IsLostLeader = (nodeId: string) => boolean
+
+/**
+ * The active nodes that have yet to register with a new leader. Whoever chooses among nodes waits for them, because the
+ * first to register would otherwise get everything. Nobody waits for the leader whose silence caused the election.
+ */
+export class Arrivals implements ControlLoop {
+  readonly name = "await nodes"
+  readonly #isLostLeader: IsLostLeader
+  readonly #awaited = new Set<string>()
+  #deadline: Instant = Number.NEGATIVE_INFINITY
+
+  constructor(isLostLeader: IsLostLeader = () => false) {
+    this.#isLostLeader = isLostLeader
+  }
+
+  /** The loops that wait set their own timers. */
+  nextWake(): undefined {
+    return undefined
+  }
+
+  *turn({ tx, now, first, changes }: CycleInput): Work<void> {
+    const note = (nodeId: string): void => {
+      const node = tx.get("nodes", nodeId)
+      if (node?.Spec.Availability === "active" && awaitsRegistration(node)) this.#awaited.add(nodeId)
+      else this.#awaited.delete(nodeId)
+    }
+    if (first) {
+      if (policyOf(tx).awaitsNodes) this.#deadline = now + wait_ms_max
+      yield* scan(tx.all("nodes"), ({ ID }) => note(ID))
+    }
+    for (const { table, id } of changes) if (table === "nodes") note(id)
+  }
+
+  /** Whether nodes are missing, even if nobody waits for them any more. */
+  get isIncomplete(): boolean {
+    return this.#awaited.size > 0
+  }
+
+  /** Until when a choice has to wait, if a node that it could fall on is still missing. */
+  waitUntil(now: Instant, isCandidate: (nodeId: string) => boolean = () => true): Instant | undefined {
+    if (now >= this.#deadline) return undefined
+    for (const nodeId of this.#awaited) if (!this.#isLostLeader(nodeId) && isCandidate(nodeId)) return this.#deadline
+    return undefined
+  }
+}
