@@ -20,7 +20,7 @@ export function lossOf(node: Node | undefined): Incident {
 }
 
 /** Why a task has to be given up: it has ended by itself, or its node is lost. */
-export function endOf({ Status }: Task, node: Node | undefined): Incident {
+export function endOf({ Status, StopCause }: Task, node: Node | undefined): Incident {
   const { State, Failure, Gap, Err, ContainerStatus } = Status
   if (Failure) return { ...onNode(Failure.Type, node), ...Failure, ...(Gap && { Gap }) }
   const exitCode = ContainerStatus?.ExitCode ?? 0
@@ -28,6 +28,7 @@ export function endOf({ Status }: Task, node: Node | undefined): Incident {
     return { ...onNode("exit", node), ExitCode: exitCode, ...(Gap && { Gap }) }
   if (State === "failed" || State === "rejected")
     return { ...onNode("error", node), ...(Err && { Detail: shortened(maskSecrets(Err), detail_max) }) }
+  if (State === "shutdown" && typeof StopCause === "object") return StopCause
   // An agent shuts down a task that is still wanted only when its node leaves the swarm.
   if (State === "shutdown") return { ...onNode("node-down", node), Detail: "left the swarm" }
   return lossOf(node)

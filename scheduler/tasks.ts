@@ -1,7 +1,7 @@
 import { newId } from "../core/id.ts"
 import type { Instant } from "../core/instant.ts"
 import type { EndpointSpec } from "../core/model/endpoint.ts"
-import type { Cause } from "../core/model/history.ts"
+import { type Cause, isMove } from "../core/model/history.ts"
 import type { Service } from "../core/model/service.ts"
 import { isOnNode, isToRun, specId, stateRank, type Task, type TaskState } from "../core/model/task.ts"
 import type { Random } from "../core/random.ts"
@@ -117,10 +117,10 @@ export const isOfIteration = (task: Task, service: Service): boolean =>
 /** Whether a container of the task may still exist on a node. */
 export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 
-/** Whether a task that has ended was not brought down by its host. */
+/** Whether a task that has ended was neither brought down by its host, nor moved off it. */
 export function isOwnFailure({ Status: { Failure }, StopCause }: Task): boolean {
   const isNodeLost = typeof StopCause === "object" && ["node-down", "node-removed"].includes(StopCause.Type)
-  return !isNodeLost && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
+  return !isNodeLost && !isMove(StopCause) && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
 }
 
 /** Whether a task ended before it was assigned to a node, so that no agent has to stop it. */

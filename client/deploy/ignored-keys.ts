@@ -1,9 +1,8 @@
 // A key without effect changes no spec, so a label remembers which of them a deploy has pointed out.
 
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { ignoredLabel } from "../../core/model/own-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-
-const ignoredLabel = "drydock.ignored"
 
 /** A job gets no label, since a change would run it again. */
 export const withIgnoredKeys = (spec: ServiceSpec, keys: ReadonlyArray<string>): ServiceSpec =>

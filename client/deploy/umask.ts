@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs"
 import { basename, join } from "node:path"
 import type { Labels } from "../../core/model/common.ts"
+import { umaskLabel } from "../../core/model/own-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 
-const umaskLabel = "drydock.umask"
 const usual = 0o022
 
 export interface Umasks {

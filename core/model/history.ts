@@ -56,6 +56,10 @@ export type Cause = Incident | number
 export const isForVolume = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && ["volume-moved", "volume-imported", "volume-unproven"].includes(cause.Type)
 
+/** Whether a task had to leave a node that works, such as a drained one. That is no failure of the task either. */
+export const isMove = (cause: Cause | undefined): boolean =>
+  typeof cause === "object" && ["node-drained", "drain-cancelled", "constraint", "rebalance"].includes(cause.Type)
+
 /** A task whose failure made an update pause or roll back. */
 export interface FailedTask {
   /** "web.2" */

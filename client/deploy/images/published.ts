@@ -4,6 +4,7 @@ import { imageOf, mapServices } from "../../../compose/engine/project.ts"
 import type { ComposeError } from "../../../compose/errors.ts"
 import type { Service } from "../../../compose/spec/types.ts"
 import { taggedImage } from "../../../core/image-name.ts"
+import { pulledLabel } from "../../../core/model/own-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { scope } from "../../../core/model/stack.ts"
@@ -13,12 +14,6 @@ import { lookUpBriefly } from "../../release/images.ts"
 import { imageOf as deployedImage } from "../convert.ts"
 import { type DeployableProject, refusalAt } from "../load.ts"
 import { type PlatformFacts, platformName, platformsFor } from "./platforms.ts"
-
-/**
- * Marks a service that its policy has pulled since it was new. Its image cannot show that: a service that is usually
- * built has a pulled one too, after --no-build or `service update --image`.
- */
-const pulledLabel = "drydock.pulled"
 
 /**
  * - `pulled`: by its policy.

@@ -33,7 +33,7 @@ import { guardedServices } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
 import { specWork } from "./plan-services.ts"
 import { releasesOf, setOutcome, specsOf } from "./records.ts"
-import { removedFiles, rollbackTarget, wantedBy } from "./rollback.ts"
+import { removedFiles, rollbackTarget, sameVersionWarnings, wantedBy } from "./rollback.ts"
 import { rollbackNotes } from "./settle-jobs.ts"
 import type { ClusterState } from "./state.ts"
 import { previewedStep, type Step, servicesWith, shownStep } from "./steps.ts"
@@ -201,7 +201,12 @@ function* planFor(
   const data = { ...state.data, declares: declaredSoFar(tx) }
   const plan = yield* planStack(wanted, { ...state, data }, { prune: true, rerunJobs: request.rerunJobs === true })
   const { Number: Restores, Commit = "" } = target.success.Release
-  const Warnings = [...removedFiles(tx, target.success), ...olderNodeWarnings(tx, plan.Steps), ...plan.Warnings]
+  const Warnings = [
+    ...(yield* sameVersionWarnings(tx, target.success)),
+    ...removedFiles(tx, target.success),
+    ...olderNodeWarnings(tx, plan.Steps),
+    ...plan.Warnings,
+  ]
   const { Checkout } = target.success
   return {
     ...plan,

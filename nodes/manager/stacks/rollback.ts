@@ -1,16 +1,18 @@
 import * as Result from "effect/Result"
 import type { Work } from "../../../core/files/work.ts"
 import { withNewestLogin } from "../../../core/model/logins.ts"
+import { withoutDescriptiveLabels } from "../../../core/model/own-labels.ts"
 import { referencesOf } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { differingServices, releasesOf } from "./records.ts"
+import { specWork } from "./plan-services.ts"
+import { differingServices, haveSameTasks, releasesOf, specsOf } from "./records.ts"
 import { withWrittenPaths } from "./written-paths.ts"
 
-/** The release to return to, or why there is none. By default it is the last good one that differs. */
+/** The release to return to, or why there is none. By default it is the last good one that differs in more than descriptive labels. */
 export function* rollbackTarget(
   reader: Reader,
   stack: string,
@@ -29,12 +31,44 @@ export function* rollbackTarget(
   if (Restores !== undefined)
     return Result.fail(`the last release of ${stack} is itself a rollback, to ${Restores}. Name a release with --to`)
   const earlier = records.slice(0, -1)
-  for (const record of earlier.filter(isGood).toReversed())
-    if ((yield* differingServices(record.Services, last.Services)).length > 0) return Result.succeed(record)
+  const present = last.Services.map(withoutDescriptiveLabels)
+  for (const record of earlier.filter(isGood).toReversed()) {
+    const differing = yield* differingServices(record.Services.map(withoutDescriptiveLabels), present)
+    if (differing.length > 0) return Result.succeed(record)
+  }
   const hint = earlier.every(isGood)
     ? ""
     : ". To return to one that has failed or was never seen working, name it with --to"
   return Result.fail(`stack ${stack} has no earlier release to return to${hint}`)
+}
+
+/**
+ * A scaling or a `compose stop` is a release too. A rollback that undoes only that leaves a bad version running, so it
+ * names the good release with the version before.
+ */
+export function* sameVersionWarnings(reader: Reader, target: ReleaseRecord): Work<ReadonlyArray<string>> {
+  const { Stack, Release } = target
+  if (!(yield* runSameVersion(target.Services, specsOf(reader, Stack)))) return []
+
+  const earlier = releasesOf(reader, Stack).filter((record) => record.Release.Number < Release.Number && isGood(record))
+  for (const record of earlier.toReversed()) {
+    if (yield* runSameVersion(record.Services, target.Services)) continue
+    const command = `drydock stack rollback --to ${record.Release.Number} ${Stack}`
+    return [
+      `no image changes, because release ${Release.Number} has the version that runs now. For the version before: ${command}`,
+    ]
+  }
+  return []
+}
+
+function* runSameVersion(a: ReadonlyArray<ServiceSpec>, b: ReadonlyArray<ServiceSpec>): Work<boolean> {
+  const byName = new Map(a.map((spec) => [spec.Name, spec]))
+  for (const spec of b) {
+    yield specWork
+    const other = byName.get(spec.Name)
+    if (other === undefined || !haveSameTasks(other, spec)) return false
+  }
+  return a.length === b.length
 }
 
 /** A release as a stack to deploy. Its own networks are created again if they were removed. */

@@ -23,13 +23,14 @@ export function secondChance(reader: Reader, crashed: Task): Task | undefined {
   const stack = reader.find("services", "stack", stackNameOf(service.Spec) ?? "")
   if (!stack.some((other) => other.ID !== service.ID && isInterrupted(other))) return undefined
 
-  return reader
-    .find("tasks", "slot", slotKey(crashed))
-    .find(
-      (task) =>
-        task.ID !== crashed.ID && isDesiredRunning(task) && task.SpecVersion.Index === crashed.SpecVersion.Index,
-    )
+  return successorOf(reader, crashed)
 }
+
+/** The task of the same version that takes this one's place. */
+export const successorOf = (reader: Reader, old: Task): Task | undefined =>
+  reader
+    .find("tasks", "slot", slotKey(old))
+    .find((task) => task.ID !== old.ID && isDesiredRunning(task) && task.SpecVersion.Index === old.SpecVersion.Index)
 
 const isInterrupted = (service: Service): boolean =>
   isUnderWay(service) && !service.Hold && !updateSettingsOf(service).startFirst

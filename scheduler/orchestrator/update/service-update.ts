@@ -1,6 +1,6 @@
 import { each, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
-import { isForVolume } from "../../../core/model/history.ts"
+import { isForVolume, isMove } from "../../../core/model/history.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { Service, ServiceSpec, UpdateStatus } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
@@ -13,7 +13,7 @@ import { isOwnFailure } from "../../tasks.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { type UpdateSettings, updateSettingsOf } from "./config.ts"
 import type { InProgressUpdate } from "./resume.ts"
-import { secondChance, secondChances_max } from "./second-chance.ts"
+import { secondChance, secondChances_max, successorOf } from "./second-chance.ts"
 import { advanceSlot, type SlotContext, type SlotUpdate, startSlot } from "./slot-update.ts"
 
 /** Effect of a task's failure on the whole update. `message` is Swarm's. */
@@ -128,15 +128,18 @@ export class ServiceUpdate {
   observe({ tx, now }: Pick<CycleInput, "tx" | "now">, task: Task): FailureAction | undefined {
     const { failureAction, maxFailureRatio, monitor, rollback } = this.#rollout
     if (this.#stopped || failureAction === "continue") return undefined
-    if (!isTerminal(task.Status.State) || !this.#made.has(task.ID) || this.#failed.has(task.ID)) return undefined
+    if (!this.#made.has(task.ID) || this.#failed.has(task.ID)) return undefined
     // A rollback to fewer replicas may remove a slot that it has just updated.
     if (isForVolume(task.StopCause) || task.DesiredState === "remove") return undefined
     if (hasCompleted(this.spec, task) && policyOf(tx).acceptsOneShots) return undefined
-    // Swarm counts these too, but a project's release is not undone because of a lost node.
-    if (hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)) return undefined
     const startedAt = this.#made.get(task.ID)
     if (startedAt !== undefined && now - startedAt > monitor) return undefined
-    if (this.#awaitRestart(tx, task)) return undefined
+    if (this.#isExcused(tx, task)) {
+      const next = successorOf(tx, task)
+      if (next) this.#monitorInstead(task, next)
+      return undefined
+    }
+    if (!isTerminal(task.Status.State) || this.#awaitRestart(tx, task)) return undefined
     this.#failed.add(task.ID)
     if (this.#failed.size / this.#dirty <= maxFailureRatio) return undefined
     const reason = dueTo(task)
@@ -152,6 +155,12 @@ export class ServiceUpdate {
     )
   }
 
+  /** Swarm counts every task that ends. But no update fails because of a drain, and no project's because of a lost node. */
+  #isExcused(reader: Reader, task: Task): boolean {
+    if (isMove(task.StopCause)) return policyOf(reader).excusesMoves
+    return hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)
+  }
+
   /** Monitors the restart of a crashed task in its place, if it gets a second chance. */
   #awaitRestart(reader: Reader, crashed: Task): boolean {
     const slot = slotKey(crashed)
@@ -160,12 +169,17 @@ export class ServiceUpdate {
     if (next === undefined) return false
 
     this.#secondChances.set(slot, chances + 1)
-    this.#made.delete(crashed.ID)
+    this.#monitorInstead(crashed, next)
+    return true
+  }
+
+  #monitorInstead(ended: Task, next: Task): void {
+    const slot = slotKey(ended)
+    this.#made.delete(ended.ID)
     this.#made.set(next.ID, undefined)
     const others = this.#active.filter((update) => update.phase !== "done" && update.slot !== slot)
     this.#active = [...others, { phase: "coming-up", slot, taskId: next.ID, startFirst: this.#rollout.startFirst }]
     this.#monitorUntil = undefined
-    return true
   }
 
   #context(turn: CycleInput, service: Service): SlotContext {

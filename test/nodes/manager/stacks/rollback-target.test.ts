@@ -77,6 +77,42 @@ describe("`stack rollback` from release 2", () => {
   })
 })
 
+describe("`stack rollback` from a release that only adds a service label", () => {
+  const labelled = (key: string) => (world: StackWorld) =>
+    rollBack(
+      good(world, "app:2")
+        .deploy(web("app:2", { labels: { [key]: "true" } }))
+        .after(10),
+    )
+
+  it.each([
+    ["drydock.container-name", "app:1 x1"],
+    ["drydock.ignored", "app:1 x1"],
+    ["drydock.data-folder./data", "app:1 x1"],
+    ["drydock.overlap", "app:2 x1"],
+    ["traefik.enable", "app:2 x1"],
+  ])("%s returns to %s", (key, expected) => {
+    expect(specAfter(labelled(key))).toBe(expected)
+  })
+})
+
+describe("a rollback that leaves the running version in place", () => {
+  function warningsAfter(story: Story): ReadonlyArray<string> {
+    const world = story(good(good(new StackWorld(), "app:1"), "app:2"))
+    return world.ask({ op: "stack.rollback", name: "shop" }).Warnings
+  }
+
+  it("says so, and names the release with the version before", () => {
+    expect(warningsAfter((world) => world.deploy(web("app:2", { replicas: 3 })).after(10))).toEqual([
+      "no image changes, because release 2 has the version that runs now. For the version before: drydock stack rollback --to 1 shop",
+    ])
+  })
+
+  it("is the only kind with that warning", () => {
+    expect(warningsAfter((world) => good(world, "app:3"))).toEqual([])
+  })
+})
+
 describe("an automatic rollback", () => {
   const fail = (world: StackWorld): StackWorld => world.deploy(web("app:crashes"))
 

@@ -1,0 +1,46 @@
+// Service labels that `drydock deploy` adds by itself, as notes for later commands or to turn on a default.
+
+import { checkoutOwnerLabel, dataFolderLabel } from "./kept-volumes.ts"
+import { detailsLabel } from "./path-details.ts"
+import {
+  containerNameLabel,
+  earlyNamesLabel,
+  imageNameLabel,
+  mayStopFirstLabel,
+  rotateLogsLabel,
+} from "./project-labels.ts"
+import type { ServiceSpec } from "./service.ts"
+
+/** The umask of the checkout from which a project was deployed. */
+export const umaskLabel = "drydock.umask"
+
+/** The keys without effect that a deploy has pointed out. */
+export const ignoredLabel = "drydock.ignored"
+
+/**
+ * Marks a service that its policy has pulled since it was new. Its image cannot show that: a service that is usually
+ * built has a pulled one too, after --no-build or `service update --image`.
+ */
+export const pulledLabel = "drydock.pulled"
+
+const descriptiveLabels: ReadonlySet<string> = new Set([
+  checkoutOwnerLabel,
+  containerNameLabel,
+  detailsLabel.name,
+  earlyNamesLabel,
+  ignoredLabel,
+  imageNameLabel,
+  mayStopFirstLabel,
+  pulledLabel,
+  rotateLogsLabel,
+  umaskLabel,
+])
+
+/** An upgrade of Drydock can add such labels to the services of an unchanged file. Nobody rolls back to undo them. */
+export function withoutDescriptiveLabels(spec: ServiceSpec): ServiceSpec {
+  const isDescriptive = (key: string): boolean => descriptiveLabels.has(key) || key.startsWith(dataFolderLabel)
+  return {
+    ...spec,
+    Labels: Object.fromEntries(Object.entries(spec.Labels ?? {}).filter(([key]) => !isDescriptive(key))),
+  }
+}
