@@ -1,0 +1,164 @@
+// Some tasks have a node of their own, and are not ranked like the others. The first reason that applies decides:
+//
+// 1. A label pins the task's slot to a node. It waits for that node, however long that takes.
+// 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
+// 3. Some nodes have more of the files that it bind-mounts than others.
+// 4. A node has pulled its image for an update.
+
+import type { Instant } from "../../core/instant.ts"
+import { specId, type Task } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { folderHomeOf, isKeptFrom } from "../data/folders.ts"
+import { folderWaitReason } from "../data/left-folders.ts"
+import { nodeWithFolder } from "../data/whereabouts.ts"
+import { claimsOfTask } from "../volumes/claims.ts"
+import type { NodeIndex } from "./node-index.ts"
+import type { NodeInfo } from "./node-info.ts"
+import type { Pin, PinnedSlots } from "./pinned-slots.ts"
+import { Pipeline } from "./pipeline.ts"
+import type { Failures, Ranking } from "./ranking.ts"
+import type { Request } from "./request.ts"
+import { nodesWithMostFiles, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
+import { Verdicts } from "./waiting.ts"
+
+export type Destination =
+  | { readonly type: "node"; readonly info: NodeInfo }
+  /** Without a reason, the wait is expected to be short. */
+  | { readonly type: "wait"; readonly reason?: string | undefined }
+  | { readonly type: "anywhere" }
+
+/** What the placer knows of the nodes. */
+export interface NodeFacts {
+  readonly nodes: NodeIndex
+  readonly pins: PinnedSlots
+  readonly failures: Failures
+  ranking(now: Instant, request: Request, passing: ReadonlyArray<NodeInfo>): Ranking
+}
+
+/** A quick test that spares most tasks the search. */
+export const mayHaveOwnNode = (reader: Reader, { pins }: NodeFacts, task: Task, request: Request): boolean =>
+  Boolean(
+    request.hasLocalVolumes ||
+      task.Inherited ||
+      claimsOfTask(reader, task).length > 0 ||
+      pullerFor(reader, task) ||
+      staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
+      pins.pinOf(reader, task) ||
+      task.Folders ||
+      ((request.writesToHost || folderHomeOf(reader, task)) && nodeWithFolder(reader, task)),
+  )
+
+export interface Search {
+  readonly reader: Reader
+  readonly now: Instant
+  /** Where this round has placed the users of each volume. */
+  readonly nodeOfVolume: ReadonlyMap<string, string>
+}
+
+/** `isGroupUndecided`: the task's group has yet to choose its node. */
+export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
+  const { reader, now, nodeOfVolume } = search
+  const { nodes, pins, failures } = facts
+  const pin = pins.pinOf(reader, task)
+  if (pin) return pinnedNode(reader, nodes, task, pin)
+  if (isGroupUndecided) return { type: "wait" }
+
+  const home =
+    nodeWithData(reader, nodes, task, nodeOfVolume) ??
+    nodeWithTies(reader, nodes, task, failures.avoided(specId(task.ServiceID, task.SpecVersion), now))
+  if (home === "wait") return { type: "wait" }
+  if (home && !isKeptFrom(reader, task, home.id)) return { type: "node", info: home }
+
+  const byFiles = nodeWithFiles(search, facts, task)
+  if (byFiles.type !== "anywhere") return byFiles
+
+  const info = nodeWithImage(reader, nodes, task)
+  return info ? { type: "node", info } : { type: "anywhere" }
+}
+
+function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, { node, label }: Pin): Destination {
+  const info = node && nodes.get(node.ID)
+  if (!node || !info)
+    return { type: "wait", reason: `waiting for a node with this replica's data and the label ${label}` }
+
+  const pipeline = new Pipeline(nodes.requestOf(reader, task))
+  if (pipeline.passes(info)) return { type: "node", info }
+
+  const obstacle = new Verdicts(pipeline, [info], info.order + 1).explain()
+  const reason = `waiting for ${node.Description.Hostname}, whose label ${label} keeps this replica with its data (${obstacle})`
+  return { type: "wait", reason }
+}
+
+/** "anywhere" if its host folders make no difference between the nodes that have room. */
+function nodeWithFiles({ reader, now }: Search, facts: NodeFacts, task: Task): Destination {
+  if (task.Folders === undefined) return { type: "anywhere" }
+  if (task.Folders.IsOpen) return { type: "wait" }
+
+  const request = facts.nodes.requestOf(reader, task)
+  const pipeline = new Pipeline(request)
+  const passing = [...facts.nodes.present()].filter((info) => pipeline.passes(info))
+  const allowed = passing.filter(({ id }) => !isKeptFrom(reader, task, id))
+  const best = nodesWithMostFiles(reader, task, allowed)
+  if (best.length === passing.length) return { type: "anywhere" }
+
+  const info = facts.ranking(now, { ...request, preferences: [] }, best).next()
+  if (info) return { type: "node", info }
+  const nodeIds = passing.map(({ id }) => id)
+  return { type: "wait", reason: folderWaitReason(reader, task, nodeIds) }
+}
+
+/** The pending tasks that may have a node of their own. One that waits for that node is *held*, and is in no group. */
+export class Returning {
+  /** With the names of the volumes that each has for itself. */
+  readonly #tasks = new Map<string, ReadonlyArray<string>>()
+  readonly #held = new Set<string>()
+  #undecided: ReadonlySet<string> = new Set()
+
+  get isEmpty(): boolean {
+    return this.#tasks.size === 0
+  }
+
+  all(): Iterable<string> {
+    return this.#tasks.keys()
+  }
+
+  held(): Iterable<string> {
+    return this.#held
+  }
+
+  add(reader: Reader, task: Task): void {
+    const volumes = claimsOfTask(reader, task).flatMap(({ name, isShared }) => (isShared ? [] : [name]))
+    this.#tasks.set(task.ID, volumes)
+  }
+
+  /** Returns the task's own volumes. */
+  remove(id: string): ReadonlyArray<string> {
+    const volumes = this.#tasks.get(id)
+    if (volumes === undefined) return []
+    this.#tasks.delete(id)
+    this.#held.delete(id)
+    return volumes
+  }
+
+  hold(id: string): void {
+    this.#held.add(id)
+  }
+
+  /** Returns whether it was held. */
+  release(id: string): boolean {
+    return this.#held.delete(id)
+  }
+
+  /** Holds the tasks whose group has yet to choose its node. Those of the last call are released at their next search. */
+  setUndecided(taskIds: ReadonlySet<string>): void {
+    this.#undecided = taskIds
+    for (const id of taskIds) {
+      if (!this.#tasks.has(id)) this.#tasks.set(id, [])
+      this.#held.add(id)
+    }
+  }
+
+  isUndecided(id: string): boolean {
+    return this.#undecided.has(id)
+  }
+}
