@@ -64,7 +64,35 @@ export interface ControllerOptions {
 /** A prune takes a moment, so it can hit the second container too. Losing more has another cause. */
 const losses_max = 3
 
-/** Drives one task to its desired state, one engine command at a time. */
+/** What has gone wrong with creating the container. The controller repairs that before it goes on. */
+type Mishap =
+  | "none"
+  /** The name is in use, probably by this task's own container from before a restart. A list of containers will show. */
+  | "name-taken"
+  /** The container or its files were lost before the start, as to `docker system prune`. It is removed and created again. */
+  | "container-lost"
+
+/** Whether the task is still assigned to this node, and what becomes of its anonymous volumes if not. */
+type Tenure = "assigned" | "removing" | "removing-but-keeping-volumes"
+
+/**
+ * Drives one task to its desired state. The agent calls `next` for a command, and gives the engine's answer to `done`
+ * or `failed`. Those only note facts: `next` takes every step, by the task's state.
+ *
+ * | the task is         | step       | the controller                                                          |
+ * |---------------------|------------|-------------------------------------------------------------------------|
+ * | preparing           | `prepare`  | pulls the image, and creates the container                              |
+ * | ready               |            | waits until the leader wants it to run                                  |
+ * | starting            | `start`    | checks the mounts, runs the hooks, starts it, and waits for its health  |
+ * | running             | `watch`    | ends the task when its container exits, or stays unhealthy              |
+ * | to stop, or ended   | `stop`     | lets other nodes drain their connections, and stops the container       |
+ * | ended, and stopped  | `afterEnd` | fences the container if another one gets its data (succession.ts)       |
+ * | no longer assigned  | `cleanUp`  | stops and removes the container                                         |
+ *
+ * - One command is open at a time. Only a pull is abandoned, because it leaves nothing to undo.
+ * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a mishap.
+ *   Other commands are retried.
+ */
 export class TaskController implements LocalTask {
   readonly taskId: string
   readonly #options: ControllerOptions
@@ -72,19 +100,18 @@ export class TaskController implements LocalTask {
   readonly #progress: TaskProgress
   #hooks: TaskHooks | undefined
   #container: Container | undefined
+
+  #tenure: Tenure = "assigned"
+  #mishap: Mishap = "none"
+  /** How often the container or its image was lost before the start. */
+  #losses = 0
   /** The command that the engine has not answered yet. */
   #busy: EngineOp | undefined
-  readonly #images = new TaskImages()
-  /** Creating the container hit a name conflict, probably with this task's own container from before a restart. */
-  #nameTaken = false
-  #removing = false
-  #keepsVolumes = false
-  /** How often the container was lost before its start, as to `docker system prune`. */
-  #losses = 0
-  /** The container has to be created again, after the present one, if any, is removed. */
-  #isLost = false
-  readonly #stopDelay = new StopDelay()
+  /** No step is taken before this. */
   #retryAt: Instant | undefined
+
+  readonly #images = new TaskImages()
+  readonly #stopDelay = new StopDelay()
   readonly #mountCheck = new MountCheck()
   readonly #firstStart = new FirstStart()
   readonly #copies = new CopiesFirst()
@@ -113,7 +140,7 @@ export class TaskController implements LocalTask {
     const controller = new TaskController(options, ID, Status, found && containerOfTask(found, Status))
     controller.assign(assignment)
     controller.#hooks = TaskHooks.of(controller.#needAssignment(), controller.#progress.showsStart)
-    controller.#isLost = found?.state === "created" && (found.lacksFiles ?? found.isUnsafe ?? false)
+    if (found?.state === "created" && (found.lacksFiles ?? found.isUnsafe)) controller.#mishap = "container-lost"
     controller.#progress.showVolumes(found?.volumes)
     controller.#acceptLoss(now)
     return controller
@@ -123,7 +150,7 @@ export class TaskController implements LocalTask {
   static leftover(options: ControllerOptions, now: Instant, taskId: string, found: FoundContainer): TaskController {
     const status: TaskStatus = { Timestamp: toRfc3339(now), State: "remove" }
     const controller = new TaskController(options, taskId, status, containerFrom(found))
-    controller.#removing = true
+    controller.#tenure = "removing"
     return controller
   }
 
@@ -134,7 +161,7 @@ export class TaskController implements LocalTask {
 
   /** The task as the leader last sent it; undefined once it is no longer assigned to this node. */
   get task(): Task | undefined {
-    return this.#removing ? undefined : this.#assignment?.task
+    return this.isRemoving ? undefined : this.#assignment?.task
   }
 
   get assignment(): Assignment | undefined {
@@ -193,13 +220,13 @@ export class TaskController implements LocalTask {
   }
 
   get isRemoving(): boolean {
-    return this.#removing
+    return this.#tenure !== "assigned"
   }
 
   /** Whether the removal is complete. */
   get isGone(): boolean {
     const isIdle = this.#busy === undefined && !this.isRunningHook
-    return this.#removing && isIdle && this.containerIds.length === 0 && !this.#nameTaken
+    return this.isRemoving && isIdle && this.containerIds.length === 0 && this.#mishap !== "name-taken"
   }
 
   /** Whether the task waits to stop because other nodes may still send it new connections. */
@@ -210,7 +237,7 @@ export class TaskController implements LocalTask {
   /** The container, while it should stop but runs or is about to. */
   get ending(): MountingTask | undefined {
     const { name, isRevived } = this.#container ?? {}
-    const shouldStop = isRevived ? this.#removing : this.#shouldStop
+    const shouldStop = isRevived ? this.isRemoving : this.#shouldStop
     if (!shouldStop || !this.mayWrite || name === undefined) return undefined
     return { name, mounts: this.#mounts }
   }
@@ -258,8 +285,8 @@ export class TaskController implements LocalTask {
   }
 
   remove(keepsVolumes = false): void {
-    this.#keepsVolumes ||= keepsVolumes
-    this.#removing = true
+    if (this.#tenure !== "removing-but-keeping-volumes")
+      this.#tenure = keepsVolumes ? "removing-but-keeping-volumes" : "removing"
     if (this.#busy === "pull") this.#busy = undefined
   }
 
@@ -272,7 +299,7 @@ export class TaskController implements LocalTask {
       this.#retryAt = undefined
     }
     if (this.#awaited.length > 0) this.#awaited = []
-    const command = this.#removing ? this.#cleanUp(now) : this.#advance(now)
+    const command = this.isRemoving ? this.#cleanUp(now) : this.#advance(now)
     if (!this.isRunningHook) this.#busy = command?.op
     return command
   }
@@ -288,8 +315,8 @@ export class TaskController implements LocalTask {
         break
       case "create":
         // What `pre_start` has written to anonymous volumes was lost with the container.
-        if (this.#isLost) this.#hooks = TaskHooks.of(this.#needAssignment(), false)
-        this.#isLost = false
+        if (this.#mishap === "container-lost") this.#hooks = TaskHooks.of(this.#needAssignment(), false)
+        this.#mishap = "none"
         this.#container = { id: reply.containerId, name: this.#name, state: "created", pid: 0, exitCode: 0 }
         break
       case "start":
@@ -319,7 +346,7 @@ export class TaskController implements LocalTask {
         this.#health.answered(now, reply)
         break
       case "list":
-        this.#nameTaken = false
+        this.#mishap = "none"
         this.#adopt(reply.containers, now)
     }
   }
@@ -328,30 +355,16 @@ export class TaskController implements LocalTask {
     if (this.#hooks?.failed(op, error)) this.#retryAt = now + this.#options.timing.engineRetry
     if (this.#busy !== op) return
     this.#busy = undefined
-    const gone = isNoSuchContainer(error)
     switch (op) {
       case "pull":
         // Continue anyway: the image may be present locally.
         this.#images.pullEnded(error)
         break
       case "create":
-        // A removed network keeps its subnet on this host until its last container has stopped, which may be just now.
-        if (isSubnetTaken(error) && (this.#isAnotherTaskLeaving || this.#mayRetryLoss())) {
-          this.#retryAt = now + this.#options.timing.engineRetry
-          break
-        }
-        // A prune may have removed the image after the pull.
-        if (this.#images.error === undefined && isNoSuchImage(error) && this.#mayRetryLoss()) {
-          this.#images.pullAgain()
-          break
-        }
-        if (!isNameConflict(error) && !error.startsWith("invalid mount config") && this.#images.tryReload()) break
-        if (this.#images.error !== undefined && isNoSuchImage(error)) this.#explain("pull-failed", this.#images.error)
-        if (isNameConflict(error)) this.#nameTaken = true
-        else if (!this.#shouldStop) this.#fail(now, error)
+        this.#createFailed(now, error)
         break
       case "start":
-        if (isPruned(error) && this.#mayRetryLoss()) this.#isLost = true
+        if (isPruned(error) && this.#mayRetryLoss()) this.#mishap = "container-lost"
         else if (!this.#shouldStop) this.#fail(now, `starting container failed: ${error}`)
         break
       case "stop":
@@ -360,11 +373,32 @@ export class TaskController implements LocalTask {
       case "health":
       case "activity":
       case "list":
-        if (gone) this.#container = undefined
+        if (isNoSuchContainer(error)) this.#container = undefined
         else this.#retryAt = now + this.#options.timing.engineRetry
         // The container may have been started again, so stop it before the next attempt.
         if (op === "remove") this.#setContainer({ state: "running" })
     }
+  }
+
+  #createFailed(now: Instant, error: string): void {
+    // A removed network keeps its subnet on this host until its last container has stopped, which may be just now.
+    if (isSubnetTaken(error) && (this.#isAnotherTaskLeaving || this.#mayRetryLoss())) {
+      this.#retryAt = now + this.#options.timing.engineRetry
+      return
+    }
+    // A prune may have removed the image after the pull.
+    if (this.#images.error === undefined && isNoSuchImage(error) && this.#mayRetryLoss()) {
+      this.#images.pullAgain()
+      return
+    }
+    if (isNameConflict(error)) {
+      this.#mishap = "name-taken"
+      return
+    }
+    if (!error.startsWith("invalid mount config") && this.#images.tryReload()) return
+
+    if (this.#images.error !== undefined && isNoSuchImage(error)) this.#explain("pull-failed", this.#images.error)
+    if (!this.#shouldStop) this.#fail(now, error)
   }
 
   /** `wasEngineDown`: the container exited while the engine was unreachable. */
@@ -417,7 +451,7 @@ export class TaskController implements LocalTask {
   }
 
   #cleanUp(now: Instant): EngineCommand | undefined {
-    if (this.#nameTaken) return { op: "list" }
+    if (this.#mishap === "name-taken") return { op: "list" }
     const container = this.#container
     const abort = this.#hooks?.abortSteps(true)
     if (abort !== undefined || container === undefined) return abort
@@ -425,11 +459,12 @@ export class TaskController implements LocalTask {
     if (container.state === "running") return this.#stopCommand(now, container)
     // A removal can keep failing, and no successor should wait for that.
     if (this.#retirement === "due") return { op: "fence", containerId: container.id }
-    return { op: "remove", containerId: container.id, ...(this.#keepsVolumes && { keepsVolumes: true }) }
+    const keepsVolumes = this.#tenure === "removing-but-keeping-volumes"
+    return { op: "remove", containerId: container.id, ...(keepsVolumes && { keepsVolumes }) }
   }
 
   #advance(now: Instant): EngineCommand | undefined {
-    if (this.#nameTaken) return { op: "list" }
+    if (this.#mishap === "name-taken") return { op: "list" }
     for (;;) {
       const before = this.status
       const command = this.#step(now)
@@ -502,7 +537,7 @@ export class TaskController implements LocalTask {
   #start(now: Instant): EngineCommand | undefined {
     const container = this.#container
     // Removing a container that is gone also deletes the files that were written for it.
-    if (this.#isLost && this.#filesError === undefined)
+    if (this.#mishap === "container-lost" && this.#filesError === undefined)
       return container ? { op: "remove", containerId: container.id } : this.#prepare(now)
     if (container?.state === "created") return this.#launch(now, container.id)
     if (container === undefined && this.#filesError !== undefined)
@@ -588,7 +623,8 @@ export class TaskController implements LocalTask {
   #acceptLoss(now: Instant): void {
     const { State } = this.status
     const state = this.#container?.state
-    if (State === "starting" ? state === undefined || state === "exited" : State === "running" && state !== "running") {
+    const hasEndedWhileStarting = State === "starting" && (state === undefined || state === "exited")
+    if (hasEndedWhileStarting || (State === "running" && state !== "running")) {
       this.#progress.failure = { Type: "node-restarted" }
       this.#ended(now)
     } else if (State === "starting" && state === "created" && this.#hooks?.steps.isEmpty === false) {
@@ -610,10 +646,9 @@ export class TaskController implements LocalTask {
 
   #adopt(containers: ReadonlyArray<ContainerSummary>, now: Instant): void {
     const own = containers.find((container) => ownerOf(container) === this.taskId)
-    this.#isLost = false
     this.#progress.showVolumes(own?.volumes)
     if (own !== undefined) this.#container = containerFrom(own)
-    else if (!this.#removing && !this.#shouldStop)
+    else if (!this.isRemoving && !this.#shouldStop)
       this.#fail(now, `Conflict. The container name "/${this.#name}" is already in use`)
   }
 
@@ -655,7 +690,7 @@ export class TaskController implements LocalTask {
   }
 
   get #shouldStop(): boolean {
-    return this.#removing || stateRank(this.#desired) >= stateRank("shutdown")
+    return this.isRemoving || stateRank(this.#desired) >= stateRank("shutdown")
   }
 
   get #isOnOverlay(): boolean {
