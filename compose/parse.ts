@@ -99,7 +99,10 @@ const rootOf = (
   node: Node,
   file: SourceFile,
   lines: ReadonlyArray<string>,
-): Result.Result<Document, ReadonlyArray<ComposeError>> =>
-  node.kind === "mapping"
-    ? Result.succeed({ file: file.path, lines, root: node })
-    : Result.fail([asError(file, lines, "top-level object must be a mapping", node.at)])
+): Result.Result<Document, ReadonlyArray<ComposeError>> => {
+  if (node.kind === "mapping") return Result.succeed({ file: file.path, lines, root: node })
+  const error = asError(file, lines, "top-level object must be a mapping", node.at)
+  if (lines.every((line) => line.trim() === "")) return Result.fail([{ ...error, hint: "the file is empty" }])
+  const hasOnlyComments = lines.every((line) => /^\s*(#|$)/.test(line))
+  return Result.fail([hasOnlyComments ? { ...error, hint: "the file has only comments" } : error])
+}

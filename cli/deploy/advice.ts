@@ -187,7 +187,7 @@ function pathRows(
   ]
 }
 
-const waitsForNode = `waits for its node if that is lost. Back it up, or for a cache set ${volumeLabel}.PATH=per-node in deploy.labels`
+const tiedToNode = `is tied to its node, and is down while that node is. Back it up, or for a cache set ${volumeLabel}.PATH=per-node in deploy.labels`
 
 function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, news: News): ReadonlyArray<Row> {
   const added = news.among((spec) => mountsOf(spec).flatMap((mount) => sharedPathOf(mount) ?? []))
@@ -201,11 +201,11 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
   const unable = nodes.filter(({ Description }) => Description?.Engine?.Labels?.[copyErrorLabel] !== undefined)
 
   return [
-    ...rowFor("data", written, `keeps what was written, so its service ${waitsForNode}`),
+    ...rowFor("data", written, `keeps what was written, so its service ${tiedToNode}`),
     ...rowFor(
       "data",
       writable.filter((name) => !written.includes(name)),
-      `after the first write, its service ${waitsForNode}`,
+      `once a service has written here, it ${tiedToNode}`,
     ),
     ...rowFor(
       "warning",
@@ -270,7 +270,7 @@ function serviceRows(
     ...rowFor(
       "names",
       services.flatMap(([key, { container_name }]) => (changes(key, aliasesOf) && container_name) || []),
-      "found by DNS, but the container has another name",
+      "container_name works as a host name, but docker ps shows another name",
     ),
     ...rowFor(
       "ignored",

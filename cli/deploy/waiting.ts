@@ -22,7 +22,7 @@ function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
   const names = isFolded ? foldedList(folders) : folders.join(", ")
   const exception = folders.length > 0 ? `, but ${names} on the node or with 'drydock compose cp'` : ""
-  return `Back up data with 'drydock volume export'${exception}. Only for a cache, which may start empty, add "${volumeLabel}: per-node" to its deploy.labels`
+  return `Back up data with 'drydock volume export'${exception}. Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
 }
 
 const sentence_columns_max = 140

@@ -13,7 +13,7 @@ const namedElsewhere = ["build.shm_size", "tmpfs"]
 const noFixedAddress = "a task has no fixed address, so use the service's name"
 
 const reasons: Readonly<Record<string, string>> = {
-  depends_on: "services start in any order without --compat spec",
+  depends_on: "services start in any order. To honour it, pass '--compat spec'",
   "networks.ipv4_address": noFixedAddress,
   "networks.ipv6_address": noFixedAddress,
 }

@@ -204,7 +204,9 @@ function byRule(path: FoundPath, isWritable: boolean, directory: ClientPath): Tr
     undecided(name, reason, treatments, { shipsWhole: kind === "file" || isIgnoredWhole(source, directory) })
   if (isOutside()) throw question("is outside the project's folder")
   if (!isWritable || trackedIn(source).length > 0) return "ship"
-  throw question("may be files or data: a service can write to it, and git does not track it")
+  const writer = binds.find(({ mount }) => !mount.read_only)
+  const use = writer ? `${writer.service} can write to it at ${writer.mount.target}` : "a service can write to it"
+  throw question(`may be source code or data: ${use}, and git does not track it`)
 }
 
 /** On one host, a service sees what another writes to an inner folder. Two volumes would silently lose that. */

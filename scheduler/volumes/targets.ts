@@ -118,6 +118,8 @@ export class Targets {
     }
 
     if (Chosen !== undefined) return Result.fail(refusals[0] ?? "the target was removed")
+    if (ranked.length > 1 && ranked.every(({ info }) => info.node?.Spec.Availability === "drain"))
+      return Result.fail(`all ${ranked.length} other nodes are drained`)
     const more = refusals.length > refusals_max ? [`${refusals.length - refusals_max} more`] : []
     const listed = [...refusals.slice(0, refusals_max), ...more].join("; ")
     return Result.fail(refusals.length === 0 ? "there is no other node" : `no other node can take it (${listed})`)

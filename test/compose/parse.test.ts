@@ -36,6 +36,15 @@ describe("a scalar of a compose file", () => {
 
 describe("the parser", () => {
   it.each([
+    ["", "the file is empty"],
+    [" \r\n", "the file is empty"],
+    ["# nothing\n", "the file has only comments"],
+    ["- a\n", undefined],
+  ])("gives %j the hint: %s", (text, hint) => {
+    expect(errorsOf(text)[0]?.hint).toBe(hint)
+  })
+
+  it.each([
     ["", "top-level object must be a mapping"],
     ["# nothing\n", "top-level object must be a mapping"],
     ["- a\n", "top-level object must be a mapping"],

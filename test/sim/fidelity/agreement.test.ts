@@ -11,13 +11,14 @@ const recorded: Readonly<Record<string, Outcome>> = JSON.parse(readFileSync("tes
 /** The stacks whose outcome the simulation cannot know, with the words in which it says so. */
 const unknowable: Readonly<Record<string, string>> = {
   "missing-host-folder": "/srv/missing-site is assumed to exist",
-  "misspelt-redis-option": "not simulated: the settings --apendonly",
+  "misspelt-redis-option": "these settings are not simulated, and have no effect: --apendonly",
   "host-folder": "answers every request with a test page",
   "nginx-misspelt-variable": "not simulated: the variable $remote_address",
   "nginx-without-capabilities": "whether nginx starts with cap_drop",
   "nginx-zone-not-declared": 'not simulated: "limit_req zone=visitors',
-  "postgres-unit-in-lower-case": "not simulated: the settings max_connections, shared_buffers",
-  "redis-unknown-policy": "not simulated: the settings --maxmemory, --maxmemory-policy",
+  "postgres-unit-in-lower-case":
+    "these settings are not simulated, and have no effect: max_connections, shared_buffers",
+  "redis-unknown-policy": "these settings are not simulated, and have no effect: --maxmemory, --maxmemory-policy",
 }
 
 /** The correct stacks that fail for a gap in the simulation. */

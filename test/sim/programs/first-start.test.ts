@@ -166,6 +166,6 @@ test("mongod listens at the port that it is told, and at no other", () => {
 
 test("a server warns in its log of the settings that it does not read", () => {
   const host = new ByHand().up("it", "redis", { Cmd: ["redis-server", "--port", "6380", "--maxmemory", "1mb"] })
-  expect(host.log("it")).toContain("redis-server: not simulated: the settings --maxmemory\n")
+  expect(host.log("it")).toContain("redis-server: these settings are not simulated, and have no effect: --maxmemory\n")
   expect(host.sh("it", "redis-cli -p 6380 ping")).toBe("PONG\n")
 })
