@@ -150,3 +150,14 @@ describe("plug-ins that a task needs", () => {
     expect(world.tasks(id)[0]?.Status.Err).toBe("no suitable node (missing plugin on 1 node)")
   })
 })
+
+it("a task that is still pending counts the node that its siblings have just filled", () => {
+  const world = new World()
+  world.node("node1", { cpus: 1 })
+  const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Resources: { Reservations: { NanoCPUs: 1e9 } } }
+  const id = world.create("web", { Mode: { Replicated: { Replicas: 3 } }, TaskTemplate })
+  const errors: Array<string | undefined> = []
+  world.onCommit = () => errors.push(world.tasks(id).at(-1)?.Status.Err)
+  world.node("node2", { cpus: 1 })
+  expect(new Set(errors)).toEqual(new Set(["no suitable node (insufficient resources on 2 nodes)"]))
+})
