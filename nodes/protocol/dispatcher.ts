@@ -130,6 +130,10 @@ export interface AttachmentChanges {
   readonly drop: ReadonlyArray<string>
 }
 
+/** Docker's error for a container whose request the managers do not answer in time. */
+export const attachTimedOut =
+  "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded"
+
 export interface RefusedAttachment {
   readonly id: string
   /** An HTTP status and Docker's words. */

@@ -2,6 +2,7 @@ import { StateMachineDriver } from "../../core/driver.ts"
 import { seconds } from "../../core/instant.ts"
 import type { EngineCommand, EngineEvent } from "../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
+import type { AttachmentRequest } from "../../nodes/protocol/dispatcher.ts"
 import type { EngineClients } from "../docker/engine/clients.ts"
 import { isUp } from "../docker/engine/container.ts"
 import type { DurableEngine, EngineInput, EngineOutput, SimulatedEngine } from "../docker/engine/simulated-engine.ts"
@@ -18,6 +19,7 @@ export interface EngineProcessOptions {
   readonly clients: EngineClients
   readonly event: (event: EngineEvent) => void
   readonly message: (message: EngineMessage) => void
+  readonly attachments: (requests: ReadonlyArray<AttachmentRequest>) => void
   readonly observe?: ((now: number, input: unknown, outputs: ReadonlyArray<unknown>) => void) | undefined
 }
 
@@ -118,6 +120,7 @@ export class EngineProcess {
       execute: (output) => {
         if (output.type === "event") this.#tell(output.event)
         else if (output.type === "reply") clients.reply(output.number, output.outcome)
+        else if (output.type === "attachments") this.#options.attachments(output.requests)
         else this.#options.message(output.message)
       },
       setAlarm: (at) => timer.set(at),

@@ -111,6 +111,8 @@ export class Host {
   #engine: SimulatedEngine
   #running: Running | undefined
   #stopping: Running | undefined
+  /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
+  #hasAttached = false
 
   constructor(options: HostOptions, world: HostEnvironment) {
     this.name = options.name
@@ -324,6 +326,11 @@ export class Host {
       raftTiming,
       adoptsTasks: this.#options.adoptsTasks,
       observeManager: (output) => this.#world.observe(this, output),
+      observeAgent: (output) => {
+        if (!this.#hasAttached) return
+        if (output.type === "networks") engine.input({ type: "overlays", news: { complete: output.complete } })
+        if (output.type === "attachments-refused") engine.input({ type: "overlays", news: { refused: output.refused } })
+      },
       trace: trace && {
         manager: (now, input, outputs) => trace.record(now, `${name}/manager`, input, outputs),
         agent: (now, input, outputs) => trace.record(now, `${name}/agent`, input, outputs),
@@ -398,6 +405,7 @@ export class Host {
       postponeCheck: this.conditions.postponeCheck,
       wallOffset: () => this.conditions.clock().wallOffset,
       sandbox: (container) => this.dataPlane.sandbox(container),
+      view: () => this.view,
       connectToHost: (address, port) => this.dataPlane.connectToHost(address, port),
       machine: (name, port) => this.#machine(name, port),
       ...(restored && { restored, liveRestore }),
@@ -421,6 +429,10 @@ export class Host {
       restore: (restored, runs) => this.#newEngine(restored, runs),
       event: (event) => this.conditions.deliver(() => this.#running?.node.runtime.engineEvent(event)),
       message: (message) => this.#world.hear(this, message),
+      attachments: (requests) => {
+        this.#hasAttached = true
+        this.conditions.deliver(() => this.#running?.node.runtime.attach(requests))
+      },
       observe: trace && ((now, input, outputs) => trace.record(now, `${this.name}/engine`, input, outputs)),
     })
   }

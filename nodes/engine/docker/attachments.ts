@@ -5,7 +5,7 @@ import { orReport } from "../../../core/or-report.ts"
 import type { Random } from "../../../core/random.ts"
 import type { NetworkDriver } from "../../network/driver/driver.ts"
 import type { Endpoint } from "../../network/record.ts"
-import type { AttachmentRequest, RefusedAttachment } from "../../protocol/dispatcher.ts"
+import { type AttachmentRequest, attachTimedOut, type RefusedAttachment } from "../../protocol/dispatcher.ts"
 import type { ContainerEndpoint, ContainerInspect, ContainerListItem } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { replaceEndpoint } from "./endpoints.ts"
@@ -86,7 +86,7 @@ export class Attachments {
       this.#report()
     })
 
-    const late = new EngineError({ message: tooLate, status: 500 })
+    const late = new EngineError({ message: attachTimedOut, status: 500 })
     return granted.pipe(
       Effect.timeoutOrElse({ duration: attach_ms, orElse: () => Effect.fail(late) }),
       Effect.flatMap((answer): Effect.Effect<NetworkLease | undefined, EngineError> => {
@@ -376,6 +376,3 @@ function dnsNames({ Id, Name, Config }: ContainerInspect, { Aliases }: Container
 
 /** A bridge has its network's name, followed by its ID if the name was taken. */
 const networkReference = (bridge: string): string => /\.([0-9a-z]{25})$/.exec(bridge)?.[1] ?? bridge
-
-const tooLate =
-  "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded"

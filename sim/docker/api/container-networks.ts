@@ -38,7 +38,7 @@ const ownEndpoints = (
   addresses: ReadonlyArray<EndpointAddress>,
 ): object =>
   Object.fromEntries(
-    addresses.map(({ Network, ...given }) => {
+    addresses.map(({ Network, AttachmentID: _, ...given }) => {
       const own = isUp(State)
         ? given
         : { ...given, Gateway: "", IPAddress: "", IPPrefixLen: 0, MacAddress: "", EndpointID: "" }

@@ -1,16 +1,19 @@
 import * as Effect from "effect/Effect"
-import { apiError } from "../../../core/errors.ts"
+import * as Result from "effect/Result"
+import { apiError, notFound } from "../../../core/errors.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
 import { nothing } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import type { ContainerNetwork } from "../../../nodes/engine/engine.ts"
+import { missingNetwork } from "../engine/endpoints.ts"
+import { isOnNetwork, overlaysOf } from "../engine/overlay-attachments.ts"
 import { engineBody } from "./body.ts"
 import { endpointError } from "./endpoint-error.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** `docker network connect` and `disconnect` for the engine's own networks. */
+/** `docker network connect` and `disconnect` for standalone containers. */
 export const networkConnectRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/networks/:name/connect", (call) => connect(gateway, engine, call)),
   route("POST", "/networks/:name/disconnect", (call) => disconnect(gateway, engine, call)),
@@ -19,8 +22,12 @@ export const networkConnectRoutes = (gateway: Gateway, engine: LocalEngine): Rea
 const bridge: ContainerNetwork = { id: "bridge", name: "bridge", aliases: [], addresses: [] }
 
 const connect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
-  const { network, container, endpoint, before, isConnected, setNetworks } = yield* readRequest(gateway, engine, call)
-  const wrong = exclusiveNetworks.get(network.Name) ?? endpointError(endpoint, network)
+  const { network, local, container, endpoint, before, isConnected, setNetworks } = yield* readRequest(
+    gateway,
+    engine,
+    call,
+  )
+  const wrong = local && (exclusiveNetworks.get(local.Name) ?? endpointError(endpoint, local))
   if (wrong) return yield* Effect.fail(apiError(400, wrong))
   if (isConnected) {
     const text = `endpoint with name ${container.Name} already exists in network ${network.Name}`
@@ -34,16 +41,24 @@ const connect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngi
     aliases: listAt(endpoint, "Aliases").map(String),
     addresses: typeof IPv4Address === "string" && IPv4Address !== "" ? [IPv4Address] : [],
   }
-  yield* setNetworks([...before, added])
-  return nothing()
+  const connected = yield* setNetworks([...before, added])
+  if (Result.isSuccess(connected)) return nothing()
+  const isMissing = connected.failure.message === missingNetwork(network.Name)
+  return yield* Effect.fail(isMissing ? notFound("network", network.Name) : connected.failure)
 })
 
 const disconnect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
-  const { network, container, before, isConnected, setNetworks } = yield* readRequest(gateway, engine, call)
+  const { network, local, container, before, isThis, isConnected, setNetworks } = yield* readRequest(
+    gateway,
+    engine,
+    call,
+  )
+  const isKnown = local || gateway.local().joinedNetworks.some(({ ID, Spec }) => [ID, Spec.Name].includes(network.Name))
+  if (!isConnected && !isKnown) return yield* Effect.fail(notFound("network", network.Name))
   if (!isConnected)
     return yield* Effect.fail(apiError(500, `container ${container.Id} is not connected to network ${network.Name}`))
 
-  yield* setNetworks(before.filter(({ name }) => name !== network.Name))
+  yield* setNetworks(before.filter((other) => !isThis(other)))
   return nothing()
 })
 
@@ -56,9 +71,8 @@ const exclusiveNetworks = new Map([
 /** Finds the network and the container that a request names. */
 const readRequest = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const wanted = call.param("name")
-  const { networks: local } = gateway.local()
-  const network = local.find(({ Name }) => Name === wanted) ?? local.find(({ Id }) => Id.startsWith(wanted))
-  if (network === undefined) return yield* Effect.fail(apiError(404, `network ${wanted} not found`))
+  const { networks } = gateway.local()
+  const local = networks.find(({ Name }) => Name === wanted) ?? networks.find(({ Id }) => Id.startsWith(wanted))
 
   const body = yield* engineBody(call)
   const container = yield* findContainer(engine, String(body.Container ?? ""))
@@ -67,9 +81,13 @@ const readRequest = Effect.fnUntraced(function* (gateway: Gateway, engine: Local
 
   const endpoint = objectAt(body, "EndpointConfig")
   const before = Request.networks ?? [bridge]
-  const isConnected = before.some(({ name }) => name === network.Name)
+  // Only the managers know whether any other name is that of an overlay network.
+  const attached = overlaysOf(container).find((address) => isOnNetwork(address, wanted))
+  const network = local ?? { Name: attached?.Network ?? wanted, Id: attached?.NetworkID ?? wanted }
+  const isThis = ({ name }: ContainerNetwork): boolean => name === network.Name || name === network.Id
+  const isConnected = before.some(isThis)
   const settings = { ...Settings, Endpoints: { ...Settings.Endpoints, [network.Name]: endpoint } }
   const setNetworks = (networks: ReadonlyArray<ContainerNetwork>) =>
     engine.request({ op: "networks", containerId: Id, networks, settings })
-  return { network, container, endpoint, before, isConnected, setNetworks }
+  return { network, local, container, endpoint, before, isThis, isConnected, setNetworks }
 })

@@ -100,6 +100,7 @@ const Container = Schema.Struct({
           IPAddress: Schema.String,
           IPPrefixLen: Schema.Number,
           MacAddress: Schema.String,
+          AttachmentID: Schema.optionalKey(Schema.String),
         }),
       ),
     ),

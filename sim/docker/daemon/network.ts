@@ -16,6 +16,8 @@ export class DaemonNetwork implements DataPlaneHost {
   readonly dataPlane: DataPlane
   /** Known from the agent's first command. */
   nodeId = ""
+  /** From the first records of networks until the node leaves. */
+  isInSwarm = false
   readonly #engine: () => SimulatedEngine
   readonly #now: () => Instant
 

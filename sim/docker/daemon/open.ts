@@ -31,6 +31,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
           random,
           event,
           message: (message) => events.add(message),
+          attachments: options.attachments,
           file,
           volumeRemoved: (name) => volumes.removed(name),
         }),
@@ -61,7 +62,15 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
       runner.network.nodeId = nodeId
       runner.command(number, command)
     },
-    networks: (changes, complete) => void runner.network.view.apply(changes, complete),
+    networks: (changes, complete) => {
+      runner.network.view.apply(changes, complete)
+      runner.network.isInSwarm = true
+      runner.overlaysChanged({ complete })
+    },
+    refused: (refused) => runner.overlaysChanged({ refused }),
+    leaveNetworks: Effect.sync(() => {
+      runner.network.isInSwarm = false
+    }),
     describe: Effect.sync(() => describeHost(nodeName, {}, runner.engine.plugins())),
     addressOf: (taskId) => runner.network.addressOf(taskId),
   }

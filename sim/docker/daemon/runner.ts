@@ -5,9 +5,11 @@ import type { Random } from "../../../core/random.ts"
 import { Alarm } from "../../../nodes/daemon/driver/alarm.ts"
 import type { EngineCommand, EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
+import type { AttachmentRequest } from "../../../nodes/protocol/dispatcher.ts"
 import { EngineClients } from "../engine/clients.ts"
 import { afterCrash } from "../engine/container.ts"
 import type { EngineRequest, Reply } from "../engine/engine-request.ts"
+import type { OverlayNews } from "../engine/overlay-attachments.ts"
 import {
   type EngineInput,
   type EngineOutput,
@@ -24,6 +26,8 @@ export interface SimulatedRunnerOptions {
   readonly event: (event: EngineEvent) => void
   /** Receives the engine's messages for GET /events. */
   readonly message: (message: EngineMessage) => void
+  /** Called in a later turn, with all addresses on overlay networks that standalone containers need. */
+  readonly attachments?: (requests: ReadonlyArray<AttachmentRequest>) => void
   /** Where it is kept what the engine holds. */
   readonly file: EngineFile
   readonly volumeRemoved?: (name: string) => void
@@ -40,12 +44,13 @@ export class SimulatedRunner {
   readonly #file: EngineFile
   readonly #volumeRemoved: SimulatedRunnerOptions["volumeRemoved"]
 
-  constructor({ now, random, event, message, file, volumeRemoved }: SimulatedRunnerOptions) {
+  constructor({ now, random, event, message, attachments, file, volumeRemoved }: SimulatedRunnerOptions) {
     this.network = new DaemonNetwork(() => this.engine, now)
     this.engine = new SimulatedEngine({
       random,
       now: now(),
       sandbox: (container) => this.network.dataPlane.sandbox(container),
+      view: () => (this.network.isInSwarm ? this.network.view : undefined),
       driver: { now, wakeAfter: (delay_ms) => void setTimeout(() => this.#driver.wake(), delay_ms).unref() },
       ...restoredFrom(file, now()),
     })
@@ -63,6 +68,7 @@ export class SimulatedRunner {
       execute: (output) => {
         if (output.type === "message") message(output.message)
         else if (output.type === "reply") this.engineClients.reply(output.number, output.outcome)
+        else if (output.type === "attachments") setImmediate(() => attachments?.(output.requests))
         else setImmediate(() => event(output.event))
       },
     })
@@ -70,6 +76,10 @@ export class SimulatedRunner {
 
   command(number: number, command: EngineCommand): void {
     this.#driver.input({ type: "command", number, command })
+  }
+
+  overlaysChanged(news: OverlayNews): void {
+    this.#driver.input({ type: "overlays", news })
   }
 
   /** A client's request. `answer` is called when the engine has finished its step. */

@@ -39,6 +39,7 @@ import { bindMountError } from "./mount-error.ts"
 import { type LocalVolume, mountError, volumeOf } from "./mounts.ts"
 import { type LocalNetwork, networkError } from "./networks.ts"
 import type { Outbox } from "./outbox.ts"
+import type { Attached, OverlayAddresses } from "./overlay-attachments.ts"
 import type { InstalledPlugin } from "./plugin.ts"
 import { isHostFolder, isSqlData, isStrictTask, type TaskRules } from "./policy.ts"
 import { misconfiguration } from "./program.ts"
@@ -158,7 +159,7 @@ export class ContainerLifecycle {
   }
 
   /** The reply, or why it cannot be started. */
-  start(now: Instant, id: string): EngineReply | string {
+  start(now: Instant, id: string, overlays?: Attached): EngineReply | string {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return `No such container: ${id}`
     if (isUp(container.State)) return { op: "start", pid: container.State.Pid }
@@ -166,8 +167,9 @@ export class ContainerLifecycle {
       this.#engine.containers.set(container, { Error: missingNetwork(fenceNetwork) })
       return missingNetwork(fenceNetwork)
     }
+    if (typeof overlays === "string") return this.#notStarted(now, container, overlays)
     const endpoints = container.Settings
-      ? connect(container, this.#engine.containers.list(), this.networks, this.#engine.random)
+      ? connect(container, this.#engine.containers.list(), this.networks, this.#engine.random, overlays)
       : container.Request.ports && hostPortError(container, this.#engine.containers.list())
     if (typeof endpoints === "string") return this.#notStarted(now, container, endpoints)
     const ready = endpoints ? (this.#engine.containers.set(container, endpoints) ?? container) : container
@@ -188,7 +190,13 @@ export class ContainerLifecycle {
   }
 
   /** Gives a container other networks; on those that stay it keeps its addresses. */
-  reconnect(now: Instant, id: string, networks: ReadonlyArray<ContainerNetwork>, Settings?: ContainerSettings): void {
+  reconnect(
+    now: Instant,
+    id: string,
+    networks: ReadonlyArray<ContainerNetwork>,
+    Settings?: ContainerSettings,
+    overlays?: OverlayAddresses,
+  ): void {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return
     const changed = this.#engine.containers.replace({
@@ -197,7 +205,7 @@ export class ContainerLifecycle {
       ...(Settings && { Settings }),
     })
     if (!isUp(container.State)) return
-    const endpoints = connect(changed, this.#engine.containers.list(), this.networks, this.#engine.random)
+    const endpoints = connect(changed, this.#engine.containers.list(), this.networks, this.#engine.random, overlays)
     if (typeof endpoints === "string") return
     const before = container.State.Addresses ?? []
     const Addresses = endpoints.Addresses.map((one) => before.find(({ Network }) => Network === one.Network) ?? one)

@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
+import type { NetworkView } from "../../../nodes/network/view.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import type { AppRequest, AppResponse } from "../http/request.ts"
@@ -12,8 +13,9 @@ import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import { isPlaceholder } from "./gaps.ts"
 import type { ImageStore } from "./image-store.ts"
-import { listenerAt, localSandbox, publisherOf } from "./local-sandbox.ts"
+import { listenerAt, localSandbox, networkOwner, publisherOf } from "./local-sandbox.ts"
 import { pairOf } from "./options.ts"
+import { withOverlays } from "./overlay-sandbox.ts"
 import { hasKnownPorts, standInPortsLabel } from "./policy.ts"
 import type { ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
 
@@ -28,6 +30,7 @@ interface EngineParts {
   readonly files: (container: SimulatedContainer) => FileSystem
   /** The network of a task's container, if one is simulated. */
   readonly taskSandbox: ((container: SimulatedContainer) => NetworkSandbox) | undefined
+  readonly view: () => NetworkView | undefined
   readonly connectToHost: ConnectToHost | undefined
 }
 
@@ -216,9 +219,11 @@ export class ContainerServers {
 
   /** The network of a container: the engine's own for one that was made by hand. Undefined: none is simulated. */
   sandbox(container: SimulatedContainer): NetworkSandbox | undefined {
-    const { containers, clock, taskSandbox, connectToHost } = this.#engine
-    return container.Settings
-      ? localSandbox(container, { containers, servers: this }, clock, connectToHost)
-      : taskSandbox?.(container)
+    const { containers, clock, taskSandbox, connectToHost, view } = this.#engine
+    if (container.Settings === undefined) return taskSandbox?.(container)
+    const local = localSandbox(container, { containers, servers: this }, clock, connectToHost)
+    const owner = networkOwner(container.Settings.HostConfig.NetworkMode, containers.list()) ?? container
+    const present = (): SimulatedContainer => containers.get(owner.Id) ?? owner
+    return taskSandbox ? withOverlays(local, { container: present, view, taskSandbox }) : local
   }
 }

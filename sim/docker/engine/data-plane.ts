@@ -173,13 +173,14 @@ export class DataPlane {
     return choices[turn % choices.length]
   }
 
-  /** Where a task runs. Undefined: it does not, or this host cannot reach it. */
+  /** Where a task or an attached container runs. Undefined: it does not, or this host cannot reach it. */
   #reachTask({ nodeId, taskId }: { readonly nodeId: string; readonly taskId: string }) {
     const host = this.#options.hosts().find((other) => other.nodeId === nodeId)
     if (host === undefined || !this.#passes({ from: this.#host, to: host })) return undefined
-    const container = host.engine
-      .containers()
-      .find(({ Request, State }) => Request.labels[taskIdLabel] === taskId && State.Status === "running")
+    const isWanted = ({ Request, State }: SimulatedContainer): boolean =>
+      Request.labels[taskIdLabel] === taskId ||
+      State.Addresses?.some(({ AttachmentID }) => AttachmentID === taskId) === true
+    const container = host.engine.containers().find((other) => other.State.Status === "running" && isWanted(other))
     return container && { host, container }
   }
 

@@ -30,12 +30,16 @@ export function hostPortError(task: SimulatedContainer, others: ReadonlyArray<Si
   return taken && portTaken(task, task.Id, taken)
 }
 
-/** Connects a standalone container to its networks, and publishes its ports. Returns Docker's error if it cannot. */
+/**
+ * Connects a standalone container to its networks, and publishes its ports. Returns Docker's error if it cannot.
+ * `overlays`: the addresses that the managers have granted, by network.
+ */
 export function connect(
   container: SimulatedContainer,
   others: ReadonlyArray<SimulatedContainer>,
   networks: ReadonlyArray<LocalNetwork>,
   random: Random,
+  overlays?: ReadonlyMap<string, EndpointAddress>,
 ): Endpoints | string {
   const up = others.filter(({ Id, State }) => Id !== container.Id && isUp(State))
   for (const { name, alias } of container.Request.networks ? [] : linksOf(container.Settings?.HostConfig.Links))
@@ -44,6 +48,11 @@ export function connect(
   const taken = new Set(up.flatMap(({ State }) => (State.Addresses ?? []).map(({ IPAddress }) => IPAddress)))
   const Addresses: Array<EndpointAddress> = []
   for (const { name, addresses } of container.Request.networks ?? [{ name: "bridge", addresses: [] }]) {
+    const granted = overlays?.get(name)
+    if (granted) {
+      Addresses.push(granted)
+      continue
+    }
     const network = networks.find(({ Name, Id }) => Name === name || Id === name)
     if (network === undefined) return missingNetwork(name)
     const address = newAddress(network, taken, random, addresses[0])

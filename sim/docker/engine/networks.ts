@@ -150,7 +150,7 @@ function nextPool(taken: ReadonlyArray<Cidr>): ReadonlyArray<IpamConfig> {
   return []
 }
 
-/** What a container has in a network of its engine. */
+/** What a container has in a network. */
 export interface EndpointAddress {
   readonly Network: string
   readonly NetworkID: string
@@ -159,6 +159,8 @@ export interface EndpointAddress {
   readonly IPAddress: string
   readonly IPPrefixLen: number
   readonly MacAddress: string
+  /** On an overlay network: the ID under which the managers have granted the address. */
+  readonly AttachmentID?: string
 }
 
 /** The first free address after the gateway. Undefined if the subnet is full or there is none. */

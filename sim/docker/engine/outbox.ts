@@ -2,12 +2,15 @@ import type { Instant } from "../../../core/instant.ts"
 import { withFields } from "../../../core/with-fields.ts"
 import type { EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
+import type { AttachmentRequest } from "../../../nodes/protocol/dispatcher.ts"
 import type { SimulatedContainer } from "./container.ts"
 import type { Outcome } from "./engine-request.ts"
 
 export type EngineOutput =
   | { readonly type: "event"; readonly event: EngineEvent }
   | { readonly type: "reply"; readonly number: number; readonly outcome: Outcome }
+  /** For the agent: all addresses on overlay networks that standalone containers need. */
+  | { readonly type: "attachments"; readonly requests: ReadonlyArray<AttachmentRequest> }
   /** For observers: a line of `docker events`. */
   | { readonly type: "message"; readonly message: EngineMessage }
 
@@ -27,6 +30,10 @@ export class Outbox {
 
   reply(number: number, outcome: Outcome): void {
     this.#outputs.push({ type: "reply", number, outcome })
+  }
+
+  emitAttachments(requests: ReadonlyArray<AttachmentRequest>): void {
+    this.#outputs.push({ type: "attachments", requests })
   }
 
   emitAll(events: ReadonlyArray<EngineEvent>): void {
@@ -55,8 +62,9 @@ export class Outbox {
     Action: "connect" | "disconnect",
     addresses = State.Addresses ?? [],
   ): void {
-    for (const { Network: name, NetworkID: ID } of Settings ? addresses : []) {
-      const type = name === "none" ? "null" : name === "host" ? "host" : "bridge"
+    for (const { Network: name, NetworkID: ID, AttachmentID } of Settings ? addresses : []) {
+      const local = name === "none" ? "null" : name === "host" ? "host" : "bridge"
+      const type = AttachmentID === undefined ? local : "overlay"
       this.emitMessage(at, { Type: "network", Action, Actor: { ID, Attributes: { container: Id, name, type } } })
     }
   }

@@ -1,6 +1,6 @@
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
-import type { EngineReply } from "../../../nodes/engine/engine.ts"
+import type { ContainerNetwork, EngineReply } from "../../../nodes/engine/engine.ts"
 import type { Disks } from "../files/disks.ts"
 import { extract } from "../files/extract.ts"
 import { FileSystem } from "../files/file-system.ts"
@@ -17,6 +17,7 @@ import type { Execs } from "./exec.ts"
 import type { EngineFault } from "./fault.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import type { Outbox } from "./outbox.ts"
+import type { Attached, OverlayAttachments } from "./overlay-attachments.ts"
 import { remember } from "./remember.ts"
 
 type AtConsole = Extract<EngineRequest, { readonly op: "input" | "resize" }>
@@ -29,6 +30,8 @@ interface EngineParts {
   readonly runtime: ContainerRuntime
   readonly execs: Execs
   readonly lifecycle: ContainerLifecycle
+  readonly attachments: OverlayAttachments
+  readonly now: () => Instant
   readonly imageRequests: ImageRequestHandler
   readonly disks: Disks
   readonly outbox: Outbox
@@ -76,12 +79,15 @@ export class RequestHandler {
       case "create":
         return this.#create(now, request)
       case "start":
-        return this.#start(now, request.containerId)
+        return this.#whenAttached(now, request, (at, overlays) => this.#start(at, request.containerId, overlays))
       case "remove":
         return lifecycle.remove(now, request.containerId, request.volumes === true)
       case "networks":
-        lifecycle.reconnect(now, request.containerId, request.networks, request.settings)
-        break
+        return this.#whenAttached(now, request, (at, overlays) => {
+          if (typeof overlays === "string") return overlays
+          lifecycle.reconnect(at, request.containerId, request.networks, request.settings, overlays)
+          return { op: request.op }
+        })
       case "plugins":
         lifecycle.plugins = request.plugins
         break
@@ -157,12 +163,30 @@ export class RequestHandler {
     return { op: request.op }
   }
 
+  /** A network that the engine does not have may be the swarm's, so a standalone container waits for the managers. */
+  #whenAttached(
+    now: Instant,
+    { containerId, networks }: { readonly containerId: string; readonly networks?: ReadonlyArray<ContainerNetwork> },
+    act: (now: Instant, overlays?: Attached) => Outcome,
+  ): Outcome | Pending {
+    const { containers, lifecycle, attachments } = this.#engine
+    const container = containers.get(containerId)
+    if (container?.Settings === undefined) return act(now)
+    const overlays = (networks ?? container.Request.networks ?? []).filter(
+      ({ name }) => !lifecycle.networks.some(({ Name, Id }) => Name === name || Id === name),
+    )
+    // A stopped container can be taken off a network that is gone.
+    const isLeaving = networks !== undefined && networks.length < (container.Request.networks?.length ?? 0)
+    if (overlays.length === 0 || (isLeaving && !isUp(container.State))) return act(now)
+    return attachments.attach(container, overlays, (attached) => act(this.#engine.now(), attached))
+  }
+
   /** The agent learns when a client starts the container of a task. */
-  #start(now: Instant, containerId: string): Outcome {
+  #start(now: Instant, containerId: string, overlays?: Attached): Outcome {
     const { containers, lifecycle, outbox } = this.#engine
     const before = containers.get(containerId)
     const isIdleTask = before !== undefined && before.Settings === undefined && !isUp(before.State)
-    const outcome = lifecycle.start(now, containerId)
+    const outcome = lifecycle.start(now, containerId, overlays)
     if (isIdleTask && typeof outcome !== "string") outbox.emit({ type: "revived", containerId })
     return outcome
   }

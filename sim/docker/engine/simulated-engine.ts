@@ -7,6 +7,7 @@ import type { StateMachine, Wake } from "../../../core/state-machine.ts"
 import { TimerQueue } from "../../../core/timer-queue.ts"
 import type { ContainerRequest, EngineCommand } from "../../../nodes/engine/engine.ts"
 import type { VolumeFiles } from "../../../nodes/engine/kept/volume-files.ts"
+import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import { Disks, type StoredFiles } from "../files/disks.ts"
 import type { FileSystem } from "../files/file-system.ts"
@@ -41,6 +42,7 @@ import { type EngineBudget, MemoryBudget } from "./memory-budget.ts"
 import { defaultHostPath, type LocalVolume } from "./mounts.ts"
 import { type LocalNetwork, localNetworks } from "./networks.ts"
 import { type EngineOutput, Outbox } from "./outbox.ts"
+import { OverlayAttachments, type OverlayNews } from "./overlay-attachments.ts"
 import type { InstalledPlugin } from "./plugin.ts"
 import type { TaskRules } from "./policy.ts"
 import type { Print } from "./program.ts"
@@ -51,6 +53,7 @@ import type { ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
 export type EngineInput =
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
   | { readonly type: "fault"; readonly fault: EngineFault }
+  | { readonly type: "overlays"; readonly news: OverlayNews }
   /** From a client of the API. The reply has its number. */
   | { readonly type: "request"; readonly request: EngineRequest; readonly number?: number }
 
@@ -90,6 +93,8 @@ export interface SimulatedEngineOptions {
   readonly restored?: DurableEngine
   /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
+  /** What its node knows of the swarm's networks. Undefined outside a swarm. */
+  readonly view?: () => NetworkView | undefined
   /** How standalone containers reach the ports of hosts. */
   readonly connectToHost?: ConnectToHost
   /** Finds the server at a host's port. Undefined if there is no such host. By default only "localhost" exists. */
@@ -105,7 +110,7 @@ export interface SimulatedEngineOptions {
 }
 
 /** What the engine has to do later. */
-type Due = RuntimeEvent | CommandDue
+type Due = RuntimeEvent | CommandDue | { readonly kind: "attach-timeout" }
 
 /**
  * A deterministic container engine that runs nothing: images, latencies, exit codes and errors are like a real engine's
@@ -127,6 +132,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly #requests: RequestHandler
   readonly #lifecycle: ContainerLifecycle
   readonly #disks: Disks
+  readonly #attachments: OverlayAttachments
   readonly servers: ContainerServers
   #now: Instant
   #isStepping = false
@@ -171,6 +177,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       rules,
       size: options.size ?? {},
       taskSandbox: options.sandbox,
+      view: options.view ?? (() => undefined),
+      wakeAt: (at: Instant) => void this.#timers.add(at, { kind: "attach-timeout" }),
       connectToHost: options.connectToHost,
       hostname: options.hostname ?? "localhost",
       host: (container: SimulatedContainer): HostAccess => hostAccess(parts, container),
@@ -205,7 +213,12 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.#lifecycle = new ContainerLifecycle(running, restored?.volumes ?? [], networks)
     for (const [name, mark] of restored?.volumeMarks ?? []) this.volumeMarks.set(name, mark)
     this.#lifecycle.plugins = restored?.plugins ?? []
-    const parts = Object.assign(running, { servers: this.servers, lifecycle: this.#lifecycle })
+    this.#attachments = new OverlayAttachments(base, restored?.containers ?? [])
+    const parts = Object.assign(running, {
+      servers: this.servers,
+      lifecycle: this.#lifecycle,
+      attachments: this.#attachments,
+    })
     this.#requests = new RequestHandler(parts)
     this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
     for (const image of options.cached ?? []) this.#images.addKnown(image)
@@ -225,14 +238,16 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) {
       this.#now = now
       if (due.item.kind === "finish") this.#agent.finish(now, due.item)
-      else this.#runtime.handle(now, due.item)
+      else if (due.item.kind !== "attach-timeout") this.#runtime.handle(now, due.item)
     }
     this.#now = now
     if (input.type === "command") this.#agent.begin(now, input.number, input.command)
     else if (input.type === "fault") this.#fault(input.fault)
+    else if (input.type === "overlays") this.#attachments.receive(input.news)
     else if (input.type === "request") this.#requests.handle(now, input.request, input.number)
     this.#requests.settle()
     this.#agent.settle()
+    this.#attachments.report()
     this.#isStepping = false
     return this.#outbox.take()
   }

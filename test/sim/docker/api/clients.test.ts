@@ -33,6 +33,26 @@ async function run(name: string, script: string, body: object = {}): Promise<str
   return (await post(`/containers/${name}/attach?logs=1&stdout=1`)).text.replaceAll("\r", "")
 }
 
+test("a running container is connected to an attachable overlay network, and disconnected by its ID", async () => {
+  const manager = simulation.hosts.get("manager1")?.replace("tcp:", "http:") ?? ""
+  const created = await http(manager, "POST", "/networks/create", {
+    body: { Name: "tools", Driver: "overlay", Attachable: true },
+  })
+  const { Id } = JSON.parse(created.text)
+  await start("tool", { Image: "redis" })
+  const networks = async () =>
+    Object.keys(JSON.parse((await get("/containers/tool/json")).text).NetworkSettings.Networks)
+  const change = async (path: string) => (await post(`/networks/${path}`, { Container: "tool" })).status
+  expect([await change("nosuch/connect"), await change("nosuch/disconnect")]).toEqual([404, 404])
+  expect([await change("tools/connect"), await change("tools/connect")]).toEqual([200, 403])
+  expect(await networks()).toEqual(["bridge", "tools"])
+  expect(await run("asker", "redis-cli -h tool ping", { Image: "redis", HostConfig: { NetworkMode: "tools" } })).toBe(
+    "PONG\n",
+  )
+  expect(await change(`${Id}/disconnect`)).toBe(200)
+  expect(await networks()).toEqual(["bridge"])
+})
+
 test("a client cannot pull a single word that is no official image, and a task can", async () => {
   expect((await post("/images/create?fromImage=shop")).text).toContain("pull access denied for shop")
   expect((await post("/images/create?fromImage=caddy")).status).toBe(200)
