@@ -39,7 +39,7 @@ function logNodeChange(log: Log, before: Node | undefined, after: Node | undefin
   else if (State === "disconnected") log.warn("node gets no new tasks", { ...fields, reason })
   else if (isStopped(after.Status)) log.info("node's daemon is shutting down: waiting for it to come back", fields)
   else if (State !== "ready") return
-  else if (before.Description.Hostname === "") log.info("node joined", { ...fields, role })
+  else if (before.Description.Hostname === "") log.info("node joined", { ...fields, role, ...(reason && { reason }) })
   // After each election all nodes are unknown for a moment.
   else if (before.Status.State !== "unknown" || isStopped(before.Status)) log.info("node is ready again", fields)
 }

@@ -148,13 +148,25 @@ export function formatError(reader: Reader, request: ControlRequest): ApiError |
 }
 
 export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiError | undefined {
-  const release = releaseOf(node)
   const isPromotion = node.Spec.Role !== "manager" && spec.Role === "manager"
-  if (!isPromotion || release === undefined || !recordsHistory(reader)) return undefined
+  return isPromotion ? newManagerError(reader, node) : undefined
+}
+
+const hasJobs = (reader: Reader): boolean => [...reader.all("services")].some(({ Spec }) => hasTriggers(Spec))
+
+/**
+ * Whether a joining manager has to tell its release before it gets a vote. It does so when it registers. Only jobs need
+ * this: a release that is too old for anything else cannot follow the log, and so never gets one.
+ */
+export const mustRegisterFirst = (reader: Reader, node: Node): boolean => !hasRegistered(node) && hasJobs(reader)
+
+/** Why a node's release is too old to become a manager. One that is a manager already may stay, and be downgraded. */
+export function newManagerError(reader: Reader, node: Node): ApiError | undefined {
+  const release = releaseOf(node)
+  if (release === undefined || !recordsHistory(reader)) return undefined
   if (storesCompressedLayers(reader) && !supports(node, "compressed-layers"))
     return tooOldError(node, "compressed-layers")
-  if (!supports(node, "jobs") && [...reader.all("services")].some(({ Spec }) => hasTriggers(Spec)))
-    return tooOldError(node, "jobs")
+  if (!supports(node, "jobs") && hasJobs(reader)) return tooOldError(node, "jobs")
   const lacksReleases = keepsReleases(reader) && !supports(node, "releases")
   if (supports(node, "history") && !lacksReleases) {
     const isEarlier = recordsVolumes(reader) && !supports(node, "volumes")

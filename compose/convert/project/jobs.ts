@@ -1,12 +1,14 @@
 import * as Result from "effect/Result"
 import { cronError, parseSchedule } from "../../../core/cron.ts"
-import { type Triggers, triggersLabel } from "../../../core/model/carried/triggers.ts"
+import { hasTriggers, type Triggers, triggersLabel, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { asksForCheck, checkLabel } from "../../../core/model/check.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { defined } from "../../decoder.ts"
 import type { Service } from "../../spec/types.ts"
 import { type ConvertContext, refuse } from "../context.ts"
 import { managersLack, type StackTarget } from "./target.ts"
+
+const isSame = (a: Triggers, b: Triggers): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 /** The spec of a job that only its triggers start. */
 export function withTriggers(
@@ -24,8 +26,6 @@ export function withTriggers(
   const parsed = schedule && parseSchedule(cron, timezone)
   if (parsed && Result.isFailure(parsed))
     refuseAt(["triggers", "schedule", 0, cronError(cron) ? "cron" : "timezone"], parsed.failure)
-  const lack = managersLack(target, "jobs")
-  if (lack !== undefined) refuseAt(["triggers"], `the cluster would never run it, because ${lack}`)
   if (asksForCheck(spec.Labels))
     refuseAt(["labels"], `no release waits for a job, so ${checkLabel} belongs on a service`)
 
@@ -36,10 +36,17 @@ export function withTriggers(
     Concurrency: concurrency,
     MissedFires: missed_fires,
   })
+  const Labels = triggersLabel.written(spec.Labels, triggers)
+  // An older manager must not block the deploys of a project whose jobs the cluster has accepted before.
+  const deployed = target?.deployed(spec.Name)
+  const isUnchanged = deployed && hasTriggers(deployed) && isSame(triggersOf(deployed), triggersOf({ Labels }))
+  const lack = isUnchanged ? undefined : managersLack(target, "jobs")
+  if (lack !== undefined) refuseAt(["triggers"], `the cluster would never run it, because ${lack}`)
+
   const { TaskTemplate } = spec
   return {
     ...spec,
-    Labels: triggersLabel.written(spec.Labels, triggers),
+    Labels,
     Mode: { ReplicatedJob: { MaxConcurrent: 0, TotalCompletions: 0 } },
     TaskTemplate: {
       ...TaskTemplate,

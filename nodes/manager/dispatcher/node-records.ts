@@ -7,6 +7,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
 import { confirmHomes, repeatSurveys } from "../../../scheduler/volumes/recovery.ts"
 import type { Peer } from "../../protocol/peer.ts"
+import { hasRegistered, newManagerError } from "../cluster-format.ts"
 import { findOrReadmit } from "../recovery.ts"
 
 /** A node's request for a session. */
@@ -34,7 +35,7 @@ export function registerNode(tx: Transaction, registration: Registration): void 
 
   const { Features: _, ...kept } = node
   const moved = node.ManagerStatus && managerAddr !== undefined && { ...node.ManagerStatus, Addr: managerAddr }
-  tx.update("nodes", {
+  const registered = tx.update("nodes", {
     ...kept,
     ...(features && { Features: features }),
     Description: { ...description, Hostname: hostName(description.Hostname) },
@@ -42,10 +43,23 @@ export function registerNode(tx: Transaction, registration: Registration): void 
     ...(moved && { ManagerStatus: moved }),
   })
 
+  if (!hasRegistered(node)) admitOlderManagerAsWorker(tx, registered)
   if (node.Status.IsUnseen && node.Description.Hostname === "") repeatSurveys(tx)
   if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
   confirmHomes(tx, peer.id, running)
   endWithdrawal(tx, peer.id, running)
+}
+
+/**
+ * A request to join does not say which release the host runs, so its first registration is the first chance to apply the
+ * rule for promotions. A manager that has registered before stays one: it may be in a downgrade, or have lost its database.
+ */
+function admitOlderManagerAsWorker(tx: Transaction, node: Node): void {
+  const isNewManager = node.Spec.Role === "manager" && node.ManagerStatus === undefined
+  const error = isNewManager ? newManagerError(tx, node) : undefined
+  if (error === undefined) return
+  const Status = { ...node.Status, Message: node.Status.Message ?? `joined as a worker: ${error.message}` }
+  tx.update("nodes", { ...node, Spec: { ...node.Spec, Role: "worker" }, Status })
 }
 
 /**

@@ -134,6 +134,22 @@ describe("stack deploy --compat spec", () => {
     expect(shop.objects().services).toEqual([])
   })
 
+  it("beside an older manager, deploys a job whose triggers are unchanged, and refuses other triggers", async () => {
+    const shop = new JobShop()
+    await shop.deploy(file)
+    shop.intercept = async (request, send) => {
+      const response = await send()
+      if (!new URL(request.url).pathname.endsWith("/nodes")) return response
+      return new Response((await response.text()).replaceAll("jobs", "none"), response)
+    }
+    const withWeb = (triggers: object) =>
+      JSON.stringify({ services: { web: sleeper }, jobs: { tick: { ...sleeper, triggers } } })
+    const nightly = { schedule: [{ cron: "0 3 * * *" }] }
+    expect((await shop.deploy(withWeb(nightly))).text).toContain("the cluster would never run it")
+    expect(await shop.deploy(withWeb(tenth))).toMatchObject({ code: 0 })
+    expect(shop.objects().services).toHaveLength(2)
+  })
+
   it("says that a job of another file keeps its schedule", async () => {
     const shop = new JobShop()
     await shop.deploy(file)
