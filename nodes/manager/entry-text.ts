@@ -1,9 +1,10 @@
 import { NewerDataError } from "../../core/format.ts"
+import type { NodeEvent } from "../../core/model/history.ts"
 import { type Change, type ChangeSet, decodeChangeSet } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
-import { named_max, summarizeChanges } from "./entry-summary.ts"
+import { type NamedChanges, named_max, summarizeChanges } from "./entry-summary.ts"
 
 /** Larger entries are not decoded, because a status request would stall the manager. */
 const decodedBytes_max = 100_000
@@ -11,24 +12,28 @@ const decodedBytes_max = 100_000
 /** Order of importance. An entry is described by its first kind: the new service, not the tasks that follow from it. */
 const kinds: ReadonlyArray<TableName> = ["secrets", "configs", "networks", "services", "nodes", "tasks"]
 
-/** Summaries of an entry that has none of those kinds, also in order of importance. */
-const otherSummaries: ReadonlyArray<readonly [TableName, string]> = [
-  ["releases", "update a stack's release history"],
-  ["volumes", "record the state of a volume"],
-  ["images", "update the list of shipped images"],
-  ["attachments", "update a container's network address"],
-  ["clusters", "update the swarm's settings"],
+/** Descriptions of an entry that has none of those kinds, also in order of importance. */
+const otherTexts: ReadonlyArray<readonly [TableName, EntryTexts]> = [
+  ["releases", { text: "release", summary: "update a stack's release history" }],
+  ["volumes", { text: "volume", summary: "record the state of a volume" }],
+  ["images", { text: "images", summary: "update the list of shipped images" }],
+  ["attachments", { text: "address", summary: "update a container's network address" }],
+  ["clusters", { text: "swarm", summary: "update the swarm's settings" }],
 ]
 
-function summarizeOthers(changes: ChangeSet): string {
-  const found = otherSummaries.find(([name]) => changes.some(({ table }) => table === name))
-  return found?.[1] ?? "update the history of changes and requests"
+function describeOthers(changes: ChangeSet): EntryTexts {
+  const found = otherTexts.find(([name]) => changes.some(({ table }) => table === name))
+  return found?.[1] ?? { text: "history", summary: "update the history of changes and requests" }
 }
 
-function describe(change: Change, store: ClusterStore): string {
+function describe(change: Change, nodeEvents: ReadonlyArray<NodeEvent>, store: ClusterStore): string {
   const noun = change.table.slice(0, -1)
   if (change.op === "delete") return `${noun} removed`
-  if (change.table === "nodes") return change.object.Description.Hostname || "new node"
+  if (change.table === "nodes") {
+    const name = change.object.Description.Hostname || "new node"
+    const event = nodeEvents.find(({ NodeID }) => NodeID === change.object.ID)
+    return event ? `${name} ${event.Action}` : name
+  }
   if (change.table === "tasks") {
     const { ServiceID, Slot, Status } = change.object
     const service = store.get("services", ServiceID)?.Spec.Name.replace(/^[^_]*_/, "") ?? noun
@@ -47,12 +52,17 @@ function changesIn(data: Uint8Array): ChangeSet | undefined {
   }
 }
 
-/** The changes that describe an entry, and how many of that sort it has. */
-interface Digest {
-  readonly named: ReadonlyArray<Change>
-  readonly count: number
-  /** The summary if no change is named. */
-  readonly fallback: string
+interface Digest extends NamedChanges {
+  /** For an entry in which no change is named. */
+  readonly fallback: EntryTexts
+}
+
+function nodeEventsIn(changes: ChangeSet, named: ReadonlyArray<Change>): ReadonlyArray<NodeEvent> {
+  const ids = named.map((change) => (change.op === "delete" ? change.id : change.object.ID))
+  return changes.flatMap((change) => {
+    const event = change.op === "put" && change.table === "history" ? change.object.Event : undefined
+    return event?.Kind === "node" && ids.includes(event.NodeID) ? [event] : []
+  })
 }
 
 /**
@@ -67,7 +77,13 @@ function digestOf(data: Uint8Array): Digest | undefined {
   const changes = changesIn(data)
   if (changes === undefined) return undefined
   const ordered = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
-  const digest = { named: ordered.slice(0, named_max), count: ordered.length, fallback: summarizeOthers(changes) }
+  const named = ordered.slice(0, named_max)
+  const digest = {
+    named,
+    count: ordered.length,
+    nodeEvents: nodeEventsIn(changes, named),
+    fallback: describeOthers(changes),
+  }
   digests.set(data, digest)
   return digest
 }
@@ -86,7 +102,7 @@ export function describeEntry({ kind, data }: Entry, store: ClusterStore): Entry
   const digest = digestOf(data)
   if (digest === undefined) return { text: "newer release", summary: "written by a newer release" }
   const [first, second] = digest.named
-  if (first === undefined) return { text: "settings", summary: digest.fallback }
-  const text = first.table === second?.table ? first.table : describe(first, store)
-  return { text, summary: summarizeChanges(digest.named, digest.count, store) }
+  if (first === undefined) return digest.fallback
+  const text = first.table === second?.table ? first.table : describe(first, digest.nodeEvents, store)
+  return { text, summary: summarizeChanges(digest, store) }
 }

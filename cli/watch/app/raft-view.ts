@@ -46,16 +46,18 @@ function leadershipLines({ leadership, status, past, unicode }: State, count: nu
   if (count < 1) return []
   const emptyText = past ? "no leader yet" : "no election among the recent events"
   const last = leadership.slice(-count)
-  const heading: Line = [span(" LEADERSHIP", titleStyle), span(last.length === 0 ? `  ${emptyText}` : "", faint)]
-  const lines = last
-    .toReversed()
-    .map(
-      ({ at, text }, i): Line => [
-        span(` ${clock(at)}  `, faint),
-        span(printable(text, unicode), i === 0 ? { fg: "good" } : {}),
-        span(i === 0 && status.now > at ? `  for ${Math.floor((status.now - at) / 1000)}s` : "", faint),
-      ],
-    )
+  const { leader } = modelOf(status, unicode).quorum
+  const remark = last.length === 0 ? emptyText : leader === undefined && "no leader now"
+  const heading: Line = [span(" LEADERSHIP", titleStyle), span(remark ? `  ${remark}` : "", faint)]
+  const lines = last.toReversed().map(({ at, text, facts }, i): Line => {
+    // The last winner of an election may have crashed since, or lost its quorum. Releases before 0.5.0 send no facts.
+    const leads = i === 0 && leader !== undefined && (facts?.name ?? leader.name) === leader.name
+    return [
+      span(` ${clock(at)}  `, faint),
+      span(printable(leads ? text : text.replace(" leads ", " led "), unicode), leads ? { fg: "good" } : {}),
+      span(leads && status.now > at ? `  for ${Math.floor((status.now - at) / 1000)}s` : "", faint),
+    ]
+  })
   return [heading, ...lines]
 }
 

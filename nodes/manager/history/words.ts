@@ -169,7 +169,7 @@ const nodeActions: Readonly<Record<NodeEvent["Action"], string>> = {
   removed: "was removed",
 }
 
-function describeNodeEvent({ Node, Action, Detail, By }: NodeEvent): Statement {
+export function describeNodeEvent({ Node, Action, Detail, By }: NodeEvent): Statement {
   const What = `${Node} ${nodeActions[Action]}`
   if (Action === "joined") return { What: `${What} as a ${Detail}`, Level: "info" }
   return {

@@ -4,6 +4,7 @@ import { reduce } from "../../../../cli/watch/app/reduce.ts"
 import { render } from "../../../../cli/watch/app/render.ts"
 import { opening, type State } from "../../../../cli/watch/app/state.ts"
 import { plainText } from "../../../../cli/watch/text.ts"
+import { electionEvent } from "../../../../nodes/manager/watch/store-events.ts"
 import type { ClusterStatus, ManagerView, MessageView } from "../../../../nodes/protocol/status.ts"
 import { now } from "../fixture.ts"
 import { troubled } from "./screen.ts"
@@ -126,6 +127,24 @@ describe("the Raft view", () => {
     const [heading = ""] = shown(status({}, managers), { columns: 80 }).filter((line) => line.includes("MANAGERS"))
     expect(heading).toMatch(/ROLE .* TERM .*VOTE/)
     if (Object.keys(managers).length > 0) expect(heading).toContain("CUT OFF")
+  })
+
+  it.each([
+    ["while it has a quorum", {}, "manager1 leads in term 4  for 9s", false],
+    ["not after its crash", { manager1: { running: false } }, "manager1 led in term 4", true],
+    [
+      "not without a quorum",
+      { manager2: { running: false }, manager3: { running: false } },
+      "manager1 led in term 4",
+      true,
+    ],
+  ] as const)("says that the last winner leads: %s", (_, managers, line, isLeaderless) => {
+    const events = [electionEvent(now - 20_000, "manager2", 3), electionEvent(now - 9_000, "manager1", 4)]
+    const healthy = { manager1: { running: true }, manager2: { running: true }, manager3: { running: true } }
+    const lines = shown(status({ events }, { ...healthy, ...managers }))
+    expect(lineWith(lines, "in term 4").trim().slice("00:00:00  ".length)).toBe(line)
+    expect(lineWith(lines, "in term 3")).toContain("manager2 led in term 3")
+    expect(lineWith(lines, "LEADERSHIP").includes("no leader now")).toBe(isLeaderless)
   })
 
   it("keeps everything below in its place, however many messages there are", () => {
