@@ -2,7 +2,8 @@ import { useState } from "preact/hooks"
 import type { Files } from "../platform/files.ts"
 
 export const stackFile = "docker-stack.yml"
-export const deployLine = `docker stack deploy -d -c ${stackFile} shop`
+/** The editor shows the whole stack, so services that are no longer in the file are removed. */
+export const deployLine = `docker stack deploy -d --prune -c ${stackFile} shop`
 
 interface EditorProps {
   readonly files: Files

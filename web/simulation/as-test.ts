@@ -71,8 +71,11 @@ const normal = (line: string): string => line.trim().replace(/^drydock /, "docke
 
 function sayingOf(line: string, files: Files = {}): Saying {
   const [, path, stack] = deploys.exec(normal(line)) ?? []
-  if (path)
-    return { call: ["deploy", Object.hasOwn(files, path) ? { text: files[path] } : { path }, stack], rehearsal: "" }
+  if (path) {
+    const file = Object.hasOwn(files, path) ? { text: files[path] } : { path }
+    const options = line.includes(" --prune ") ? [{ prune: true }] : []
+    return { call: ["deploy", file, stack, ...options], rehearsal: "" }
+  }
   for (const [form, say] of sayings) {
     const [found, ...words] = form.exec(normal(line)) ?? []
     if (found !== undefined) return say(...words)
