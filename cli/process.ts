@@ -14,6 +14,7 @@ import { shownText } from "../core/shown-text.ts"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console, Signals } from "./cli.ts"
 import type { WithoutReader } from "./table.ts"
+import { adviseOn } from "./up/advice.ts"
 
 /** Process environment of a command line. Tests provide their own. */
 export interface ProcessContext {
@@ -108,7 +109,7 @@ function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err
     wasPaused = true
   }
   const connect = (to: string): Engine =>
-    httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls, undefined, onPaused)
+    httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls, undefined, onPaused, adviseOn)
   if (!anyManager) return connect(host)
   // A mistyped address must not go unnoticed until it is needed.
   for (const other of others) if (!other.startsWith("ssh://")) parseHost(other)

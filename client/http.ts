@@ -15,6 +15,9 @@ import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } f
 import { CliError, ConnectionError, ResponseError } from "./errors.ts"
 import { upCommandFor } from "./up-folder.ts"
 
+/** What to do about a local host that refuses connections, if there is better advice than to start a cluster. */
+type Adviser = (host: string) => Promise<string | undefined>
+
 /**
  * An engine client over HTTP. `onPaused` is called for each request to a simulation whose clock stands.
  *
@@ -27,6 +30,7 @@ export function httpEngine(
   tls?: TlsOptions,
   address = lazyAddress(host, tls),
   onPaused?: () => void,
+  adviseOn?: Adviser,
 ): Engine {
   let headers: IncomingHttpHeaders = {}
   let clockOffset_ms = 0
@@ -43,7 +47,8 @@ export function httpEngine(
         headers: { "User-Agent": userAgent, ...request.headers },
       })
     } catch (error) {
-      if (!(error instanceof StatusError)) throw error instanceof CliError ? error : unreachable(host, error)
+      if (!(error instanceof StatusError))
+        throw error instanceof CliError ? error : await unreachable(host, error, adviseOn)
       throw isPage(error.headers) ? notAnEngine(host) : new ResponseError(error.status, error.message)
     }
   }
@@ -111,16 +116,13 @@ const refused = new Set([
   "EAI_AGAIN",
 ])
 
-function unreachable(host: string, error: unknown): CliError {
+async function unreachable(host: string, error: unknown, adviseOn?: Adviser): Promise<CliError> {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
   if (refused.has(code)) {
     const isLocal = isLoopback(host) || isSocket(host)
-    if (isLocal)
-      return new ConnectionError(
-        `cannot reach ${host}`,
-        `: is a cluster running? try: ${upCommandFor(host) ?? "drydock sim"}`,
-      )
-    return new ConnectionError(`cannot reach ${host}: ${code}`)
+    if (!isLocal) return new ConnectionError(`cannot reach ${host}: ${code}`)
+    const advice = (await adviseOn?.(host)) ?? `is a cluster running? try: ${upCommandFor(host) ?? "drydock sim"}`
+    return new ConnectionError(`cannot reach ${host}`, `: ${advice}`)
   }
   if (code === "ECONNRESET")
     return new ConnectionError(`${host} closed the connection without an answer`, ": is that machine down?")

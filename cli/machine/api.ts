@@ -36,7 +36,7 @@ async function asking<A>(host: string, answer: Promise<A>): Promise<A> {
   } catch (error) {
     if (isUnknownRoute(error)) {
       throw new CliError(
-        `${host} is not a simulated cluster: its machines cannot be crashed or cut off. try: drydock sim`,
+        `${host} is not a simulated cluster: its machines cannot be crashed or cut off. try: drydock sim, or 'kill -9' for a daemon of 'drydock up'`,
       )
     }
     throw error instanceof ResponseError

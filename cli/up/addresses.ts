@@ -22,6 +22,10 @@ export function addressOf(folder: StateFolder, { machines }: State, name: string
 
 export const sharesAddress = ({ machines }: State): boolean => machines.some(({ port }) => port !== undefined)
 
+/** Only one daemon can listen on a port of a shared address. A temporary cluster's ports are forwarded instead. */
+export const opensPorts = (state: State, name: string): boolean =>
+  !state.isTemporary && (!sharesAddress(state) || name === state.machines[0]?.name)
+
 /** Gives the daemons of a new cluster free ports, if this host lacks one of their addresses. */
 export async function withPortsIfNeeded(
   folder: StateFolder,

@@ -3,7 +3,7 @@ import type { Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
-import { addressOf, sharesAddress } from "./addresses.ts"
+import { addressOf, opensPorts } from "./addresses.ts"
 import { joinSwarm } from "./join.ts"
 import { isDaemonOf, lastLinesOf, startDaemon } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
@@ -25,6 +25,10 @@ export class Cluster {
     this.#folder = folder
     this.#state = state
     this.#keepsFiles = folder.read() !== undefined
+  }
+
+  get state(): State {
+    return this.#state
   }
 
   /** The names of the daemons that do not run. */
@@ -58,8 +62,6 @@ export class Cluster {
 
   #arguments(name: string): ReadonlyArray<string> {
     const address = addressOf(this.#folder, this.#state, name)
-    // Only one daemon can listen on a port of a shared address.
-    const opensPorts = !sharesAddress(this.#state) || name === this.#state.machines[0]?.name
     return [
       "--data-dir",
       this.#folder.dataDir(name),
@@ -72,7 +74,7 @@ export class Cluster {
       "--advertise-addr",
       address.host,
       "--publish-addr",
-      opensPorts && !this.#state.isTemporary ? address.host : "none",
+      opensPorts(this.#state, name) ? address.host : "none",
       "--node-name",
       name,
     ]

@@ -4,6 +4,7 @@ import type { Cli } from "../cli.ts"
 import { checkAddresses, sharesAddress, withPortsIfNeeded } from "./addresses.ts"
 import { Cluster } from "./cluster.ts"
 import { onEnd, untilInterrupted } from "./interrupts.ts"
+import { daemonTable } from "./node-table.ts"
 import { checkEngine, checkFolder, checkSqlite } from "./preconditions.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 
@@ -47,6 +48,8 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
   if (before && started.length === 0) cli.out("The cluster is already running.\n")
   else if (before) cli.out(`Restarted: ${started.join(", ")}.\n`)
   showCluster(cli, state, options)
+  // Scripts take the socket from standard output, which must not have others.
+  if (!state.isTemporary) cli.err(`\n${await daemonTable(folder, cluster.state)}`)
 }
 
 export function showCluster(cli: Cli, state: State, { folder, where }: UpOptions): void {

@@ -10,6 +10,7 @@ import { LastLines } from "../../client/problems/last-lines.ts"
 import { problemsIn } from "../../client/problems/listed.ts"
 import { quorumOf } from "../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { adviseOn } from "../up/advice.ts"
 import { fetchStatus, userAgent } from "./fetch.ts"
 
 /** A screen's connection to a cluster. */
@@ -24,7 +25,10 @@ export function connectScreen({
   others = [],
   tls,
 }: Pick<Endpoint, "host" | "others"> & Partial<Endpoint>): Connection {
-  const managers = new Managers({ hosts: [host, ...others], connect: (to) => httpEngine(to, userAgent, tls) })
+  const managers = new Managers({
+    hosts: [host, ...others],
+    connect: (to) => httpEngine(to, userAgent, tls, undefined, undefined, adviseOn),
+  })
   const relay = relayOf(host)
   const engine = failoverEngine(managers, relay)
   const lastLines = new LastLines(engine)

@@ -23,6 +23,8 @@ export const newClusterId = (owner: ClusterId["owner"]): ClusterId => ({
 
 export const prefixOf = ({ owner, id }: ClusterId): string => `drydock-${owner}-${id}`
 
+export const containerNameOf = (cluster: ClusterId, node: string): string => `${prefixOf(cluster)}-${node}`
+
 export const labelsOf = ({ owner, id }: ClusterId): Record<string, string> => ({ [ownerLabels[owner]]: id })
 
 export const belongingTo = ({ owner, id }: ClusterId): RequestOptions => ({
@@ -51,7 +53,7 @@ export async function createNodes(engine: Engine, cluster: ClusterId, options: N
   const volume = (Source: string, Target: string) => ({ Type: "volume", Source, Target, VolumeOptions: { Labels } })
 
   for (const [i, node] of options.names.entries()) {
-    const name = `${network}-${node}`
+    const name = containerNameOf(cluster, node)
     const address = [a, b, c, first + 2 + i].join(".")
     const HostConfig = {
       Privileged: true,

@@ -40,12 +40,15 @@ export class Tunnels {
   }
 
   /** Offers a node's API at a socket that only this user can open. */
-  async serveApi(node: string, path: string): Promise<void> {
+  async serveApi(node: string, path: string, alternative?: () => Promise<string | undefined>): Promise<void> {
     const server = createServer({ allowHalfOpen: true }, (client) => {
       client.on("error", () => client.destroy())
       this.dial(node, daemonSocket).then(
         (stream) => (client.destroyed ? stream.destroy() : joinStreams(client, stream)),
-        (error: unknown) => writeRawError(client.resume(), apiError(503, messageOf(error))),
+        async (error: unknown) => {
+          const other = await alternative?.()
+          writeRawError(client.resume(), apiError(503, `${messageOf(error)}${other ? `, or use ${other}` : ""}`))
+        },
       )
     })
     this.#servers.push(server)

@@ -7,6 +7,7 @@ import { connectTo } from "../../../client/container-nodes/outer-engine.ts"
 import { relaySocket } from "../../../client/container-nodes/relay-client.ts"
 import { listenPrivately, Tunnels } from "../../../client/container-nodes/tunnels.ts"
 import { ifAnswered } from "../../../client/errors.ts"
+import { findLivingManager } from "../living-manager.ts"
 import { StateFolder } from "../state.ts"
 import { LoopbackPorts } from "./ports.ts"
 import { relayRoutes } from "./relay-routes.ts"
@@ -21,8 +22,17 @@ async function relay(folder: StateFolder): Promise<void> {
   const tunnels = new Tunnels(machines)
   const ports = new LoopbackPorts(folder, machines, tunnels, state.isTemporary)
 
+  /** A manager to use while this node is down. Only running nodes are asked, and those ask nobody in turn. */
+  async function replacementFor(node: string): Promise<string | undefined> {
+    const running = ((await ifAnswered(machines.list())) ?? []).flatMap(({ name, isRunning }) =>
+      isRunning ? name : [],
+    )
+    return running.includes(node) ? undefined : findLivingManager(folder, running)
+  }
+
   process.umask(0o077)
-  for (const { name } of state.machines) await tunnels.serveApi(name, folder.socketPath(name))
+  for (const { name } of state.machines)
+    await tunnels.serveApi(name, folder.socketPath(name), () => replacementFor(name))
   await listenPrivately(createServer(relayRoutes({ folder, state, machines, ports })), relaySocket(folder.path))
   while (readContainerState(folder)?.id === state.id) {
     await ifAnswered(ports.update())

@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url"
 import * as api from "../../../client/api/index.ts"
 import { ensureNodeImage } from "../../../client/container-nodes/image.ts"
 import { ContainerMachines } from "../../../client/container-nodes/machines.ts"
-import { createNodes, newClusterId } from "../../../client/container-nodes/objects.ts"
+import { containerNameOf, createNodes, newClusterId } from "../../../client/container-nodes/objects.ts"
 import { checkOuterEngine, findOuterEngine } from "../../../client/container-nodes/outer-engine.ts"
 import { relayIn } from "../../../client/container-nodes/relay-client.ts"
 import { inheritFrom } from "../../../client/container-nodes/surroundings.ts"
@@ -10,6 +10,7 @@ import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, messageOf } from "../../../client/errors.ts"
 import type { Cli } from "../../cli.ts"
 import { withInterrupts } from "../interrupts.ts"
+import { containerTable } from "../node-table.ts"
 import { checkFolder } from "../preconditions.ts"
 import { isAlive, lastLinesOf, startInBackground } from "../process.ts"
 import type { StateFolder } from "../state.ts"
@@ -35,7 +36,10 @@ export async function upInContainers(cli: Cli, options: Options): Promise<void> 
     )
   const before = readContainerState(folder)
   if (before) await restart(cli, before, options)
-  showCluster(cli, before ?? (await create(cli, options)), options)
+  const state = before ?? (await create(cli, options))
+  showCluster(cli, state, options)
+  const containerOf = (name: string): string => containerNameOf(clusterOf(state), name)
+  if (!state.isTemporary) cli.err(await containerTable(folder, state.machines, containerOf))
 }
 
 async function create(caller: Cli, options: Options): Promise<ContainerState> {

@@ -70,7 +70,21 @@ describe("drydock up and down, with processes and simulated engines", () => {
 
   it("start a cluster, and say how to use it", async () => {
     const { code, stdout, stderr } = await drydock("up", "--engine", "sim:", "--workers", "1", ...here)
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
+    expect(code, stderr).toBe(0)
+    const rows = stderr.split("\n").map((line) => line.split(/ +/))
+    const row = (name: string, role: string, address: string, database: string) => [
+      name,
+      role,
+      String(machine(name).pid),
+      address,
+      folder.socketPath(name),
+      database,
+    ]
+    expect(rows).toContainEqual(
+      row("manager2", "manager", folder.address(1), join(folder.dataDir("manager2"), "manager.db")),
+    )
+    expect(rows).toContainEqual(row("worker1", "worker", folder.address(3), "-"))
+    expect(stdout.match(/\.sock\b/g)).toHaveLength(1)
     expect(stdout).toContain(`export DOCKER_HOST=unix://${folder.socketPath("manager1")}`)
     expect(stdout).toContain(`drydock down --state-dir ${folder.path}`)
     await eventually("four ready nodes", () => allReady("manager1"))
@@ -112,6 +126,12 @@ describe("drydock up and down, with processes and simulated engines", () => {
     process.kill(pid, "SIGKILL")
     await gone(pid)
     await at(third).post("/configs/create", { body: { Name: "after", Data: "eA==" } })
+    const advice = `${first} is not running. Restart it with 'drydock up --state-dir ${folder.path}', or use ${second} at ${folder.host(second)}`
+    for (const command of [["ps"], ["watch", "--once"]])
+      expect(await drydock("-H", folder.host(first), ...command)).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(advice),
+      })
     expect((await drydock("up", ...here)).stdout).toContain(`Restarted: ${first}.`)
     await eventually("four ready nodes", () => allReady(first))
     // The containers of the one that was killed went on meanwhile, as a real engine's do.

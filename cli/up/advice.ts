@@ -1,0 +1,5 @@
+import { upFolderOf } from "../../client/up-folder.ts"
+
+/** For `httpEngine`. Every command has this, so the code that looks for another manager is loaded only when needed. */
+export const adviseOn = async (host: string): Promise<string | undefined> =>
+  upFolderOf(host) && (await import("./living-manager.ts")).adviseOnDeadNode(host)
