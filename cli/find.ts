@@ -48,14 +48,16 @@ function unknownCommand(root: Group, group: Group, path: ReadonlyArray<string>, 
 
 /** A word with a meaning of its own is no typo: `status` is not a misspelt `stats`. */
 function hintFor(root: Group, group: Group, path: ReadonlyArray<string>, word: string): string {
-  const [program, ...groups] = path
-  const hints = hintsFor(root, groups, word)
+  const [program = "drydock", ...groups] = path
+  const hints = hintsFor(root, groups, word).map(
+    ([command, purpose]) => [command.replace("drydock", program), purpose] as const,
+  )
   if (hints.length === 0) {
     const near = suggestion(word, Object.keys(group.commands))
     return near === undefined ? "" : `\nDid you mean '${path.join(" ")} ${near}'?\n`
   }
-  if (hints.length === 1) return `\nDid you mean '${program} ${hints[0]?.[0]}'?\n`
+  if (hints.length === 1) return `\nDid you mean '${hints[0]?.[0]}'?\n`
   const width = Math.max(...hints.map(([command]) => command.length))
-  const lines = hints.map(([command, purpose]) => `  ${program} ${command.padEnd(width)}  ${purpose}\n`)
+  const lines = hints.map(([command, purpose]) => `  ${command.padEnd(width)}  ${purpose}\n`)
   return `\nDid you mean one of these?\n${lines.join("")}`
 }

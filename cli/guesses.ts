@@ -4,22 +4,22 @@ import { type Group, isGroup } from "./table.ts"
 type Hints = ReadonlyArray<readonly [command: string, purpose: string]>
 
 const status: Hints = [
-  ["why", "Show what is wrong"],
-  ["watch", "Show a live view of the cluster"],
-  ["node ls", "List the nodes"],
-  ["service ls", "List the services"],
+  ["drydock why", "Show what is wrong"],
+  ["drydock watch", "Show a live view of the cluster"],
+  ["drydock node ls", "List the nodes"],
+  ["drydock service ls", "List the services"],
 ]
 const kill: Hints = [
-  ["machine crash NAME", "Crash a host of 'drydock sim' or 'drydock up --containers'"],
-  ["up", "Show the process IDs of a local cluster's daemons, for 'kill -9'"],
+  ["drydock machine crash NAME", "Crash a host of 'drydock sim' or 'drydock up --containers'"],
+  ["drydock up", "Show the process IDs of a local cluster's daemons, for 'kill -9'"],
 ]
 const add: Hints = [
-  ["machine create NAME", "Set up a server, or create a simulated host"],
-  ["swarm join-token worker", "Show the command with which a host joins"],
+  ["drydock machine create NAME", "Set up a server, or create a simulated host"],
+  ["drydock swarm join-token worker", "Show the command with which a host joins"],
 ]
 const raft: Hints = [
-  ["watch --view raft", "Show each manager's role, term and log"],
-  ["history", "List the elections, among other events"],
+  ["drydock watch --view raft", "Show each manager's role, term and log"],
+  ["drydock history", "List the elections, among other events"],
 ]
 
 /** What people try, and what they are looking for. These are no aliases: each has several meanings. */
@@ -28,8 +28,8 @@ const guesses: ReadonlyArray<readonly [tried: ReadonlyArray<string>, hints: Hint
   [["node kill", "node crash", "node stop", "machine kill"], kill],
   [["node add", "node create", "node join", "machine add", "machine join"], add],
   [["raft log", "raft logs", "raft status", "raft state", "raft leader", "raft ls", "leader"], raft],
-  [["nodes"], [["node ls", "List the nodes"]]],
-  [["services"], [["service ls", "List the services"]]],
+  [["nodes"], [["drydock node ls", "List the nodes"]]],
+  [["services"], [["drydock service ls", "List the services"]]],
 ]
 
 /** The groups in which a command without its group is looked for, the likeliest first. */
@@ -40,7 +40,7 @@ const twins: Readonly<Record<string, string>> = { node: "machine", machine: "nod
 /** The commands that somebody may mean by an unknown `word` after the words of `path`. */
 export function hintsFor(root: Group, path: ReadonlyArray<string>, word: string): Hints {
   const guessed = guesses.find(([tried]) => tried.includes([...path, word].join(" ")))
-  if (guessed) return guessed[1].filter(([command]) => Object.hasOwn(root.commands, command.split(" ")[0] ?? ""))
+  if (guessed) return guessed[1].filter(([command]) => Object.hasOwn(root.commands, command.split(" ")[1] ?? ""))
 
   const candidates = path.length === 0 ? groups : [twins[path.join(" ")] ?? ""]
   return candidates.flatMap((name) => {
@@ -48,6 +48,6 @@ export function hintsFor(root: Group, path: ReadonlyArray<string>, word: string)
     const commands = group && isGroup(group) ? Object.entries(group.commands) : []
     return commands
       .filter(([own, entry]) => own === word || (!isGroup(entry) && entry.aliases?.includes(word)))
-      .map(([own, { summary }]) => [`${name} ${own}`, summary] as const)
+      .map(([own, { summary }]) => [`drydock ${name} ${own}`, summary] as const)
   })
 }
