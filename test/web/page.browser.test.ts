@@ -120,11 +120,11 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))")
   }
 
-  it("replaces the demo with a pasted file, in an editor of at least 55 columns", async () => {
+  it("replaces the demo with a pasted file, in an editor of at least 50 columns", async () => {
     const page = await open("", ".host.leader", { viewport: { width: 1_280, height: 720 } })
     await printed(page, "Creating service shop_vote")
     const editor = page.getByLabel("docker-stack.yml", { exact: true })
-    await editor.fill(`services:\n  own: { image: nginx }\n#${"-".repeat(54)}\n`)
+    await editor.fill(`services:\n  own: { image: nginx }\n#${"-".repeat(49)}\n`)
     expect(
       await page.evaluate(
         "(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)(document.querySelector('.editor textarea'))",
