@@ -37,6 +37,8 @@ export function tierOf(path: string, seconds = times.get(path) ?? 0): Tier {
   if (path.endsWith(".docker.test.ts") || path.startsWith("test/conformance/")) return "engines"
   if (/^test\/(live|parity)\//.test(path) && !usesHost(path) && !path.endsWith(".unit.test.ts")) return "engines"
   if (quickList.includes(path)) return "quick"
+  // However cheap they are, they leave the budget to the rules of the orchestrator.
+  if (/^test\/sim\/(programs|docker)\//.test(path)) return "slow"
   return usesHost(path) || seconds > quickFile_s_max ? "slow" : "quick"
 }
 

@@ -43,3 +43,12 @@ it.each([{ o: "username=me,password=plum-47,ro" }, { secret_key: "plum-47" }, { 
     expect(failureWithDetail("error", "plum-47", assignment).Detail).toBe("***")
   },
 )
+
+it.each([
+  ["a file in Latin-1", "# f\xfcr die Datenbank\npassword = hunter=22\n", "login with ***"],
+  ["a binary keystore", "\xfe\xed\0\0\npassword = hunter=22\n", "login with hunter=22"],
+])("settings are looked for in a secret that is %s only if it is text", (_, content, detail) => {
+  const secrets = [{ spec: { Data: Buffer.from(content, "latin1").toString("base64") } }]
+  const assignment = { spec: {}, secrets } as unknown as Assignment
+  expect(failureWithDetail("unhealthy", "login with hunter=22", assignment).Detail).toBe(detail)
+})
