@@ -49,6 +49,7 @@ import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
 import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
+import { UnmatchedImages } from "./unmatched-images.ts"
 import { warnOfGuesses, warnOfLeftData, warnOfUnjudgedChecks } from "./warnings.ts"
 
 /** An API level that has every field of the model. */
@@ -61,6 +62,7 @@ const everyField = "99"
 export class Cluster extends Simulation {
   readonly #log: TestLog
   readonly #strict: boolean | undefined
+  readonly #unmatchedImages: UnmatchedImages
   /** Of every service that has existed: its containers can outlive it. */
   readonly #serviceNames = new Set<string>()
 
@@ -75,6 +77,7 @@ export class Cluster extends Simulation {
       this.world.hosts.map(({ name }) => name),
     )
     this.#strict = own.strict
+    this.#unmatchedImages = new UnmatchedImages(own.images)
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
     this.world.observe(({ manager }, output) => {
       if (output.type !== "applied") return
@@ -505,10 +508,15 @@ export class Cluster extends Simulation {
   }
 
   protected override *convergeSteps(method: string, options: ConvergeOptions): Generator<Millis, Millis> {
-    const took_ms = yield* super.convergeSteps(method, options)
-    warnOfGuesses(this.world, this.#strict)
-    warnOfUnjudgedChecks(this.world, this.storeOf())
-    return took_ms
+    try {
+      const took_ms = yield* super.convergeSteps(method, options)
+      warnOfGuesses(this.world, this.#strict)
+      warnOfUnjudgedChecks(this.world, this.storeOf())
+      return took_ms
+    } finally {
+      // An ignored entry may be why the services did not converge.
+      this.#unmatchedImages.warn(this.world)
+    }
   }
 
   /** A running task's use of CPU and memory, as `docker stats` reports it. */

@@ -109,6 +109,42 @@ describe("the options of a cluster", () => {
   })
 })
 
+describe("an entry of images that matches no image", () => {
+  function warningsOf(images: object, image: string): string {
+    const { cluster, warnings } = start({ images, strict: false }, { api: { image } })
+    cluster.converge()
+    return warnings().replace("drydock: in images, ", "")
+  }
+
+  it.each([
+    ["acme/api", "registry.example.com/acme/api:1", "did you mean registry.example.com/acme/api?"],
+    ["acme/api:2", "ghcr.io/acme/api:1", "did you mean ghcr.io/acme/api:2?"],
+    ["ghcr.io/acme/shop", "acme/shop", "did you mean acme/shop?"],
+    ["acme/wbe", "acme/web:1", "did you mean acme/web?"],
+    ["ngnix", "nginx", "did you mean nginx?"],
+    ["backend", "acme/api:1", "these have no entry: acme/api"],
+  ])("is named: %s beside %s", (name, image, advice) => {
+    expect(warningsOf({ [name]: { startup: "1s" } }, image)).toBe(`${name} matches no image in use; ${advice}`)
+  })
+
+  it.each([
+    ["a later release", { "acme/api:3": { defect: "exits" } }, "acme/api:1"],
+    ["another service of a suite", { "acme/api": {}, "acme/app": {} }, "acme/api:1"],
+    ["a later stack beside a well-known image", { "acme/later": {} }, "nginx"],
+  ])("is not named if it may be for %s", (_, images, image) => {
+    expect(warningsOf(images, image)).toBe("")
+  })
+
+  it("is also named if the services do not converge without it", () => {
+    const { cluster, warnings } = start(
+      { images: { "nosuch/apo": { exists: true } } },
+      { api: { image: "nosuch/api" } },
+    )
+    expect(() => cluster.converge({ within: "10s" })).toThrow()
+    expect(warnings()).toContain("did you mean nosuch/api?")
+  })
+})
+
 it("removeStack warns of a name that no stack has", () => {
   const { cluster, warnings } = start({}, { api: { image: "nginx" } })
   cluster.removeStack("quite")

@@ -4,7 +4,10 @@ import type { ImageSettings } from "./image.ts"
 
 /** Behaviour of a repository's images. Defaults are those of an ordinary server. */
 export interface ImageBehaviour {
-  /** Without registry and tag: "nginx", "bitnami/redis". With a tag, what is said holds for that release: "nginx:1.29". */
+  /**
+   * As `docker images` lists it: "nginx", "bitnami/redis", or with its registry "ghcr.io/acme/api". With a tag, what is
+   * said holds for that release: "nginx:1.29".
+   */
   readonly repository: string
   /** False: no registry has it. */
   readonly exists?: boolean

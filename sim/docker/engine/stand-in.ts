@@ -27,7 +27,10 @@ export const server: Program = function* (process, args) {
   process.kernel.listen(true)
   const ignored = ignoredSettings(process, args)
   if (ignored.length > 0)
-    yield* process.write(`${process.name}: these settings are not simulated, and have no effect: ${ignored.join(", ")}\n`, 2)
+    yield* process.write(
+      `${process.name}: these settings are not simulated, and have no effect: ${ignored.join(", ")}\n`,
+      2,
+    )
   if (!isDaemon(process, args)) return yield* untilStopped(process)
   process.fork(untilStopped)
   return 0
