@@ -12,7 +12,7 @@ function guarding(expected: object = { mark }) {
   const resumed: Array<string> = []
   const controller = new VolumeController({
     nodeId: "node1",
-    command: (command) => commands.push(command),
+    command: (command) => commands.push({ ...command }),
     engine: () => 0,
     isActive: () => true,
     resume: (taskId) => resumed.push(taskId),
@@ -42,7 +42,7 @@ it.each<readonly [string, boolean, object, object?]>([
   ["no volume, where a new one is expected", true, { found: "absent", mark: undefined }, { mark, adopts: "new" }],
   ["a copy whose mark cannot be written yet", true, { mark: "none" }, { mark, adopts: "any" }],
   ["a copy that a standalone container writes to", false, { containers: [{ name: "manual" }] }],
-])("a task may start on %s: %s", (_, isPermitted, found, expected) => {
+])("a task may start on %s: %s", (...[, isPermitted, found, expected]) => {
   const { resumed, finds, mayStart } = guarding(expected)
   expect(mayStart(0)).toBe(false)
   finds(0, found)

@@ -16,7 +16,7 @@ function started(order: object, { active = new Set<string>(), pullError = undefi
     { ...key, ...order } as never,
     {
       nodeId: "node1",
-      command: (command) => commands.push(command),
+      command: (command) => commands.push({ ...command }),
       engine: (_, done) => done(pullError),
       isActive: (id) => active.has(id),
       resume: () => {},
