@@ -1,6 +1,7 @@
 import { syncBuiltinESMExports } from "node:module"
 import { wrapClocks } from "./clocks.ts"
 import { wrapFetch } from "./fetch.ts"
+import { wrapFiles } from "./files.ts"
 import { wrapRandomness } from "./randomness.ts"
 import { wrapSockets } from "./sockets.ts"
 import { wrapTimers } from "./timers.ts"
@@ -16,7 +17,7 @@ function wrapPrinting(): void {
 
 let isInstalled = false
 
-/** Wraps Node's timers, clocks, randomness and HTTP. Outside a zone they behave as before. */
+/** Wraps Node's timers, clocks, randomness, HTTP and files. Outside a zone they behave as before. */
 export function install(): void {
   if (isInstalled) return
   isInstalled = true
@@ -25,6 +26,7 @@ export function install(): void {
   wrapRandomness()
   wrapSockets()
   wrapFetch()
+  wrapFiles()
   wrapPrinting()
   syncBuiltinESMExports()
 }

@@ -1,4 +1,5 @@
 import * as asyncHooks from "node:async_hooks"
+import { isPassingOn } from "./files.ts"
 import { currentZone, type Zone, type ZoneClock } from "./zone.ts"
 
 /* Watches what zones start beside virtual timers and simulated sockets. Thread pool jobs are waited for, the rest is reported. */
@@ -33,8 +34,10 @@ const isDrawnByWs = (): boolean =>
   /node:internal\/crypto\/random.*\n.*[\\/]ws[\\/]lib[\\/](sender|websocket)\.js/.test(new Error().stack ?? "")
 
 function noteResource(zone: Zone, id: number, type: string, resource: object): void {
-  if (/^(FSREQ|FILEHANDLECLOSEREQ)/.test(type)) beginJob(zone, id, "files")
-  else if (type === "Immediate") beginJob(zone, id, "setImmediate", () => Reflect.get(resource, "_destroyed"))
+  if (/^(FSREQ|FILEHANDLECLOSEREQ)/.test(type)) {
+    if (!isPassingOn()) zone.clock.files?.noteBypass()
+    beginJob(zone, id, "files")
+  } else if (type === "Immediate") beginJob(zone, id, "setImmediate", () => Reflect.get(resource, "_destroyed"))
   else if (type === "Timeout") {
     zone.clock.report("clock", "set a timer on the wall clock (import drydock/sim/async before the tool)")
   } else if (type === "RANDOMBYTESREQUEST") {

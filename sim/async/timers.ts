@@ -36,6 +36,7 @@ export class VirtualTimer {
 
   refresh(): this {
     if (this.#isClosed) return this
+    this.#noteUser("restarted")
     this.#cancel?.()
     const fire = (): void => {
       if (this.#repeats) this.refresh()
@@ -46,6 +47,7 @@ export class VirtualTimer {
   }
 
   close(): this {
+    if (!this.#isClosed) this.#noteUser("cleared")
     this.#isClosed = true
     this.#cancel?.()
     return this
@@ -63,6 +65,11 @@ export class VirtualTimer {
 
   hasRef(): boolean {
     return this.#hasRef
+  }
+
+  #noteUser(how: "restarted" | "cleared"): void {
+    const user = currentZone()
+    if (user !== this.#zone) user?.clock.noteTimerOf?.(this.#zone.clock, how)
   }
 
   [Symbol.dispose](): void {

@@ -14,6 +14,19 @@ export interface Job {
   readonly isOver: () => boolean
 }
 
+/** A zone's own folder, in which calls of `node:fs` take virtual time. */
+export interface ZoneFiles {
+  /** Those that are open in the folder. */
+  readonly descriptors: Set<number>
+  /** Whether an absolute path or a descriptor is in the folder. */
+  owns(target: string | number): boolean
+  /** Performs a call when its time has come, and then gives the zone its result. A crash may come before either. */
+  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void): void
+  noteWriteElsewhere(path: string): void
+  /** A request has reached the thread pool without passing a wrapper. */
+  noteBypass(): void
+}
+
 /** The virtual time of a zone. */
 export interface ZoneClock {
   readonly now: Instant
@@ -24,6 +37,9 @@ export interface ZoneClock {
   after(span: Millis, act: () => void, hasRef?: () => boolean): () => void
   /** The code did something that no seed decides. `what` completes "a tool ...". */
   report(kind: Unrepeatable, what: string): void
+  readonly files?: ZoneFiles
+  /** The zone has restarted or cleared a timer of another one. */
+  noteTimerOf?(owner: ZoneClock, how: "restarted" | "cleared"): void
 }
 
 /** Where an HTTP client wants to connect. */

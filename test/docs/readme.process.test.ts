@@ -85,7 +85,7 @@ describe("the README", () => {
 })
 
 describe("the guide to elections", () => {
-  const [lease = "", lowestId = "", lock = ""] = blocks("js", elections)
+  const [lease = "", lowestId = "", , lock = "", ownStore = ""] = blocks("js", elections)
   const [result, report] = blocks("text", elections)
   const run = (source: string) => node(["--input-type=module", "-e", source])
 
@@ -99,7 +99,15 @@ describe("the guide to elections", () => {
     expect(await run(lowestId.replace('"recovery"', '"overlap"'))).toContain("lead at the same time")
   })
 
-  it("has an advisory lock that passes as it is pasted", async () => {
+  it("has an advisory lock that passes as it is pasted, but outlasts a host that vanishes", async () => {
     expect(await run(`${lock}console.log("passed")`)).toBe("passed\n")
+    expect(await run(lock.replace('"stop"', '"vanish"'))).toMatch(/ChaosError: (failover|recovery): /)
+  })
+
+  it("has a store of its own that passes as it is pasted, and fails if an outage makes it forget its lease", async () => {
+    expect(await run(`${ownStore}console.log("passed")`)).toBe("passed\n")
+    expect(await run(ownStore.replace('"", until: performance.now() + 1000', '"", until: 0'))).toContain(
+      "lead at the same time",
+    )
   })
 })

@@ -1,15 +1,17 @@
 import type * as FastCheckModule from "fast-check"
 import { checkOptionNames } from "../../cluster/arguments.ts"
+import { warnOnce } from "../../cluster/warnings.ts"
 import type { FastCheck } from "../property/arbitraries.ts"
 import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
 import { type Effect, reportUntested } from "../property/effects.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
-import { explainElection } from "./explain.ts"
+import { explainElection, regressionHeading } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
 import { electionSchedules } from "./schedules.ts"
 import { checkSpec, type ElectionSpec, setupOf } from "./spec.ts"
 import { checkElectionSchedule, type ElectionSchedule, faultNamesOf } from "./steps.ts"
+import { Warnings } from "./warnings.ts"
 
 export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed"> {
   /** Runs only this schedule, as a regression test. `sometimes` checks need not be reached. */
@@ -19,7 +21,7 @@ export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed
 }
 
 export interface ElectionResult extends Pick<PropertyResult, "runs" | "reached"> {
-  /** What has passed, in one sentence. */
+  /** What has passed, in one sentence. A line follows for each warning, such as of a connection that nodes share. */
   readonly summary: string
   /** How often a node took the lead, in all runs together. */
   readonly elections: number
@@ -86,12 +88,41 @@ export async function assertElection<Message>(
   checkSpec(spec)
   checkOptionNames("assertElection", options, ["numRuns", "seed", "schedule", "trace"])
   const { schedule: given, trace = false, ...parameters } = options
-  if (given !== undefined) {
-    if (Object.keys(parameters).length > 0)
-      throw new TypeError("a given schedule runs once: leave out numRuns and seed")
-    return assertOne(spec, given, trace)
-  }
+  if (given !== undefined && Object.keys(parameters).length > 0)
+    throw new TypeError("a given schedule runs once: leave out numRuns and seed")
 
+  const warnings = new Warnings()
+  const run: Run = async (schedule, settings) => {
+    const outcome = await runElection(spec, schedule, { ...settings, trace })
+    for (const text of warnings.merge(outcome.warnings)) warnOnce(text)
+    return outcome
+  }
+  try {
+    const result = await (given ? assertOne(spec, given, run, trace) : assertMany(fc, spec, parameters, run, trace))
+    return { ...result, summary: [result.summary, ...warnings.lines].join("\n") }
+  } catch (error) {
+    throw error instanceof ChaosError ? withWarnings(error, warnings) : error
+  }
+}
+
+type Run = (schedule: ElectionSchedule, settings?: Parameters<typeof runElection>[2]) => Promise<ElectionOutcome>
+
+/** They may explain the failure. The line for a regression test stays the last one. */
+function withWarnings(error: ChaosError, { lines }: Warnings): ChaosError {
+  if (lines.length === 0) return error
+  const at = error.message.lastIndexOf(`\n\n${regressionHeading}`)
+  const [before, after] = at < 0 ? [error.message, ""] : [error.message.slice(0, at), error.message.slice(at)]
+  const message = `${before}\n\n${lines.join("\n")}${after}`
+  return Object.assign(error, { message, stack: error.stack?.replace(error.message, () => message) })
+}
+
+async function assertMany(
+  fc: Parameters<typeof assertElection>[0],
+  spec: ElectionSpec,
+  parameters: Pick<ElectionOptions, "numRuns" | "seed">,
+  run: Run,
+  trace: boolean,
+): Promise<ElectionResult> {
   const search = new Search<ElectionOutcome>(
     spec.checks.filter((check) => typeof check !== "string"),
     askedRuns(fc, parameters),
@@ -105,7 +136,7 @@ export async function assertElection<Message>(
     try {
       // Shrinking does not wait for a failure that comes much later than the known one.
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
-      const outcome = await runElection(spec, schedule, { trace, until_ms, waitsLong, onEvent: search.showProgress })
+      const outcome = await run(schedule, { until_ms, waitsLong, onEvent: search.showProgress })
       counts = withRun(counts, schedule, outcome)
       effects.push(...outcome.effective.map(faultNamesOf))
       // Nodes that never elect anyone would make every run as long as this one.
@@ -154,9 +185,14 @@ export async function assertElection<Message>(
   return { ...result, summary: reportUntested(result.summary, spec.faults ?? [], effects) }
 }
 
-async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: boolean): Promise<ElectionResult> {
+async function assertOne(
+  spec: ElectionSpec,
+  schedule: ElectionSchedule,
+  run: Run,
+  trace: boolean,
+): Promise<ElectionResult> {
   checkElectionSchedule(schedule, setupOf(spec))
-  const outcome = await runElection(spec, schedule, { trace })
+  const outcome = await run(schedule)
   const { failure, reached, elections } = outcome
   if (failure) throw createError(explainElection(failure, outcome, schedule, "what happened", trace), schedule, outcome)
   requireElections(elections.length)

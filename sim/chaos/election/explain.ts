@@ -8,6 +8,8 @@ import type { ElectionOutcome } from "./run.ts"
 import { type ElectionSchedule, healthyLatency_ms } from "./steps.ts"
 import { delayOf, type Exchange } from "./traffic.ts"
 
+export const regressionHeading = "as a regression test:"
+
 const columns = 60
 const logLines_max = 40
 const requests_max = 6
@@ -129,7 +131,7 @@ export function explainElection(
     "",
     ...listRequests(requests, stalled.length),
     ...listHints(failure, outcome, schedule),
-    "as a regression test:",
+    regressionHeading,
     `  await assertElection(fc, election, { schedule: ${JSON.stringify(schedule)} })`,
   ].join("\n")
 }

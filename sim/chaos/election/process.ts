@@ -11,10 +11,13 @@ import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
+import { type Folders, ProcessFiles } from "./folders.ts"
+import { noteTimerUse } from "./sharing.ts"
 import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
+import type { Warnings } from "./warnings.ts"
 
 /** What survives a crash. */
 export interface Host {
@@ -23,8 +26,9 @@ export interface Host {
   readonly random: Random
   /** The speed of its clock. */
   readonly rate: number
-  readonly durable: ReadonlyMap<string, string>
-  readonly disk: Disk<readonly [key: string, json: string]>
+  readonly durable: Map<string, string>
+  /** Performs each write when it becomes durable. */
+  readonly disk: Disk<() => void>
   /** Counted across boots, so that a late reply never answers a newer request. */
   requests: number
   clockStep_ms: Millis
@@ -56,6 +60,8 @@ export interface Surroundings {
   /** Listeners, UDP sockets and interfaces are those of the real host. */
   readonly hasRealSockets: boolean
   readonly traffic: Traffic
+  readonly folders: Folders
+  readonly warnings: Warnings
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>
   readonly failure: Failure | undefined
@@ -89,6 +95,7 @@ export class NodeProcess implements ZoneClock {
   readonly zone: Zone
   readonly world: Surroundings
   readonly pid: number
+  readonly files: ProcessFiles
   /** Stands in for `process` as an emitter of signals and uncaught errors. */
   readonly events = new EventEmitter()
   readonly disconnectListeners: Array<(id: string) => unknown> = []
@@ -100,6 +107,8 @@ export class NodeProcess implements ZoneClock {
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
   status: NodeStatus | undefined
+  /** It has died with its host, so no kernel has closed its connections. */
+  hasVanished = false
   readonly #host: Host
   readonly #bootedAt: Instant
   readonly #listeners: Array<Parameters<ElectionNode["onMessage"]>[0]> = []
@@ -118,6 +127,7 @@ export class NodeProcess implements ZoneClock {
     this.world = world
     this.#bootedAt = world.timeline.now
     this.jobs = world.timeline.jobs
+    this.files = new ProcessFiles(this, host.disk)
     this.zone = new Zone(this, host.random.fork("boot"), (to) => world.connectHttp(this, to))
   }
 
@@ -174,6 +184,11 @@ export class NodeProcess implements ZoneClock {
 
   report(kind: Unrepeatable, what: string): void {
     this.world.timeline.report(kind, what)
+  }
+
+  noteTimerOf(owner: ZoneClock, how: "restarted" | "cleared"): void {
+    // To clear the timer of a dead process changes nothing.
+    if (owner instanceof NodeProcess && (how === "restarted" || owner.isAlive)) noteTimerUse(this, owner)
   }
 
   /** Fails the run, whatever listeners the node has. */
@@ -341,6 +356,7 @@ export class NodeProcess implements ZoneClock {
     const host = this.#host
     // As with files, a process reads its own writes before they are durable.
     const written = new Map(host.durable)
+    const { folders } = this.world
     return {
       id: host.id,
       peers: [...host.peers],
@@ -359,6 +375,9 @@ export class NodeProcess implements ZoneClock {
         if (!this.world.isStream) throw new CheckMisuse('onDisconnect needs transport: "stream"')
         this.disconnectListeners.push(listener)
       },
+      get folder() {
+        return folders.open(host.id)
+      },
       disk: {
         get: <Value>(key: string) => parse(written.get(key)) as Value | undefined,
         set: (key, value) =>
@@ -370,7 +389,11 @@ export class NodeProcess implements ZoneClock {
               release()
               resolve()
             }
-            if (this.isAlive) host.disk.write([key, json], () => this.#enter(0, finish))
+            if (this.isAlive)
+              host.disk.write(
+                () => host.durable.set(key, json),
+                () => this.#enter(0, finish),
+              )
           }),
       },
     }

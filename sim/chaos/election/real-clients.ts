@@ -2,7 +2,8 @@
 // can tell that write from those of the test, so the clients of the simulated stores are stopped before their queues.
 import { createRequire } from "node:module"
 import { type Call, currentNode, type NodeProcess, wrapInNodes } from "./process.ts"
-import { isOwnedByNode, noteOwner, refuseUse } from "./real-sockets.ts"
+import { isOwnedByNode, noteOwner, ownerOf, refuseUse } from "./real-sockets.ts"
+import { noteConnectionUse } from "./sharing.ts"
 
 interface ClientClass {
   readonly name: string
@@ -34,8 +35,11 @@ function refuseCall(node: NodeProcess, what: string): Promise<never> {
   return new Promise(() => {})
 }
 
-const callIfOwned = ({ node, original }: Call, client: unknown, name: string): unknown =>
-  isOwnedByNode(client) ? original() : refuseCall(node, `${name} that no node created`)
+function callIfOwned({ node, original }: Call, client: unknown, name: string): unknown {
+  if (!isOwnedByNode(client)) return refuseCall(node, `${name} that no node created`)
+  noteConnectionUse(node, ownerOf(client))
+  return original()
+}
 
 function guardClass(exported: { default?: unknown }, { name, methods }: ClientClass): void {
   const Client = exported.default ?? exported
@@ -51,7 +55,8 @@ function guardClass(exported: { default?: unknown }, { name, methods }: ClientCl
   exported.default = new Proxy(Client, {
     construct(...args) {
       const instance = Reflect.construct(...args)
-      if (currentNode()) noteOwner(instance)
+      const node = currentNode()
+      if (node) noteOwner(instance, node)
       return instance
     },
   })

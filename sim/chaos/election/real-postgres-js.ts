@@ -2,7 +2,8 @@
 // there is no class to look up. Its queries are promises, which V8 shows to a hook, and each leads back to its client.
 import { promiseHooks } from "node:v8"
 import { currentNode, wrapInNodes } from "./process.ts"
-import { isOwnedByNode, noteOwner, refuseUse } from "./real-sockets.ts"
+import { isOwnedByNode, noteOwner, ownerOf, refuseUse } from "./real-sockets.ts"
+import { noteConnectionUse } from "./sharing.ts"
 
 interface Query {
   /** Version 3 has one for each client. */
@@ -25,6 +26,7 @@ function guardQueryClass(promise: Promise<unknown>): void {
   // Every way to run a query calls this. A refused one never settles.
   wrapInNodes(prototype, "handle", ({ node, self, original }) => {
     const client = clientOf(self as Query)
+    noteConnectionUse(node, ownerOf(client))
     if (client === undefined || isOwnedByNode(client)) return original()
     return void refuseUse(node, "a postgres.js client that no node created")
   })
@@ -35,11 +37,12 @@ const clientProperty = "largeObject"
 
 function noteNewClient(this: { unsafe?: (text: string) => Query }, value: unknown): void {
   Object.defineProperty(this, clientProperty, { value, configurable: true, enumerable: true, writable: true })
-  if (currentNode() === undefined || typeof this.unsafe !== "function") return
+  const node = currentNode()
+  if (node === undefined || typeof this.unsafe !== "function") return
 
   // A query is not sent unless it is awaited.
   const client = clientOf(this.unsafe(""))
-  if (client) noteOwner(client)
+  if (client) noteOwner(client, node)
 }
 
 /** The hook stays: a node's transaction may get its connection, and create its first query, after the run. */

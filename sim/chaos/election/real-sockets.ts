@@ -7,19 +7,22 @@ import { Duplex, Readable } from "node:stream"
 import tls from "node:tls"
 import { warnOnce } from "../../cluster/warnings.ts"
 import { type NodeProcess, wrapInNodes } from "./process.ts"
+import { noteConnectionUse } from "./sharing.ts"
 import { addressOf } from "./sockets/addresses.ts"
 
-const ownedByNodes = new WeakSet<object>()
+const owners = new WeakMap<object, NodeProcess>()
 
 /** Notes that a node has created or connected it. */
-export const noteOwner = (resource: object): void => void ownedByNodes.add(resource)
+export const noteOwner = (resource: object, node: NodeProcess): void => void owners.set(resource, node)
+
+export const ownerOf = (resource: unknown): NodeProcess | undefined => owners.get(Object(resource))
 
 const simulated = new WeakSet<object>()
 
 /** Notes that a UDP socket has no real handle. */
 export const noteSimulated = (socket: dgram.Socket): void => void simulated.add(socket)
 
-export const isOwnedByNode = (resource: unknown): boolean => ownedByNodes.has(Object(resource))
+export const isOwnedByNode = (resource: unknown): boolean => owners.has(Object(resource))
 
 /** Ends the test. The error is recorded before it is returned, so it does not help a node to catch it. */
 export function refuseUse({ world, id }: NodeProcess, what: string): Error {
@@ -83,11 +86,21 @@ function guardStreams(): void {
   }
 
   // Before the stream's buffer: what waits there for a connection or an uncork is flushed outside the node.
-  wrapInNodes(Duplex.prototype, "write", ({ node, self, original }) => (refuses(node, self) ? false : original()))
+  wrapInNodes(Duplex.prototype, "write", ({ node, self, original }) => {
+    if (self instanceof net.Socket && !isOutput(self)) noteConnectionUse(node, ownerOf(self))
+    return refuses(node, self) ? false : original()
+  })
   wrapInNodes(Duplex.prototype, "end", ({ node, self, original }) => (refuses(node, self) ? self : original()))
   wrapInNodes(Readable.prototype, "pipe", ({ node, original }, target: unknown) =>
     refuses(node, target) ? target : original(),
   )
+  // To close the connection of a dead process changes nothing.
+  for (const name of ["end", "destroy"]) {
+    wrapInNodes(net.Socket.prototype, name, ({ node, self, original }) => {
+      if (ownerOf(self)?.isAlive) noteConnectionUse(node, ownerOf(self))
+      return original()
+    })
+  }
   // For a module that has bound `write` before it was wrapped.
   wrapInNodes(net.Socket.prototype, "_writeGeneric", ({ node, self, original }, ...args: Array<() => void>) => {
     if (!isReal(self)) return original()
@@ -134,8 +147,8 @@ function guardDatagrams(): void {
 
 export function guardRealSockets(): void {
   // The constructor of every socket and client calls this.
-  wrapInNodes(EventEmitter, "init", ({ self, original }) => {
-    noteOwner(Object(self))
+  wrapInNodes(EventEmitter, "init", ({ node, self, original }) => {
+    noteOwner(Object(self), node)
     return original()
   })
   guardStreams()

@@ -13,6 +13,7 @@ import type { ElectionSpec } from "./spec.ts"
 import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
+import type { Warnings } from "./warnings.ts"
 import { ElectionWorld } from "./world.ts"
 
 export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" | "wins"> {
@@ -29,6 +30,7 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly hasHadFault: boolean
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
+  readonly warnings: Warnings
 }
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
@@ -125,6 +127,7 @@ class Runner {
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
+      warnings: world.warnings,
     }
   }
 
@@ -166,9 +169,10 @@ class Runner {
   async #failOver(): Promise<void> {
     const { leaders, nodes, now } = this.#observer
     const minority = Math.max(1, Math.floor((nodes.length - 1) / 2))
+    const fault = this.#spec.faults?.includes("vanish") ? "vanish" : "crash"
     this.#observer.isHealed = false
     for (const host of [...new Set([...leaders, ...nodes.map(({ id }) => id)])].slice(0, minority)) {
-      this.#world.begin({ do: "crash", host, at_ms: now, for_ms: Number.POSITIVE_INFINITY })
+      this.#world.begin({ do: fault, host, at_ms: now, for_ms: Number.POSITIVE_INFINITY })
     }
     await this.#settle("failover")
   }

@@ -14,7 +14,12 @@ import {
 /** The steps that an election's `faults` ask for. */
 function wantedSteps(spec: ElectionSpec): ReadonlyArray<ElectionStep["do"]> {
   const { faults = ["default"] } = spec
-  return stepNames(setupOf(spec)).filter((name) => faultNamesOf(name).some((fault) => faults.includes(fault)))
+  const setup = setupOf(spec)
+  // A store of the user's own may keep its data in memory, and no lease survives a store that forgets it.
+  const isOnlyIfListed = (name: ElectionStep["do"]): boolean => name === "outage" && !setup.hasServer
+  return stepNames(setup).filter((name) =>
+    isOnlyIfListed(name) ? faults.includes(name) : faultNamesOf(name).some((fault) => faults.includes(fault)),
+  )
 }
 
 const spansOf =
@@ -93,7 +98,7 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
         const { name, at_ms, for_ms, aim, host, other, isLate, step_ms, share, grace_ms } = drawn
         const { kind, fields } = stepTable[name]
         // No lease survives a store that forgets it or whose clock jumps.
-        const hitsStore = spec.store !== undefined && kind !== "crash" && kind !== "clock" && kind !== "stop"
+        const hitsStore = spec.store !== undefined && !["crash", "vanish", "clock", "stop"].includes(kind)
         const idAt = (i: number): string => nodeIds(size)[i % (size + Number(hitsStore))] ?? "store"
         const hasHost = fields.includes("host")
         return {

@@ -34,6 +34,11 @@ export interface ElectionNode<Message = unknown> {
   onMessage(listener: (from: string, message: Message, reply: (answer: unknown) => void) => unknown): void
   /** Reports that another process has died, as a closed connection would. It needs the transport "stream". */
   onDisconnect(listener: (id: string) => unknown): void
+  /**
+   * A real temporary folder of its own, which is empty in each run and survives its restarts. An asynchronous call of
+   * `node:fs` there takes virtual time, so a crash can come before it.
+   */
+  readonly folder: string
   readonly disk: {
     get<Value>(key: string): Value | undefined
     /** Resolves when the value is durable. A crash before that may lose it. */
@@ -86,7 +91,8 @@ export interface ElectionSpec<Message = unknown> {
   start(node: ElectionNode<Message>): (() => NodeStatus) | Promise<() => NodeStatus>
   /**
    * One more process, with the ID "store". "redis" and "postgres" are simulated servers, which real clients reach at any
-   * address. A function is a store of your own: drawn schedules freeze it and cut it off, but never crash it.
+   * address. A function is a store of your own: it can listen at the host "store". Drawn schedules freeze it and
+   * cut it off, and restart it only if `faults` lists "outage".
    */
   store?: "redis" | "postgres" | { main(node: ElectionNode<Message>): unknown }["main"]
   /** Datagrams (the default without Redis or Postgres) are lost, duplicated and reordered. A stream keeps its order, and a cut stalls it. */
@@ -95,7 +101,7 @@ export interface ElectionSpec<Message = unknown> {
   readonly simulateSockets?: boolean
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
-  /** Default: all but "late-replies" and "stop", which sends SIGTERM. `["default", "stop"]` adds that. */
+  /** Default: all but "late-replies", "stop" (SIGTERM) and "vanish" (a power cut). `["default", "stop"]` adds one. */
   readonly faults?: ReadonlyArray<ElectionFault>
   /** By which share a clock may run fast or slow. Default: 0.01. */
   readonly drift?: number

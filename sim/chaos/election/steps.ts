@@ -44,8 +44,9 @@ type StepName =
   | "stop"
   | "roll"
   | "late-replies"
+  | "vanish"
 
-/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop" and "late-replies". */
+/** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and "vanish". */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
 
 /** A fault that ends by itself. Its time is absolute, so that shrinking can remove it without moving the others. */
@@ -100,6 +101,8 @@ interface Row {
 const isNamed = ({ host, other }: ElectionStep, id: string): boolean => id === host || id === other
 const hasDatagrams = ({ isStream }: Setup): boolean => !isStream
 const hasServer = (setup: Setup): boolean => setup.hasServer
+const hasStore = (setup: Setup): boolean => setup.hasStore
+const cutsBothWays = ({ host }: ElectionStep, from: string, to: string): boolean => host === from || host === to
 const percent = ({ share = 0 }: ElectionStep): string => `${Math.round(share * 100)} % of messages`
 
 export const stepTable: Readonly<Record<StepName, Row>> = {
@@ -110,7 +113,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     kind: "partition",
     fields: ["host"],
     describe: ({ host }) => `${host} is cut off`,
-    cuts: ({ host }, from, to) => host === from || host === to,
+    cuts: cutsBothWays,
   },
   deafen: {
     kind: "partition",
@@ -160,7 +163,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
   lapse: {
     kind: "lapse",
     fields: ["host"],
-    fits: ({ hasStore }) => hasStore,
+    fits: hasStore,
     describe: ({ host }) => `${host} cannot renew its lease`,
     cuts: ({ host }, from) => host === from,
   },
@@ -170,7 +173,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     fits: hasServer,
     describe: ({ host }) => `the connections of ${host} are reset`,
   },
-  outage: { kind: "outage", fields: [], fits: hasServer, describe: () => "the store is down" },
+  outage: { kind: "outage", fields: [], fits: hasStore, describe: () => "the store is down" },
   stop: { kind: "stop", fields: ["host", "grace_ms"], describe: ({ host }) => `${host} gets SIGTERM` },
   roll: { kind: "stop", fields: ["grace_ms"], describe: () => "a rolling restart begins" },
   "late-replies": {
@@ -178,6 +181,7 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     fields: ["host"],
     describe: ({ host }) => `replies to ${host} wait for its next term, and its later messages are held`,
   },
+  vanish: { kind: "vanish", fields: ["host"], describe: ({ host }) => `${host} has no power`, cuts: cutsBothWays },
 }
 
 /** Whether the step does nothing unless a message is sent. */
@@ -193,13 +197,14 @@ export function meetsMessage(step: ElectionStep, from: string, to: string, isRel
 /** The entries of `faults` that ask for a step. */
 export function faultNamesOf(name: StepName): ReadonlyArray<ElectionFault> {
   const { kind } = stepTable[name]
-  return kind === "stop" || kind === "late-replies" ? [name, kind] : [name, kind, "default"]
+  return kind === "stop" || kind === "late-replies" || kind === "vanish" ? [name, kind] : [name, kind, "default"]
 }
 
 export function describeStep(step: ElectionStep): string {
   const what = stepTable[step.do].describe(step)
   if (step.do === "reset" || stepTable[step.do].kind === "stop") return what
   if (step.for_ms === 0 && (step.do === "crash" || step.do === "outage")) return `${step.host ?? "the store"} restarts`
+  if (step.for_ms === 0 && step.do === "vanish") return `${step.host} loses power, and restarts`
   return Number.isFinite(step.for_ms) ? `${what} for ${step.for_ms} ms` : `${what} from now on`
 }
 

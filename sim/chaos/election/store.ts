@@ -55,9 +55,10 @@ export class StoreHost {
   }
 
   /** The kernel of a process that has died closes its connections, after what the process has written. */
-  clientDied(client: NodeProcess): void {
+  clientDied(client: NodeProcess, only?: Connection): void {
     const arrive = (): void => {
-      for (const connection of this.#open) if (connection.client === client) this.#take(connection, "")
+      for (const connection of this.#open)
+        if (connection.client === client && connection === (only ?? connection)) this.#take(connection, "")
     }
     this.#world.post(client.id, "store", { json: "died", arrive })
   }
@@ -149,7 +150,9 @@ export class StoreHost {
 
     const news = { sentAt: this.#world.now, text: typeof segment === "string" ? "" : segment.data }
     const arrive = (): void => {
-      if (typeof segment === "string" || !connection.isReset) client.enter(read, news)
+      // The host that has come back knows no such connection, and resets it.
+      if (client.hasVanished) this.clientDied(client, connection)
+      else if (typeof segment === "string" || !connection.isReset) client.enter(read, news)
     }
     const json = typeof segment === "string" ? segment : JSON.stringify(segment.data)
     this.#world.post("store", client.id, { json, arrive })

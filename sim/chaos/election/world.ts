@@ -9,6 +9,7 @@ import { EventQueue } from "../../time/event-queue.ts"
 import { CheckMisuse } from "../property/check.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
+import { Folders } from "./folders.ts"
 import { LateReplies } from "./late-replies.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
 import { addressOf } from "./sockets/addresses.ts"
@@ -22,6 +23,7 @@ import { describeStep, type ElectionSchedule, type ElectionStep, meetsMessage, n
 import { Stops } from "./stops.ts"
 import { StoreHost } from "./store.ts"
 import { Traffic } from "./traffic.ts"
+import { Warnings } from "./warnings.ts"
 
 const epoch = Date.UTC(2030, 0, 1)
 
@@ -38,6 +40,8 @@ export class ElectionWorld implements Surroundings {
   readonly hasRealSockets: boolean
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
+  readonly folders = new Folders()
+  readonly warnings = new Warnings()
   readonly ids: ReadonlyArray<string>
   readonly addressOf = addressOf
   readonly connectHttp = connectHttp
@@ -115,7 +119,6 @@ export class ElectionWorld implements Surroundings {
     })
     this.#hosts = this.ids.map((id): Host => {
       const random = root.fork(id)
-      const durable = new Map<string, string>()
       // A host's link to itself stays healthy.
       this.#network.setLink(id, id, {})
       return {
@@ -123,8 +126,8 @@ export class ElectionWorld implements Surroundings {
         peers: ids.filter((peer) => peer !== id),
         random,
         rate: 1 + (random.chance(0.5) ? drift : -drift),
-        durable,
-        disk: new Disk(queue, random.fork("disk"), ([key, json]) => durable.set(key, json), { torn: 0.3 }),
+        durable: new Map(),
+        disk: new Disk(queue, random.fork("disk"), (write) => write(), { torn: 0.3 }),
         requests: 0,
         clockStep_ms: 0,
         process: undefined,
@@ -260,7 +263,11 @@ export class ElectionWorld implements Surroundings {
   close(): void {
     this.timeline.stop()
     forgetSockets(tcpOf(this).sockets)
-    for (const host of this.#hosts) host.process = undefined
+    for (const host of this.#hosts) {
+      host.process?.files.closeAll()
+      host.process = undefined
+    }
+    this.folders.remove()
   }
 
   #find(name: ElectionStep["do"], host?: string): ElectionStep | undefined {
@@ -299,7 +306,9 @@ export class ElectionWorld implements Surroundings {
     const latency_ms = Math.max(this.#latency_ms, ...[...this.active].map((step) => step.latency_ms ?? 0))
     for (const host of this.#hosts) {
       const isOut = this.#exited.has(host) || (host.id === "store" && this.#find("outage"))
-      if (isOut || this.#find("crash", host.id)) this.#crash(host)
+      const hasVanished = this.#find("vanish", host.id) !== undefined
+      if (hasVanished && host.process) host.process.hasVanished = true
+      if (isOut || hasVanished || this.#find("crash", host.id)) this.#crash(host)
       else if (host.process === undefined) this.#boot(host)
       host.process?.setFrozen(this.#find("freeze", host.id) !== undefined)
       host.clockStep_ms = this.#find("clock", host.id)?.step_ms ?? 0
@@ -323,6 +332,7 @@ export class ElectionWorld implements Surroundings {
     host.process = undefined
     host.disk.crash()
     if (dead) {
+      dead.files.closeAll()
       this.#stops.noteDeath(dead)
       tcpOf(this).release(dead)
       udpOf(this).release(dead)
@@ -336,13 +346,15 @@ export class ElectionWorld implements Surroundings {
     if (!this.isStream) return
     this.#network.detach(host.id)
     this.#stalled = this.#stalled.filter(
-      ({ from, to, envelope }) => envelope.protocol || (to !== host.id && (from !== host.id || envelope.arrive)),
+      ({ from, to, envelope }) =>
+        envelope.protocol || (to !== host.id && (from !== host.id || (envelope.arrive && !dead?.hasVanished))),
     )
     if (dead) this.#announceDeath(dead)
   }
 
   #announceDeath(dead: NodeProcess): void {
-    this.store?.clientDied(dead)
+    // After a power cut, the others get these once the host is back. The store learns nothing until it next writes.
+    if (!dead.hasVanished) this.store?.clientDied(dead)
     for (const { id, process } of this.#hosts) {
       for (const listener of process?.disconnectListeners ?? []) {
         this.post(dead.id, id, { json: "died", arrive: () => process?.enter(() => listener(dead.id)) })

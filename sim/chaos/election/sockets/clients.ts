@@ -9,7 +9,8 @@ import { refuse } from "../../../async/sockets.ts"
 import type { Destination } from "../../../async/zone.ts"
 import { type Call, type NodeProcess, wrapInNodes } from "../process.ts"
 import { noteOwner } from "../real-sockets.ts"
-import { addressAdvice, addressOf, endpoint, routeTo, storeAddress } from "./addresses.ts"
+import { addressAdvice, addressOf, endpoint, storeAddress } from "./addresses.ts"
+import { addressByName, wrapQueries } from "./queries.ts"
 import { socketAdvice } from "./servers.ts"
 import { attachSocket, keepsProcessAlive, setIdleTimeout } from "./socket.ts"
 import { tcpOf, tcpRoute } from "./tcp.ts"
@@ -18,7 +19,7 @@ function connect({ node, self }: Call, ...given: Array<unknown>): net.Socket {
   const socket = self as net.Socket
   const { store } = node.world
   // One that is connected to a real server stays that server's.
-  if (socket.pending && !socket.connecting) noteOwner(socket)
+  if (socket.pending && !socket.connecting) noteOwner(socket, node)
 
   // `net.connect` passes its arguments as one array.
   const args = given.flat()
@@ -67,7 +68,7 @@ function lookUp(node: NodeProcess, name: string): dns.LookupAddress | Error | un
   if (node.world.hasRealSockets) return node.world.store && { address: storeAddress, family: 4 }
   if (net.isIP(name)) return { address: name, family: net.isIP(name) }
   // node-redis looks up its server's name during its handshake.
-  const address = routeTo(node, name)?.address ?? (node.world.store && storeAddress)
+  const address = addressByName(node, name)
   if (address) return { address, family: 4 }
   if (node.world.timeline.allows("outside")) return undefined
   node.report("outside", `looked up a DNS name that no node has (${name})`)
@@ -117,4 +118,5 @@ export function wrapClients(): void {
     return original()
   })
   wrapNames()
+  wrapQueries()
 }

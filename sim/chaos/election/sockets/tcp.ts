@@ -73,6 +73,11 @@ export class ConnectionEnd {
     this.send(isOrderly ? "end" : "reset")
   }
 
+  /** Its host has lost power. The peer learns of that only if it sends something after the host is back. */
+  forget(): void {
+    this.#open.delete(this)
+  }
+
   send(segment: Segment): void {
     const { node, peer } = this
     if (peer === undefined || this.#sending === "reset" || (this.#sending === "ended" && segment !== "reset")) return
@@ -83,7 +88,13 @@ export class ConnectionEnd {
     const number = this.#sent++
     const json = `TCP :${this.remote.port} ${hasData(segment) ? describeBytes(segment.data) : segment}`
     const exchange = hasData(segment) ? node.track(to, () => json) : undefined
-    const packet = { json, protocol: "tcp", arrive: () => peer.arrive(number, { segment, exchange }) } as const
+    const isOfNextBoot = node.hasVanished
+    const arrive = (): void => {
+      // A power cut has taken along whatever was not delivered, so the next boot's reset waits for none of that.
+      if (isOfNextBoot) peer.#take({ segment })
+      else if (!node.hasVanished) peer.arrive(number, { segment, exchange })
+    }
+    const packet = { json, protocol: "tcp", arrive } as const
     if (hasData(segment)) node.send(to, packet)
     else node.world.post(node.id, to, { ...packet, isControl: true })
   }
@@ -100,7 +111,7 @@ export class ConnectionEnd {
     const { segment } = arrival
     if (segment === "reset") this.#sending = "reset"
     if (!this.isOpen) {
-      if (segment !== "end") this.send("reset")
+      if (segment !== "end" || this.node.hasVanished) this.send("reset")
       return
     }
 
@@ -144,7 +155,11 @@ export class Tcp {
 
   release(dead: NodeProcess): void {
     this.ports.release(dead)
-    for (const end of this.#open) if (end.node === dead) end.close()
+    for (const end of this.#open) {
+      if (end.node !== dead) continue
+      if (dead.hasVanished) end.forget()
+      else end.close()
+    }
   }
 
   #answer(client: ConnectionEnd, id: string): void {

@@ -4,26 +4,13 @@ import { real } from "../../../../sim/async/zone.ts"
 import {
   always,
   assertElection,
-  type ElectionNode,
   type ElectionSpec,
   type ElectionStep,
   eventually,
   oneLeaderPerTerm,
   sometimes,
 } from "../../../../sim/chaos/index.ts"
-
-/** n1 always leads, and every node also runs `main`. */
-const fixedLeader = (main: (node: ElectionNode) => unknown = () => {}): ElectionSpec => ({
-  timeout_ms: 100,
-  checks: ["recovery"],
-  start(node) {
-    main(node)
-    return () => ({ leads: node.id === "n1" })
-  },
-})
-
-const play = (spec: ElectionSpec, ...steps: Array<ElectionStep>) =>
-  assertElection(fc, spec, { schedule: { seed: 1, size: 2, latency_ms: 5, drift: 0, steps } })
+import { fixedLeader, play } from "./support.ts"
 
 describe("a node of an election", () => {
   it.each([

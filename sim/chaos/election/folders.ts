@@ -1,0 +1,114 @@
+// Each node's `folder`: a real one, whose asynchronous calls wait for the node's simulated disk.
+import fs from "node:fs"
+import { tmpdir } from "node:os"
+import { join, sep } from "node:path"
+import { outside, type ZoneFiles } from "../../async/zone.ts"
+import type { Host, NodeProcess } from "./process.ts"
+import { stackFrames } from "./warnings.ts"
+
+/** The folders of one run. */
+export class Folders {
+  #root: string | undefined
+  readonly #paths = new Map<string, string>()
+
+  /** Undefined until the node has asked for it. */
+  find(id: string): string | undefined {
+    return this.#paths.get(id)
+  }
+
+  open(id: string): string {
+    return this.#paths.get(id) ?? outside(() => this.#create(id))
+  }
+
+  remove(): void {
+    if (this.#root) fs.rmSync(this.#root, { recursive: true, force: true })
+  }
+
+  #create(id: string): string {
+    // A library may resolve links itself, and the temporary folder of macOS is behind one.
+    this.#root ??= fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "drydock-election-")))
+    const path = join(this.#root, id)
+    fs.mkdirSync(path)
+    this.#paths.set(id, path)
+    return path
+  }
+}
+
+/** The files of one process. */
+export class ProcessFiles implements ZoneFiles {
+  readonly descriptors = new Set<number>()
+  readonly #process: NodeProcess
+  readonly #disk: Host["disk"]
+
+  constructor(process: NodeProcess, disk: Host["disk"]) {
+    this.#process = process
+    this.#disk = disk
+  }
+
+  get #folder(): string | undefined {
+    return this.#process.world.folders.find(this.#process.id)
+  }
+
+  owns(target: string | number): boolean {
+    if (typeof target === "number") return this.descriptors.has(target)
+    const folder = this.#folder
+    return folder !== undefined && (target === folder || target.startsWith(folder + sep))
+  }
+
+  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void): void {
+    const process = this.#process
+    if (!process.isAlive) return
+    const release = process.keepAlive()
+    let outcome: Parameters<typeof done> = [undefined]
+    const call = (): void => {
+      try {
+        outcome = [undefined, outside(perform)]
+      } catch (error) {
+        outcome = [error]
+      }
+    }
+    this.#disk.write(call, () =>
+      process.enter(() => {
+        release()
+        done(...outcome)
+      }),
+    )
+  }
+
+  /** As the kernel does when a process dies. */
+  closeAll(): void {
+    for (const fd of this.descriptors) {
+      try {
+        outside(() => fs.closeSync(fd))
+      } catch {
+        // The node has closed it through a function that it kept from before the simulation began.
+      }
+    }
+    this.descriptors.clear()
+  }
+
+  noteWriteElsewhere(path: string): void {
+    const { world, id } = this.#process
+    const advice =
+      "All nodes and runs share such files, and no crash interrupts a write to them. Save them in node.folder"
+    world.warnings.add("files", `${id} wrote to ${path}, outside its folder`, advice)
+  }
+
+  noteBypass(): void {
+    const { world, id } = this.#process
+    if (world.warnings.has("bypass")) return
+    const { inner, callers } = stackFrames()
+    // The module loader reads files too, and one call of `fs/promises` makes several requests.
+    const calls = inner.join("\n")
+    if (
+      callers.length === 0 ||
+      !/node:(fs|internal\/fs\/promises)/.test(calls) ||
+      /modules|FileHandle|fs\/dir/.test(calls)
+    )
+      return
+    if (this.#folder === undefined && !/write|append|rename/i.test(calls)) return
+    const advice =
+      "Such calls take no virtual time, so no crash interrupts them. Import drydock/sim/async before that module, and use node.folder"
+    world.warnings.add("bypass", `${id} called a function of node:fs that a module had kept from its import`, advice)
+  }
+}

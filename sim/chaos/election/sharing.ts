@@ -1,0 +1,30 @@
+// All nodes run in one process, so a module can hand one node the connection or the timer of another.
+import type { NodeProcess } from "./process.ts"
+
+const remedy =
+  "Create each client, pool and dispatcher in start, as in undici.request(url, { dispatcher: new undici.Agent() }), or use fetch or node:http"
+
+function describeOwner(user: NodeProcess, owner: NodeProcess): string {
+  if (owner.world !== user.world) return `${owner.id} of an earlier run`
+  return owner.id === user.id ? "its own earlier process" : owner.id
+}
+
+/** `user` writes to a connection, or gives its client a command. */
+export function noteConnectionUse(user: NodeProcess, owner: NodeProcess | undefined): void {
+  if (owner === undefined || owner === user || !user.isAlive) return
+  const what = `${user.id} used a connection that ${describeOwner(user, owner)} opened`
+  user.world.warnings.add(
+    "connection",
+    what,
+    `Its requests meet the faults of that process, and not its own. ${remedy}`,
+  )
+}
+
+/** `user` restarts or clears a timer. */
+export function noteTimerUse(user: NodeProcess, owner: NodeProcess): void {
+  if (!user.isAlive) return
+  const advice =
+    "That timer stops with the process that set it, so the timeouts that depend on it may never fire. Keep timers in start. " +
+    "If a package has one for the whole process, as undici does, add a timeout of your own, such as AbortSignal.timeout()"
+  user.world.warnings.add("timer", `${user.id} used a timer that ${describeOwner(user, owner)} set`, advice)
+}
