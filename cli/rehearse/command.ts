@@ -115,7 +115,7 @@ export const command = declare({
       const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : fileReader(shown)(path))
       const sources = (): Sources => (paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read))
       const terminal = wantsSummary(cli, flags) ? { columns: cli.columns || 80, hide } : undefined
-      const played = flags.real
+      const played: (Played & { readonly interrupt?: CliError }) | undefined = flags.real
         ? await (await import("./real/rehearse.ts")).rehearseReal(shown, { ...flags, least }, paths, terminal)
         : await play({ cli: shown, flags, paths, own }, sources())
       if (played === undefined) return
@@ -127,6 +127,7 @@ export const command = declare({
       ] as const)
         if (file !== "") write(file, hide(format(document, cli.cwd)))
       shown.out(flags.json ? `${JSON.stringify(json, null, 2)}\n` : flags.markdown ? asMarkdown(document) : words)
+      if (played.interrupt) throw played.interrupt
       if (hasFailed(document, least)) throw new CliError("")
     })
   },

@@ -28,9 +28,11 @@ const logLines_max = 3
 const lostCode = 255
 
 export async function gatherEvidence(watched: Watched, since: Instant): Promise<Evidence> {
-  const { stack, checks } = watched
+  const { stack, checks, stuck } = watched
   const { engine } = watched.cli
-  const { Problems = [] } = (await ifAnswered(askWhy(engine, stack))) ?? {}
+  const isNews = (name: string): boolean => !stuck.has(descope(stack, name))
+  const { Problems: all = [] } = (await ifAnswered(askWhy(engine, stack))) ?? {}
+  const Problems = all.filter(({ Subject }) => Subject.Kind !== "service" || isNews(Subject.Name))
   const diagnosis = Problems.flatMap((problem) => [problem.Cause, ...evidenceOf(problem).map((line) => `  ${line}`)])
 
   const filters = [stackFilter(stack)]
@@ -55,7 +57,9 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
   }
 
   const logs = new Map<string, ReadonlyArray<string>>()
-  const services = (await ifAnswered(api.listServices(engine, { filters }))) ?? []
+  const services = ((await ifAnswered(api.listServices(engine, { filters }))) ?? []).filter(({ Spec }) =>
+    isNews(Spec.Name),
+  )
   for (const { ID, Spec } of services) {
     const lines = [...new Set(await logOf(ID))]
     if (lines.length > 0) logs.set(descope(stack, Spec.Name), lines)

@@ -15,6 +15,8 @@ export interface Recall {
   /** "broken": it fails although nothing has happened. "unknown": the data could not be checked. */
   readonly state: "kept" | "lost" | "broken" | "unknown"
   readonly reason: string
+  /** The last lines of the run that has failed, if `reason` does not quote all of them. */
+  readonly output?: ReadonlyArray<string>
 }
 
 const failuresNeeded = 3
@@ -76,6 +78,7 @@ export class Memory {
     return {
       state: result.verdict === "failed" ? failed : "unknown",
       reason: `${this.#name} fails with ${modeVariable}=${mode}: ${describeRun(result)}`,
+      ...(result.output && result.output.length > 1 && { output: result.output }),
     }
   }
 }

@@ -6,6 +6,7 @@ import { mountSources } from "../../../compose/engine/project.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { isRunnableCheck } from "../../../nodes/manager/stacks/check-runs.ts"
+import { listed } from "../../../rehearsal/words.ts"
 import { writesData } from "../../../scheduler/data/holdings.ts"
 import { NotStarted } from "../../compose/deployed/lifecycle.ts"
 import { gatherEvidence } from "./evidence.ts"
@@ -17,19 +18,43 @@ import { repair } from "./repair.ts"
 import { isDown, type RealOutcome, summaryOf } from "./report.ts"
 import { RunningCheck } from "./running-check.ts"
 import { type RealScenario, runningOn, type Stage, servicesOf, startTitle, until, withKillFirst } from "./scenarios.ts"
+import { neededBy, setAsideStuck } from "./stuck.ts"
 import { outageBetween } from "./timeline.ts"
 
 const untouched = { services: [], lasted_ms: 0, failed_ms: 0, unchecked_ms: 0 }
 
 const skip = ({ title }: RealScenario, skipped: string): RealOutcome => ({ title, ...untouched, skipped })
 
+/** Adds the scenarios that have no outcome as not run. */
+export const withRest = (
+  outcomes: ReadonlyArray<RealOutcome>,
+  scenarios: ReadonlyArray<RealScenario>,
+  reason: string,
+): ReadonlyArray<RealOutcome> => [
+  ...outcomes,
+  ...scenarios
+    .filter(({ title }) => !outcomes.some((outcome) => outcome.title === title))
+    .map((rest) => skip(rest, reason)),
+]
+
+/** What has been found so far. It outlasts an interrupt. */
+interface Findings {
+  readonly survey: FileSurvey
+  readonly outcomes: Array<RealOutcome>
+}
+
+interface Playing extends Stage {
+  /** Also those that are stuck. */
+  readonly allChecks: ReadonlyArray<RunningCheck>
+}
+
 export async function playScenarios(
   empty: Omit<Stage, "checks">,
   project: Project,
   scenarios: ReadonlyArray<RealScenario>,
-  survey: FileSurvey,
-): Promise<ReadonlyArray<RealOutcome>> {
-  const { cli, stack, progress } = empty
+  findings: Findings,
+): Promise<void> {
+  const { cli, stack, progress, stuck } = empty
   cli.err(`Deploying ${stack}\n`)
   progress.begin(startTitle, 1, scenarios.length + 1)
   try {
@@ -37,11 +62,14 @@ export async function playScenarios(
   } catch (error) {
     // With 1, the project was refused or could not be built.
     if (!(error instanceof CliError) || error.exitCode === 1) throw error
+    // Throws if that error was an interrupt.
+    await cli.sleep(0)
     const failure = { reason: await reasonOf(empty, error), ...(await gatherEvidence({ ...empty, checks: [] }, 0)) }
-    return [{ title: startTitle, ...untouched, failure }, ...scenarios.map((rest) => skip(rest, stillBroken))]
+    findings.outcomes.push(...withRest([{ title: startTitle, ...untouched, failure }], scenarios, stillBroken))
+    return
   }
 
-  const checks = (await servicesOf(empty))
+  const allChecks = (await servicesOf(empty))
     .filter(({ Spec }) => isRunnableCheck(Spec))
     .map((service) => {
       const key = descope(stack, service.Spec.Name)
@@ -49,13 +77,19 @@ export async function playScenarios(
       return new RunningCheck(empty, key, service, !isTied)
     })
   try {
-    const stage = { ...empty, checks }
-    const playing = explained(stage, playAll(stage, scenarios, survey))
+    const stage = {
+      ...empty,
+      allChecks,
+      get checks() {
+        return allChecks.filter(({ name }) => !stuck.has(name))
+      },
+    }
+    const playing = explained(stage, playAll(stage, scenarios, findings))
     // The checks end early only with an error.
-    await Promise.race([playing, ...checks.map((check) => check.repeat())])
-    return await playing
+    await Promise.race([playing, ...allChecks.map((check) => check.repeat())])
+    await playing
   } finally {
-    for (const check of checks) check.stop()
+    for (const check of allChecks) check.stop()
   }
 }
 
@@ -77,15 +111,15 @@ function isTiedToNode(service: Service = {}): boolean {
 }
 
 async function playAll(
-  stage: Stage,
+  stage: Playing,
   planned: ReadonlyArray<RealScenario>,
-  survey: FileSurvey,
-): Promise<ReadonlyArray<RealOutcome>> {
+  { survey, outcomes }: Findings,
+): Promise<void> {
   const { progress, checks } = stage
   const mayRemember = checks.some(({ canRemember }) => canRemember)
   const scenarios = mayRemember ? withKillFirst(planned) : planned
   const start = await play(stage, { title: startTitle, steps: [async () => {}] }, [])
-  const outcomes = [start]
+  outcomes.push(start)
   let works = !isDown(start)
   // A failure may keep the scenario of a service from running.
   if (works) await survey.look(stage, await runningOn(stage))
@@ -97,43 +131,70 @@ async function playAll(
     }
     progress.begin(scenario.title, outcomes.length + 1, scenarios.length + 1)
     const running = await runningOn(stage, scenario.node)
-    if (scenario.applies?.(running) === false) {
-      progress.say(`not run, because ${noTask}`)
-      outcomes.push(skip(scenario, noTask))
+    const affected = scenario.service ? [scenario.service] : running
+    const needed = neededBy(scenario, affected, stage)
+    if (needed.length > 0 || scenario.applies?.(running) === false) {
+      const reason = needed.length > 0 ? `${listed(needed, "and")} did not work again` : noTask
+      progress.say(`not run, because ${reason}`)
+      outcomes.push(skip(scenario, reason))
       continue
     }
 
-    await survey.look(stage, scenario.service ? [scenario.service] : running)
-    let outcome = await play(stage, scenario, scenario.node ? running : [])
+    await survey.look(
+      stage,
+      affected.filter((key) => !stage.stuck.has(key)),
+    )
+    const outcome = await play(stage, scenario, scenario.node ? running : [])
     // Only a project that works can show whether it still has its data.
-    if (isDown(outcome) && (scenario !== scenarios.at(-1) || mayRemember)) {
-      outcome = await withRepair(stage, outcome)
-      works = outcome.repairedBy !== undefined
+    if (!isDown(outcome) || (scenario === scenarios.at(-1) && !mayRemember)) {
+      outcomes.push(outcome)
+      continue
     }
-    outcomes.push(outcome)
+    // A repair takes minutes, and an interrupt must not lose the failure.
+    const unverified: Recall = { state: "unknown", reason: "the repair had not ended" }
+    outcomes.push({ ...(mayRemember && { data: unverified }), ...outcome })
+    const repaired = await withRepair(stage, outcome)
+    outcomes.splice(-1, 1, repaired)
+    works = repaired.repairedBy !== undefined || repaired.stuck !== undefined
   }
-  return outcomes
 }
 
-/** The worst that the checks say about their data. */
-async function recallAll({ checks, progress }: Stage, earlier?: Recall): Promise<Recall | undefined> {
-  if (checks.some(({ canRemember }) => canRemember)) progress.waitFor("the checks to verify their data")
-  const all = [earlier, ...(await Promise.all(checks.map((check) => check.recall())))]
+/** The worst that the checks say about their data. `isInDoubt`: a check for which that holds is asked only if it passes. */
+async function recallAll(
+  { allChecks, progress, stuck, cli }: Playing,
+  earlier: Recall | undefined,
+  isInDoubt = (name: string): boolean => stuck.has(name),
+): Promise<Recall | undefined> {
+  const remembering = allChecks.filter(({ canRemember }) => canRemember)
+  if (remembering.length > 0) progress.waitFor("the checks to verify their data")
+  const recalls = remembering.map(
+    async (check): Promise<Recall | undefined> =>
+      isInDoubt(check.name) && !check.isPassing
+        ? { state: "unknown", reason: `${check.name} did not pass again` }
+        : check.recall(),
+  )
+  const all = [earlier, ...(await Promise.all(recalls))]
+  // Throws if an interrupt has ended their runs.
+  await cli.sleep(0)
   return ["lost", "broken", "unknown"].flatMap((state) => all.find((recall) => recall?.state === state) ?? [])[0]
 }
 
-async function withRepair(stage: Stage, outcome: RealOutcome): Promise<RealOutcome> {
+async function withRepair(stage: Playing, outcome: RealOutcome): Promise<RealOutcome> {
+  const { progress } = stage
   const repairedBy = await repair(stage, outcome.failure?.blamed)
-  stage.progress.say(repairedBy ? "the project works again" : "that did not help")
-  if (repairedBy === undefined) return outcome
+  // Throws if an interrupt has ended the repair.
+  await stage.cli.sleep(0)
+  progress.say(repairedBy ? "the project works again" : "that did not help")
+  const stuck = repairedBy ? undefined : await setAsideStuck(stage)
+  if (stuck?.length) progress.say(`Going on without ${listed(stuck, "and")}`)
 
-  const data = await recallAll(stage, outcome.data)
-  if (data) stage.progress.sayCause(data.reason)
-  return { ...outcome, repairedBy, ...(data && { data }) }
+  const data = await recallAll(stage, outcome.data, repairedBy || stuck ? undefined : () => true)
+  if (data) progress.sayCause(data.reason)
+  return { ...outcome, ...(repairedBy && { repairedBy }), ...(stuck && { stuck }), ...(data && { data }) }
 }
 
 async function play(
-  stage: Stage,
+  stage: Playing,
   { title, node, steps }: RealScenario,
   services: ReadonlyArray<string>,
 ): Promise<RealOutcome> {
@@ -177,6 +238,7 @@ async function play(
     ...(typeof note === "string" && { note }),
     ...(data && { data }),
     ...(failure && { failure }),
+    ...(stage.stuck.size > 0 && { without: [...stage.stuck] }),
   }
   progress.say(summaryOf(outcome))
   if (failure) progress.sayCause(failure.cause ?? failure.reason)

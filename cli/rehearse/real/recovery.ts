@@ -23,7 +23,10 @@ import { passesSince } from "./timeline.ts"
 export interface Watched {
   readonly cli: Cli
   readonly stack: string
+  /** Without those that are stuck. */
   readonly checks: ReadonlyArray<RunningCheck>
+  /** The services and checks that no restart has repaired. Nothing waits for them, or blames them again. */
+  readonly stuck: Set<string>
   /** The services, each before those that depend on it. */
   readonly order: ReadonlyArray<string>
   readonly progress: Progress
@@ -45,6 +48,8 @@ export const timeoutOf = ({ checks }: Watched): Millis =>
 interface Look {
   /** What does not run as it should. */
   readonly missing: ReadonlyArray<string>
+  /** The services among that. */
+  readonly services?: ReadonlyArray<string>
   /** All of that is on its way. */
   readonly isStarting: boolean
   /** Of the largest service. */
@@ -64,7 +69,7 @@ export function withoutKilled<T extends Pick<Task, "ID" | "ServiceID" | "Status"
   )
 }
 
-function lookAt(status: ClusterStatus | undefined, { stack, killed }: Watched): Look {
+function lookAt(status: ClusterStatus | undefined, { stack, killed, stuck }: Watched): Look {
   if (status === undefined || !quorumOf(status).leader)
     return { missing: ["the managers have no leader"], isStarting: true, replicas: 0 }
   const unready = status.nodes.filter(({ Status }) => Status.State !== "ready")
@@ -72,7 +77,10 @@ function lookAt(status: ClusterStatus | undefined, { stack, killed }: Watched): 
     return { missing: unready.map((node) => `${nodeName(node)} is not ready`), isStarting: true, replicas: 0 }
 
   const own = [...conditionsOf({ ...status, tasks: withoutKilled(status.tasks, killed) }, new Set())].filter(
-    ([{ Spec }]) => Spec.Labels?.[namespaceLabel] === stack && checkKindOf(Spec) !== "script",
+    ([{ Spec }]) =>
+      Spec.Labels?.[namespaceLabel] === stack &&
+      checkKindOf(Spec) !== "script" &&
+      !stuck.has(descope(stack, Spec.Name)),
   )
   const unwell = own.flatMap(([service, condition]) => {
     const { ID, Spec } = service
@@ -81,30 +89,38 @@ function lookAt(status: ClusterStatus | undefined, { stack, killed }: Watched): 
     if (outlooks[state] !== "well") {
       const isOnProbation = state === "degraded" && running >= desired
       return {
+        name,
         text: `${name} is ${state.replace("-", " ")}`,
         isStarting: outlooks[state] === "changing" || isOnProbation,
       }
     }
     // The rehearsal's own runs of a check are newer than its state.
     const unrest = checkKindOf(Spec) ? undefined : unrestOf(service, condition, status.nodes)
-    if (unrest) return { text: descope(stack, unrest.text), isStarting: false }
+    if (unrest) return { name, text: descope(stack, unrest.text), isStarting: false }
 
     // A proxy that keeps an old address works for as long as the old task does.
     const isStopping = status.tasks.some(
       ({ ServiceID, DesiredState, Status }) =>
         ServiceID === ID && DesiredState === "shutdown" && isOnNode(Status.State),
     )
-    return isStopping ? { text: `an old task of ${name} still runs`, isStarting: true } : []
+    return isStopping ? { name, text: `an old task of ${name} still runs`, isStarting: true } : []
   })
   return {
     missing: unwell.map(({ text }) => text),
+    services: unwell.map(({ name }) => name),
     isStarting: unwell.length > 0 && unwell.every(({ isStarting }) => isStarting),
-    replicas: Math.max(...own.map(([, { desired }]) => desired)),
+    replicas: Math.max(1, ...own.map(([, { desired }]) => desired)),
     isYoung: own.some(([, { slots }]) =>
       slots.some(({ state, task }) => state === "running" && status.now - runningSince(task) < steady_ms),
     ),
   }
 }
+
+const look = async (watched: Watched): Promise<Look> =>
+  lookAt(await ifAnswered(fetchStatus(watched.cli.engine, watched.cli.host)), watched)
+
+export const unwellServices = async (watched: Watched): Promise<ReadonlyArray<string>> =>
+  (await look(watched)).services ?? []
 
 /**
  * Returns undefined once all services run and every check keeps passing, and otherwise what is still wrong at the timeout.
@@ -121,10 +137,7 @@ export async function awaitRecovery(
   for (;;) {
     const before = cli.now()
     await cli.sleep(500)
-    const { missing, isStarting, replicas, isYoung } = lookAt(
-      await ifAnswered(fetchStatus(cli.engine, cli.host)),
-      watched,
-    )
+    const { missing, isStarting, replicas, isYoung } = await look(watched)
     const now = cli.now()
     if (missing.length > 0) wholeSince = now
     if (isStarting) starting_ms = Math.min(starting_ms_max, starting_ms + now - before)

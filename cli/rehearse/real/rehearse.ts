@@ -26,22 +26,27 @@ import { withParts } from "../../written.ts"
 import { withRealCluster } from "./cluster.ts"
 import { FileSurvey } from "./file-survey.ts"
 import type { RealFlags } from "./flags.ts"
-import { playScenarios } from "./play.ts"
+import { playScenarios, withRest } from "./play.ts"
 import { Progress } from "./progress.ts"
 import { assumptionsOf, builderOf, fitProject, nodeNames } from "./project.ts"
 import { checkProject } from "./refusals.ts"
-import { reportOf } from "./report.ts"
+import { type RealOutcome, reportOf } from "./report.ts"
 import { type RealScenario, scenariosOf, startTitle } from "./scenarios.ts"
 import { copyToNodes, stepImagesOf } from "./step-images.ts"
 import { summarize, type Terminal } from "./summary.ts"
 
-/** With a `terminal`, a long report is shortened. `least`: the mildest problem that fails the command. */
+const terminated = 143
+
+/**
+ * With a `terminal`, a long report is shortened. `least`: the mildest problem that fails the command.
+ * `interrupt`: the report is of the scenarios before it. Throw it once that is printed.
+ */
 export async function rehearseReal(
   caller: Cli,
   flags: RealFlags & { readonly only: string; readonly least: Severity },
   files: ReadonlyArray<string>,
   terminal: Terminal | undefined,
-): Promise<Played> {
+): Promise<Played & { readonly interrupt?: CliError }> {
   checkPlatform()
   const begun = caller.now()
   const choice = { files, envFiles: flags["env-file"], profiles: flags.profile, directory: "", name: "" }
@@ -59,7 +64,8 @@ export async function rehearseReal(
   const survey = new FileSurvey()
   const isClosed = !flags["allow-network"]
   const nodes = { outer, baseImage: flags["base-image"], isClosed }
-  const outcomes = await withRealCluster(caller, nodes, async (cluster) => {
+  const outcomes: Array<RealOutcome> = []
+  const playing = withRealCluster(caller, nodes, async (cluster) => {
     for (const image of stepImagesOf(project)) await copyToNodes(cluster, image)
 
     const deployFitted = (released: ReadonlyArray<string>): Promise<void> =>
@@ -80,22 +86,31 @@ export async function rehearseReal(
         return which.run(cli, parseCommand(which, ["drydock"], args))
       })
     const { services } = project
-    const order = topologicalOrder(services.keys(), (key) => services.get(key)?.depends_on?.keys() ?? [])
+    const dependenciesOf = (key: string): ReadonlyArray<string> => [...(services.get(key)?.depends_on?.keys() ?? [])]
     const stage = {
       ...cluster,
       stack: project.name,
-      order,
+      order: topologicalOrder(services.keys(), dependenciesOf),
+      dependenciesOf,
+      stuck: new Set<string>(),
       progress,
       killed: new Set<string>(),
       deploy: deployFitted,
       command,
     }
-    return playScenarios(stage, project, scenarios, survey)
+    await playScenarios(stage, project, scenarios, { survey, outcomes })
+  })
+  const interrupt = await playing.catch((error: unknown) => {
+    // After SIGHUP there is nobody to tell.
+    const isAsked = error instanceof CliError && [interrupted, terminated].includes(error.exitCode)
+    if (isAsked && outcomes.length > 0) return error
+    throw error
   })
   const name = files.join(", ") || project.name
   const took_ms = caller.now() - begun
-  const report = reportOf(outcomes, {
+  const report = reportOf(withRest(outcomes, scenarios, "the rehearsal was interrupted"), {
     name,
+    isInterrupted: Boolean(interrupt),
     assumed: assumptionsOf(project),
     isClosed,
     took_ms,
@@ -104,7 +119,8 @@ export async function rehearseReal(
     waits_ms: progress.waits_ms,
     countsOutages: severities.indexOf(flags.least) >= severities.indexOf("short-outage"),
   })
-  return terminal ? { ...report, text: summarize(report, duration(took_ms), terminal) } : report
+  const text = terminal ? summarize(report, duration(took_ms), terminal) : report.text
+  return { ...report, text, ...(interrupt && { interrupt }) }
 }
 
 function chosen(scenarios: ReadonlyArray<RealScenario>, only: string): ReadonlyArray<RealScenario> {

@@ -10,7 +10,7 @@ import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
 /** A wrong guess costs this much, apart from the time in which tasks start. */
-const guess_ms = seconds(20)
+export const guess_ms = seconds(20)
 
 export interface Repairable {
   /** All services, each before those that depend on it. */
@@ -25,7 +25,7 @@ export interface Repairable {
 /** Returns what it has restarted, if that has helped. */
 export async function repair(stage: Stage, blamed: string | undefined): Promise<string | undefined> {
   const project: Repairable = {
-    order: stage.order,
+    order: stage.order.filter((key) => !stage.stuck.has(key)),
     running: await runningOn(stage),
     jobs: (await servicesOf(stage))
       .filter(({ Spec, JobStatus }) => JobStatus && !isCheck(Spec) && !hasTriggers(Spec))

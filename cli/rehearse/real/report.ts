@@ -26,6 +26,10 @@ export interface RealOutcome extends Outage {
   readonly data?: Recall
   /** What had to be restarted after the failure. */
   readonly repairedBy?: string
+  /** The services and checks that no restart has repaired after the failure, if the rest of the project works. */
+  readonly stuck?: ReadonlyArray<string>
+  /** Those that were stuck when it began. */
+  readonly without?: ReadonlyArray<string>
 }
 
 export const isDown = ({ failure }: RealOutcome): boolean => failure !== undefined && !failure.hasRecovered
@@ -46,6 +50,7 @@ interface Rehearsed {
   readonly waits_ms?: Readonly<Record<string, Millis>>
   /** An outage that ends is a problem too. */
   readonly countsOutages?: boolean
+  readonly isInterrupted?: boolean
 }
 
 export function summaryOf({ failure, data, failed_ms, unchecked_ms }: RealOutcome): string {
@@ -60,22 +65,29 @@ export function summaryOf({ failure, data, failed_ms, unchecked_ms }: RealOutcom
 }
 
 /** The cause, and what became of the project. */
-function gistOf({ failure, data, repairedBy }: RealOutcome): ReadonlyArray<string> {
+function gistOf({ failure, data, repairedBy, stuck = [], without = [] }: RealOutcome): ReadonlyArray<string> {
   if (failure === undefined) return []
   const cause = failure.cause ?? failure.diagnosis[0] ?? failure.reason.replace(/\n.*/s, "")
   const lines = [cause]
   if (repairedBy) lines.push(`It worked again after a restart of ${repairedBy}`)
+  if (stuck.length > 0) lines.push(`No restart repaired ${listed(stuck, "and")}, but the rest of the project worked`)
   if (data?.state === "lost" && !failure.hasRecovered) lines.push(`By then, data was lost: ${data.reason}`)
+  const suspects = data?.state === "lost" ? [...without, ...stuck] : without
+  if (suspects.length > 0) lines.push(`A possible cause is that ${listed(suspects, "and")} did not work at the time`)
   return lines
 }
 
 function detailsOf(outcome: RealOutcome): ReadonlyArray<string> {
-  const { note, failure } = outcome
+  const { note, failure, data } = outcome
   const { reason = "", diagnosis = [], logs = {} } = failure ?? {}
-  const logLines = Object.entries(logs).flatMap(([name, lines]) => [
-    `log of ${name}:`,
+  const quote = (title: string, lines: ReadonlyArray<string>): ReadonlyArray<string> => [
+    title,
     ...lines.map((line) => `  | ${line}`),
-  ])
+  ]
+  const logLines = [
+    ...(data?.output ? quote("output of the run that failed:", data.output) : []),
+    ...Object.entries(logs).flatMap(([name, lines]) => quote(`log of ${name}:`, lines)),
+  ]
   const gist = gistOf(outcome)
   const rest = [note ?? "", ...reason.split("\n"), ...diagnosis, ...logLines]
   return [...gist, ...rest.filter((line) => line !== "" && !gist.includes(line))]
@@ -143,10 +155,17 @@ function listByReason(
   })
 }
 
-export function reportOf(
-  outcomes: ReadonlyArray<RealOutcome>,
-  { name, assumed, isClosed, took_ms, unsaved = [], unread = [], waits_ms = {}, countsOutages = false }: Rehearsed,
-): RealReport {
+export function reportOf(outcomes: ReadonlyArray<RealOutcome>, rehearsed: Rehearsed): RealReport {
+  const {
+    name,
+    assumed,
+    isClosed,
+    took_ms,
+    unsaved = [],
+    unread = [],
+    waits_ms = {},
+    countsOutages = false,
+  } = rehearsed
   const rankOf = (outcome: RealOutcome): number => severities.indexOf(severityOf(outcome))
   const played = outcomes.filter(({ skipped }) => skipped === undefined)
   const failed = played
@@ -159,6 +178,11 @@ export function reportOf(
   const gaps = [
     ...listByReason(outcomes, "Not run", ({ skipped }) => skipped),
     ...listByReason(outcomes, "Data not verified", ({ data }) => (data?.state === "unknown" ? data.reason : undefined)),
+    ...listByReason(
+      outcomes,
+      "Run with a part of the project",
+      ({ without }) => without && `${listed(without, "and")} did not work again`,
+    ),
     ...(unread.length > 0 ? [`The files of ${listed(unread, "and")} could not be read.`] : []),
   ]
   const sections = [...gaps]
@@ -173,9 +197,15 @@ export function reportOf(
   sections.push("Not looked at: power cuts. A killed container loses no unflushed write.")
 
   const problems = failed.length === 0 ? "no problems" : counted(failed.length, "problem")
+  const unverified = played.filter(({ data }) => data?.state === "unknown").length
+  const headline = [
+    `${name}: ${problems} in ${counted(played.length, "scenario")} with its real programs on 3 nodes`,
+    ...(unverified > 0 ? [`data not verified after ${counted(unverified, "scenario")}`] : []),
+    ...(rehearsed.isInterrupted ? ["interrupted"] : []),
+  ]
   const document: ReportDocument = {
     name,
-    headline: `${name}: ${problems} in ${counted(played.length, "scenario")} with its real programs on 3 nodes`,
+    headline: headline.join("; "),
     items: [
       ...failed.map((outcome) => itemOf(outcome, "problem")),
       ...notes,
@@ -189,7 +219,16 @@ export function reportOf(
       skipped: outcome.skipped,
     })),
   }
-  const json = { target: "real", scenarios: played.length, outcomes, assumed, unsaved, unread, waits_ms }
+  const json = {
+    target: "real",
+    scenarios: played.length,
+    outcomes,
+    assumed,
+    unsaved,
+    unread,
+    waits_ms,
+    ...(rehearsed.isInterrupted && { interrupted: true }),
+  }
   const essentials = { ...document, items: [...merged, ...notes], sections: gaps.map((text) => ({ text })) }
   return { document, essentials, json, text: asText(document, duration(took_ms)) }
 }

@@ -45,6 +45,10 @@ export class RunningCheck {
     return this.runs.slice(-3).findLast(({ verdict }) => verdict === "failed")
   }
 
+  get isPassing(): boolean {
+    return this.runs.at(-1)?.verdict === "passed" && this.lastFailure === undefined
+  }
+
   get canRemember(): boolean {
     return this.#memory !== undefined
   }

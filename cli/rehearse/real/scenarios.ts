@@ -18,6 +18,8 @@ import { isCheckService } from "./refusals.ts"
 
 /** A deployed project with its running checks. */
 export interface Stage extends RealCluster, Watched {
+  /** The services in its `depends_on`. */
+  dependenciesOf(key: string): ReadonlyArray<string>
   /** Runs a command of drydock on the cluster. Throws CliError with its output if it fails. */
   command(command: Command, ...args: ReadonlyArray<string>): Promise<void>
   /** Likewise `drydock deploy`, with a new version of these services. */
@@ -30,6 +32,8 @@ export interface RealScenario {
   readonly node?: string
   /** The one service that it restarts. */
   readonly service?: string
+  /** Its steps end only once the tasks that they replace run. */
+  readonly waitsForTasks?: true
   /** `running`: the services that run on that node, or else in the cluster. */
   readonly applies?: (running: ReadonlyArray<string>) => boolean
   /** The project has to recover after each. One may return a note for the report. */
@@ -45,6 +49,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
       ([key]): RealScenario => ({
         title: `${key} is restarted`,
         service: key,
+        waitsForTasks: true,
         applies: (running) => running.includes(key),
         steps: [(stage) => restart(stage, key)],
       }),
@@ -53,6 +58,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
     (node): RealScenario => ({
       title: `${node} is drained`,
       node,
+      waitsForTasks: true,
       applies: (running) => running.length > 0,
       steps: [(stage) => drain(stage, node)],
     }),
@@ -66,6 +72,7 @@ export function scenariosOf(project: Project): ReadonlyArray<RealScenario> {
   )
   const release: RealScenario = {
     title: "a release is deployed and rolled back",
+    waitsForTasks: true,
     steps: [({ deploy }) => deploy(releasedServices(project)), rollBack],
   }
   return [...restarts, ...drains, ...kills, { title: "all nodes are killed and restarted", steps: [killAll] }, release]

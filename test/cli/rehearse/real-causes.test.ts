@@ -4,6 +4,7 @@ import { hasExited } from "../../../cli/rehearse/real/evidence.ts"
 import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
+import { findStuck, neededBy } from "../../../cli/rehearse/real/stuck.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {
@@ -127,4 +128,43 @@ it.each([
     Status: { State, Timestamp: at(to) },
   }))
   expect(hasExited({ ID: "a", Spec: { Labels: {} } } as never, tasks as never, 5)).toBe(expected)
+})
+
+describe("what no restart repairs", () => {
+  const checks = ["web-check", "mail-check"]
+
+  it.each<[string, Array<string>, Array<string>, Array<string> | undefined]>([
+    ["a service that no check needs", ["beat"], [], ["beat"]],
+    ["a service with its check", ["mail", "mail-check"], [], ["mail", "mail-check"]],
+    ["a check whose services run", ["mail-check"], [], ["mail-check"]],
+    ["not what was only starting", ["beat"], ["web", "web-check"], ["beat"]],
+    ["nothing if no check passes", ["db", ...checks], [], undefined],
+  ])("is set aside: %s", async (_, broken, starting, expected) => {
+    let unwell = [...broken, ...starting]
+    const found = await findStuck({
+      checks,
+      look: async () => ({
+        services: unwell.filter((name) => !checks.includes(name)),
+        checks: unwell.filter((name) => checks.includes(name)),
+      }),
+      async worksWithout(names) {
+        unwell = broken
+        return broken.every((name) => names.includes(name))
+      },
+    })
+    expect(found).toEqual(expected)
+  })
+
+  it.each<[string, object, Array<string>, boolean]>([
+    ["its restart", { service: "beat", waitsForTasks: true }, ["beat"], true],
+    ["another restart", { service: "web", waitsForTasks: true }, ["web"], false],
+    ["the restart of a service that depends on it", { service: "worker", waitsForTasks: true }, ["worker"], true],
+    ["the drain of its node", { node: "manager1", waitsForTasks: true }, ["beat", "web"], true],
+    ["the kill of its node", { node: "manager1" }, ["beat", "web"], false],
+    ["a kill of a service that depends on it", { node: "manager2" }, ["worker"], true],
+    ["a release", { waitsForTasks: true }, ["web"], true],
+  ])("is or is not needed by %s", (_, scenario, affected, isNeeded) => {
+    const stage = { stuck: new Set(["beat"]), dependenciesOf: (key: string) => (key === "worker" ? ["beat"] : []) }
+    expect(neededBy({ title: "", steps: [], ...scenario }, affected, stage)).toEqual(isNeeded ? ["beat"] : [])
+  })
 })

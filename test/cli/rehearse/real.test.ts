@@ -233,6 +233,20 @@ describe("the report of a real rehearsal", () => {
     rmSync(dirname(file), { recursive: true })
   })
 
+  it("names a stuck service as a possible cause of lost data, and quotes the whole run", () => {
+    const outcome = { ...outage, failure: down, stuck: ["beat"], data: { ...data, output: ["3 expected", "no row"] } }
+    const { document, text } = reportOf([outcome], about)
+    expect(hasFailed(document, "loses-data")).toBe(true)
+    expect(text).toMatch(/No restart repaired beat.*data was lost: no row.*possible cause is that beat.*\| 3 expected/s)
+  })
+
+  it("names unverified data and an interrupt in its headline, and fails for neither", () => {
+    const outcome = { ...outage, data: { state: "unknown", reason: "check did not pass again" } } as const
+    const { document } = reportOf([outcome, outage], { ...about, isInterrupted: true })
+    expect(document.headline).toMatch(/no problems in 2 scenarios .*; data not verified after 1 scenario; interrupted$/)
+    expect(hasFailed(document)).toBe(false)
+  })
+
   it("begins with what did not recover, and quotes logs as text", () => {
     const failure = { reason: "it fails", diagnosis: ["web is unwell"], logs: { web: ["\u001b[2Jclosed"] } }
     const { document, text } = reportOf([outage, { ...outage, title: "db is restarted", failure }], about)

@@ -1,6 +1,7 @@
 // Each project runs the one scenario that shows its fault. With DRYDOCK_ALL_SCENARIOS=1 it runs all, which takes hours.
 import { resolve } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { eventually } from "../../../testbed/eventually.ts"
 import { type Laptop, missingLaptop, startLaptop } from "../../../testbed/laptop.ts"
 import { importRealImage, missingRealImages } from "../../../testbed/real-images.ts"
 
@@ -52,6 +53,25 @@ describe.skipIf(isSkipped)("a real rehearsal", { timeout: 3_600_000 }, () => {
     expect(stdout).toContain("DRYDOCK_REHEARSAL=verify: the note is gone")
     expect(stdout.match(/^· .*/gm)).toEqual([expect.stringContaining("app loses its SQLite database in /srv/data")])
     expect(code).toBe(1)
+  })
+
+  it("verifies data and goes on without a service that stays down, and reports that after Ctrl-C", async () => {
+    const file = resolve("test/live/real-nodes/fixtures/stuck-side-service.yaml")
+    const run = laptop.drydock(["rehearse", "--real", "--engine", laptop.host, "--fail-on", "loses-data", file])
+    await eventually("the fifth scenario", () => run.stderr().includes("Scenario 5"), {
+      every_ms: 500,
+      timeout_ms: 1_800_000,
+    })
+    run.child.kill("SIGINT")
+    const { stdout, stderr, code } = await run.done
+
+    expect(stdout, stderr).toMatch(
+      /✗ all nodes are killed.*No restart repaired beat.*By then, data was lost.*possible cause/s,
+    )
+    expect(stdout).toContain("Not run, because beat did not work again: beat is restarted.")
+    expect(stdout).toMatch(/✗ app is restarted: data was lost/)
+    expect(stdout).toMatch(/2 problems in 3 scenarios .*; interrupted/)
+    expect(code).toBe(130)
   })
 
   // Drydock itself restarts the database of the first, and the fault of the second is a race.

@@ -1,0 +1,64 @@
+// What no restart repairs is set aside, so that it hides neither lost data nor the failures of later scenarios.
+
+import { awaitRecovery, unwellServices } from "./recovery.ts"
+import { guess_ms } from "./repair.ts"
+import type { RealScenario, Stage } from "./scenarios.ts"
+
+export interface Unrepaired {
+  /** The checks that have not been set aside. */
+  readonly checks: ReadonlyArray<string>
+  /** The services that do not run as they should now, and the checks that have just failed. */
+  look(): Promise<{ readonly services: ReadonlyArray<string>; readonly checks: ReadonlyArray<string> }>
+  /** Whether all other services run, and all other checks keep passing. */
+  worksWithout(names: ReadonlyArray<string>): Promise<boolean>
+}
+
+/** What the project works without. Undefined if no check is left that passes. */
+export async function findStuck(project: Unrepaired): Promise<ReadonlyArray<string> | undefined> {
+  // A check may fail only because the repair has just restarted what it uses, so the first try keeps all of them.
+  for (const givesUpChecks of [false, true]) {
+    const { services, checks } = await project.look()
+    const names = [...new Set([...services, ...(givesUpChecks ? checks : [])])]
+    if (names.length === 0 && !givesUpChecks) continue
+    if (project.checks.every((name) => names.includes(name))) return undefined
+    if (!(await project.worksWithout(names))) continue
+
+    // Some may only have been starting.
+    const later = await project.look()
+    return names.filter((name) => later.services.includes(name) || later.checks.includes(name))
+  }
+  return undefined
+}
+
+/** Adds what it finds to `stage.stuck`, and returns it. */
+export async function setAsideStuck(stage: Stage): Promise<ReadonlyArray<string> | undefined> {
+  const { checks } = stage
+  const found = await findStuck({
+    checks: checks.map(({ name }) => name),
+    look: async () => ({
+      services: await unwellServices(stage),
+      checks: checks.flatMap(({ name, isPassing }) => (isPassing ? [] : name)),
+    }),
+    async worksWithout(names) {
+      const rest = {
+        ...stage,
+        stuck: new Set([...stage.stuck, ...names]),
+        checks: checks.filter(({ name }) => !names.includes(name)),
+      }
+      return (await awaitRecovery(rest, { timeout_ms: guess_ms })) === undefined
+    },
+  })
+  for (const name of found ?? []) stage.stuck.add(name)
+  return found
+}
+
+/** The stuck services that a scenario needs. `affected`: the services whose tasks it ends. */
+export function neededBy(
+  { service, node, waitsForTasks }: RealScenario,
+  affected: ReadonlyArray<string>,
+  { stuck, dependenciesOf }: Pick<Stage, "stuck" | "dependenciesOf">,
+): ReadonlyArray<string> {
+  const isRelease = waitsForTasks && service === undefined && node === undefined
+  const needed = [...affected.flatMap(dependenciesOf), ...(waitsForTasks ? affected : [])]
+  return [...stuck].filter((name) => isRelease || needed.includes(name))
+}
