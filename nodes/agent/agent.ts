@@ -114,6 +114,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "volume") this.#volumes?.handle(now, input.event)
     else if (input.type === "message") this.#receive(input.from, input.message)
     else if (input.type === "redirect") this.#follow(input.from, input.redirect)
+    else if (input.type === "link-up") this.#connection.linkUp(now, input.manager)
     else if (input.type === "link-down") this.#connection.linkDown(now, input.manager)
     else if (input.type === "describe") this.#connection.describe(now, input.description, input.managers)
     else if (input.type === "attachments") this.#attachments.set(input.attachments)

@@ -26,6 +26,8 @@ export type AgentInput =
   | { readonly type: "volume"; readonly event: VolumeEvent | MarksListed }
   /** A list of managers from a node that may not be a manager itself. */
   | { readonly type: "redirect"; readonly from: string; readonly redirect: ManagerRedirect }
+  /** There is a link to this node again. What was sent to it while there was none is lost. */
+  | { readonly type: "link-up"; readonly manager: string }
   /** The link to a manager broke. This only speeds up failover: missed heartbeats are detected too. */
   | { readonly type: "link-down"; readonly manager: string }
   /** The node has a new certificate, and with it a new description and list of managers. */

@@ -214,6 +214,15 @@ export class Session {
     return isKnown ? undefined : next
   }
 
+  /**
+   * Ends the search after an outage at once. A restarted leader could not announce itself without the link, and gives new
+   * tasks to the other nodes long before a lost registration times out.
+   */
+  linkUp(now: Instant, manager: string): void {
+    if (this.#phase.kind === "connected" || this.#failures === 0) return
+    if (this.#managers.some(({ nodeId }) => nodeId === manager)) this.#register(now, manager)
+  }
+
   /** The link to this manager broke. */
   linkDown(now: Instant, manager: string): void {
     const phase = this.#phase

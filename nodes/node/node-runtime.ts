@@ -230,6 +230,10 @@ export class NodeRuntime {
     this.#platform.links.send(from.id, { kind: "redirect", redirect: { leader: agent.manager, managers } })
   }
 
+  linkUp(nodeId: string): void {
+    this.#agent?.input({ type: "link-up", manager: nodeId })
+  }
+
   linkDown(nodeId: string, timedOut = false): void {
     this.#agent?.input({ type: "link-down", manager: nodeId })
     this.#manager?.input({ type: "link-down", nodeId, timedOut })

@@ -24,6 +24,7 @@ import { listenError } from "./listen-check.ts"
 export interface NodeLinksOptions {
   readonly log: Log
   readonly received: (from: Peer, envelope: Envelope) => void
+  readonly up: (nodeId: string) => void
   /** `timedOut`: the node did not close the connection, and may only be slow. */
   readonly down: (nodeId: string, timedOut: boolean) => void
   readonly cloneRefused: (nodeId: string, address: string) => void
@@ -209,7 +210,7 @@ export class NodeLinks implements Links {
   }
 
   #makeLinks(credentials: NodeCredentials) {
-    const { log, received, down, behind, stream, removed, isManager } = this.#options
+    const { log, received, up, down, behind, stream, removed, isManager } = this.#options
     return makeLinks({
       credentials,
       removed,
@@ -218,6 +219,7 @@ export class NodeLinks implements Links {
         envelope: received,
         up: ({ id, role }) => {
           this.#told.delete(id)
+          up(id)
           log.debug("link up", { node: id, role })
         },
         down: ({ id }, reason) => {

@@ -79,6 +79,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     const links = new NodeLinks({
       log,
       received: (from, envelope) => guarded(() => node.runtime.receive(from, envelope)),
+      up: (nodeId) => guarded(() => node.runtime.linkUp(nodeId)),
       down: (nodeId, timedOut) => guarded(() => node.runtime.linkDown(nodeId, timedOut)),
       cloneRefused: (nodeId, address) => guarded(() => node.runtime.cloneRefused(nodeId, address)),
       refusedAsClone: () => guarded(() => node.runtime.refusedAsClone()),

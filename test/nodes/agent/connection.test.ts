@@ -213,6 +213,32 @@ describe("an agent's connection", () => {
     expect(made.session).toBeUndefined()
     expect(made.nextWake()).toBeLessThan(400)
   })
+
+  test.each(ids)("after an outage of all managers, registers with %s as soon as there is a link to it", (manager) => {
+    const { made, manager: former } = connected()
+    made.linkDown(50, former)
+    let now = 0
+    for (let i = 0; i < 5; i++) {
+      now = made.nextWake()
+      made.wake(now)
+    }
+    made.take()
+
+    made.linkUp(now + 1, "w2")
+    expect(made.take()).toEqual([])
+    made.linkUp(now + 1, manager)
+    expect(asked(made).to).toBe(manager)
+  })
+
+  test("lets no new link disturb its first registration, or its session", () => {
+    const first = connection()
+    first.wake(0)
+    asked(first)
+    for (const made of [first, connected().made]) {
+      for (const manager of ids) made.linkUp(2, manager)
+      expect(made.take()).toEqual([])
+    }
+  })
 })
 
 test("over a slow path a session lasts all the same", () => {
