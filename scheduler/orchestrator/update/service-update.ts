@@ -130,7 +130,7 @@ export class ServiceUpdate {
     if (this.#stopped || failureAction === "continue") return undefined
     if (!this.#made.has(task.ID) || this.#failed.has(task.ID)) return undefined
     // A rollback to fewer replicas may remove a slot that it has just updated.
-    if (isForVolume(task.StopCause) || task.DesiredState === "remove") return undefined
+    if (task.DesiredState === "remove") return undefined
     if (hasCompleted(this.spec, task) && policyOf(tx).acceptsOneShots) return undefined
     const startedAt = this.#made.get(task.ID)
     if (startedAt !== undefined && now - startedAt > monitor) return undefined
@@ -155,8 +155,9 @@ export class ServiceUpdate {
     )
   }
 
-  /** Swarm counts every task that ends. But no update fails because of a drain, and no project's because of a lost node. */
+  /** Swarm counts every task that ends. But no update fails because of a move, and no project's because of a lost node. */
   #isExcused(reader: Reader, task: Task): boolean {
+    if (isForVolume(task.StopCause)) return true
     if (isMove(task.StopCause)) return policyOf(reader).excusesMoves
     return hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)
   }
