@@ -63,7 +63,7 @@ function isOfThisUpdate(service: Service, task: Task): boolean {
   return isWrittenSince || isCreatedSinceStart(service, task)
 }
 
-const isCreatedSinceStart = ({ UpdateStatus }: Service, task: Task): boolean =>
+export const isCreatedSinceStart = ({ UpdateStatus }: Service, task: Task): boolean =>
   fromRfc3339(task.CreatedAt) >= fromRfc3339(UpdateStatus?.StartedAt ?? "")
 
 function isMade(reader: Reader, service: Service, task: Task): boolean {

@@ -15,7 +15,7 @@ import { isOtherNode, mayGetTask } from "../nodes.ts"
 import { type Slot, slotsOf } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { isSlotDirty } from "./dirty.ts"
-import { type InProgressUpdate, noneInProgress, slotsInProgress } from "./resume.ts"
+import { type InProgressUpdate, isCreatedSinceStart, noneInProgress, slotsInProgress } from "./resume.ts"
 import { type FailureAction, ServiceUpdate } from "./service-update.ts"
 import { completed, isPaused, isUnderWay, paused, rolledBackIn, started, withStatus } from "./status.ts"
 
@@ -123,7 +123,11 @@ export class UpdateSupervisor implements ControlLoop {
     }
     // Updating returned nodes or moving tasks counts as a new update, which replaces the previous one's status.
     const current = isUnderWay(service) ? service : started(tx, service)
-    const scope = { dirty, inProgress, isOfSpec: replacedSpecs(tx, inProgress) || isOfSpec(tx, service, dirty) }
+    const scope = {
+      dirty,
+      inProgress,
+      isOfSpec: replacedSpecs(tx, service, inProgress) || isOfSpec(tx, service, dirty),
+    }
     this.#updates.set(service.ID, new ServiceUpdate(current, scope, this.#starts))
     yield* this.#advance(turn, service.ID)
   }
@@ -211,11 +215,12 @@ const isOfSpec = (tx: Transaction, service: Service, slots: ReadonlyArray<string
   )
 
 /** Whether an earlier leader's update did more than move tasks: it replaced a task that was not marked as moving. */
-const replacedSpecs = (tx: Transaction, { made }: InProgressUpdate): boolean =>
+const replacedSpecs = (tx: Transaction, service: Service, { made }: InProgressUpdate): boolean =>
   [...made.keys()].some((id) => {
     const task = tx.get("tasks", id)
     const others = task ? tx.find("tasks", "slot", slotKey(task)).filter((other) => other.ID !== id) : []
-    const replaced = newestOf(others)
+    // A drain may have moved the update's own task since.
+    const replaced = newestOf(others.filter((other) => !(isLeaving(other) && isCreatedSinceStart(service, other))))
     return replaced === undefined || !isLeaving(replaced)
   })
 

@@ -37,6 +37,15 @@ describe.each(["deploy", "deployStack"] as const)("%s", (kind) => {
     expect(imageOf(world)).toBe("app:1")
     expect(world.releases[1]?.Release.Outcome?.Reason).toContain("exited with code 1")
   })
+
+  it.each(rows)(
+    "a bad release (%s) is rolled back by the next leader after a drain while its task %s",
+    (order, _, after_s) => {
+      const world = drainNewest(releasing(kind, order, "app:slow-crash").after(after_s)).after(1)
+      world.changeLeader()
+      expect(imageOf(world.after(120))).toBe("app:1")
+    },
+  )
 })
 
 it("a simulation of Docker's swarm rolls the update back, and names the drain", () => {
