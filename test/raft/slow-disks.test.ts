@@ -118,3 +118,18 @@ it("a transfer waits for slow disks, also if two saves of one flush were confirm
   raft.step(g.now + 9_000, { type: "wake" })
   expect(raft.isTransferring).toBe(true)
 })
+
+it("a follower's slow save of entries does not put off its election", () => {
+  function campaignsAt(isSaved: boolean): number {
+    const g = new Group({ size: 3 })
+    g.elect(1)
+    g.fastDisks = false
+    g.propose(1, "a")
+    g.stabilize()
+    const { raft, saves } = g.seat(2)
+    expect(saves).not.toHaveLength(0)
+    if (isSaved) for (const { ticket } of saves) raft.step(g.now + 900, { type: "saved", ticket })
+    return raft.nextWake() ?? 0
+  }
+  expect(campaignsAt(true)).toBe(campaignsAt(false))
+})

@@ -109,3 +109,12 @@ describe("task history", () => {
     expect([...world.store.all("specs")].map((spec) => spec.ID).sort()).toEqual([`${id}.4`, `${id}.5`])
   })
 })
+
+it("forgets the earlier spec of a service that has no task", () => {
+  const world = new World()
+  const id = world.create("web")
+  world.scale(id, 0)
+  expect([world.tasks(id).length, [...world.store.all("specs")].length]).toEqual([0, 1])
+  world.image(id, "app:2")
+  expect([...world.store.all("specs")]).toEqual([])
+})

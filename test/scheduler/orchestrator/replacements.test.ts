@@ -59,3 +59,22 @@ it("a delayed task is reported as started only once", () => {
   starts.add(tx, world.now, tx.update("tasks", { ...(task as Task), DesiredState: "ready" }), 0)
   expect([starts.takeStarted(), starts.takeStarted()]).toEqual([[task?.ID], []])
 })
+
+it("two delayed tasks of one slot both start once its old task has stopped", () => {
+  const world = new World()
+  world.nodes(1)
+  const id = world.create("web")
+  world.run(10_000)
+  const old = world.running(id)[0] as Task
+  const tx = world.store.begin(world.now)
+  tx.update("tasks", { ...old, DesiredState: "shutdown" })
+  const starts = new DelayedStarts()
+  const Status = { ...old.Status, State: "ready" } as const
+  for (const ID of ["a", "b"])
+    starts.add(tx, world.now, tx.create("tasks", { ...old, ID, DesiredState: "ready", Status }), 0)
+  expect(starts.takeStarted()).toEqual([])
+
+  const after = tx.update("tasks", { ...old, DesiredState: "shutdown", Status: { ...old.Status, State: "shutdown" } })
+  starts.observe(tx, world.now, { table: "tasks", id: old.ID, before: old, after })
+  expect(starts.takeStarted()).toEqual(["a", "b"])
+})
