@@ -2,12 +2,12 @@ import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
-import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
 import { isCheck } from "../../core/model/check.ts"
 import { supports } from "../../core/model/features.ts"
-import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
+import { kindOf, rulesOf } from "../../core/model/service-kind.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
@@ -17,7 +17,7 @@ import { timeToProve, type Unrest, unrestOf } from "../../scheduler/condition/re
 import { countTasks } from "../watch/task-counts.ts"
 
 export const servicesOf = ({ services }: ClusterStatus, stack: string): ReadonlyArray<Service> =>
-  services.filter(({ Spec }) => stackNameOf(Spec) === stack && Spec.Labels?.[oneOffLabel] === undefined)
+  services.filter(({ Spec }) => stackNameOf(Spec) === stack && kindOf(Spec) !== "one-off")
 
 export const lastReleaseOf = ({ releases = [] }: ClusterStatus, stack: string): ReleaseView | undefined =>
   releases.filter(({ Stack }) => Stack === stack).sort((a, b) => b.Number - a.Number)[0]
@@ -42,7 +42,7 @@ export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unres
   for (const [service, condition] of countTasks({ ...status, services }).conditions) {
     const { Name } = service.Spec
     const unrest = unrestOf(service, condition, status.nodes)
-    if (unrest?.isFinal && isOptionalJob(specs, Name)) continue
+    if (unrest?.isFinal && rulesOf(service.Spec, specs).onFailure !== "fail") continue
     const isYoung = condition.slots.some(
       (slot) => slot.state === "running" && status.now - runningSince(slot.task) < timeToProve(service, slot),
     )

@@ -1,7 +1,7 @@
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isCheck, notRunMessage } from "../../core/model/check.ts"
 import { describeNextRun, pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
+import { kindOf } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import { describeReason } from "../../nodes/manager/history/condition-words.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
@@ -41,7 +41,7 @@ export function shownCondition(
 ): Condition {
   const moving = status.volumes?.find(({ Move, Services }) => Move && Services.includes(service.Spec.Name))
   if (moving) return moveCondition(moving)
-  if (hasTriggers(service.Spec)) return jobCondition(service, problem)
+  if (kindOf(service.Spec) === "triggered-job") return jobCondition(service, problem)
   if (problem?.Kind === "check") return { level: "bad", state: failingCheckState, reason: problem.Cause }
   const [level, state] = looks[condition.state]
   const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"

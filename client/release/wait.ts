@@ -1,8 +1,8 @@
-import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
 import { gapInReason, notRunMessage } from "../../core/model/check.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { rulesOf } from "../../core/model/service-kind.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
@@ -68,7 +68,9 @@ async function conclude(
 ): Promise<Verdict> {
   const { caller } = deadline
   const { explain, explainSkippedJobs } = await import("./failure.ts")
-  const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !isOptionalJob(specs, name))
+  const mayFail = (name: string): boolean =>
+    specs.some((spec) => spec.Name === name && rulesOf(spec, specs).onFailure !== "fail")
+  const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !mayFail(name))
   let verdict = worst(counted.map((service) => service.verdict))
   const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
 

@@ -1,8 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { itemsPerYield, type Work } from "../../core/files/work.ts"
-import { isCheck } from "../../core/model/check.ts"
-import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { Node } from "../../core/model/node.ts"
+import { hasReplicas, rulesOf } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -90,12 +89,12 @@ async function renderReplicas(store: Reader): Promise<string> {
       const labels = { service: service.Spec.Name }
       const condition = yield* conditionIn(store, service, Date.now(), left.get(service.Spec.Name))
       states.add({ ...labels, state: condition.state }, 1)
-      if (isCheck(service.Spec)) {
+      if (rulesOf(service.Spec).awaited === "verdict") {
         const { state } = checkStateOf(service, condition)
         checks.add(labels, state === "failing" || state === "failed" ? 1 : 0)
       }
       yield 1 + Math.min(condition.slots.length, itemsPerYield)
-      if (isJobMode(modeOf(service.Spec))) continue
+      if (!hasReplicas(service.Spec)) continue
       desired.add(labels, Math.max(0, condition.desired - condition.completed))
       running.add(labels, condition.running)
     }

@@ -1,11 +1,10 @@
 import { counted } from "../../core/counted.ts"
 import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, minutes } from "../../core/instant.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
-import { checkKindOf } from "../../core/model/check.ts"
 import { isSpared } from "../../core/model/health.ts"
-import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
+import { kindOf, kindRules } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
@@ -33,8 +32,9 @@ const preparing_ms_max = minutes(10)
 
 export function* examineService(facts: ClusterFacts, room: Room, service: Service): Work<ReadonlyArray<Finding>> {
   const { reader, now } = facts
-  if (hasTriggers(service.Spec)) return [...jobProblems(reader, service), ...(yield* examineRun(facts, room, service))]
-  if (isStopped(service.Spec) || service.Spec.Labels?.[oneOffLabel] !== undefined) return []
+  const kind = kindOf(service.Spec)
+  if (kind === "triggered-job") return [...jobProblems(reader, service), ...(yield* examineRun(facts, room, service))]
+  if (isStopped(service.Spec) || kindRules[kind].onFailure === "ignore") return []
   const tasks = reader.find("tasks", "service", service.ID)
   if (yield* isPlainlyWell(facts, service, tasks)) return []
 
@@ -59,7 +59,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
     ...heldStarts(facts, service, next),
     ...unallocated(service, next),
     ...slowStart(facts, service, next),
-    ...(checkKindOf(service.Spec) === "script" ? [] : yield* failingService(facts, service, condition)),
+    ...(kind === "script-check" ? [] : yield* failingService(facts, service, condition)),
   ]
 }
 

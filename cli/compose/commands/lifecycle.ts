@@ -9,6 +9,7 @@ import { planStop } from "../../../compose/engine/plan.ts"
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
 import { triggeredJobs } from "../../../compose/spec/jobs.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
@@ -44,13 +45,8 @@ export const start = composeCommand({
     const deployed = await findDeployed(cli, opened, { starts: true })
     if (deployed) {
       const services = chosenServices(deployed, args)
-      const finished =
-        args.length > 0
-          ? await finishedAmong(
-              cli,
-              services.filter(({ Spec }) => !hasTriggers(Spec)),
-            )
-          : []
+      const named = args.length > 0 ? services.filter(({ Spec }) => rulesOf(Spec).onStart !== "resume") : []
+      const finished = await finishedAmong(cli, named)
       const { noteDifferences } = await import("../deployed/checkout.ts")
       await noteDifferences(cli, deployed, services, "restart")
       await startDeployed(cli, deployed, withDependencies(deployed, services), flags["wait-timeout"])
@@ -94,11 +90,11 @@ export const restart = composeCommand({
       refuseFlags(changed, ["no-deps"])
       noteTimeout(cli, changed)
       const services = chosenServices(deployed, args)
-      const job = args.find((key) => hasTriggers(serviceNamed(deployed, key).Spec))
+      const job = args.find((key) => rulesOf(serviceNamed(deployed, key).Spec).onRestart === "leave")
       if (job !== undefined) throw notAService(job)
       const finished = args.length > 0 ? [] : await finishedAmong(cli, services)
       const isMeant = (service: Service): boolean =>
-        args.length > 0 || !(service.JobStatus || finished.includes(service))
+        args.length > 0 || (rulesOf(service.Spec).onRestart === "replace" && !finished.includes(service))
       const { noteDifferences } = await import("../deployed/checkout.ts")
       await noteDifferences(cli, deployed, services.filter(isMeant), "restart")
       return restartDeployed(cli, deployed, services.filter(isMeant))

@@ -6,10 +6,11 @@ import { CliError, isOutOfSequence } from "../../../client/errors.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
-import { hasTriggers, isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
+import { isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { keepLabel } from "../../../core/model/kept-volumes.ts"
 import { isStopped, stoppedLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import { isOnNode, isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import { conditionOf } from "../../../scheduler/condition/condition.ts"
 import type { Cli } from "../../cli.ts"
@@ -88,11 +89,12 @@ async function reported(
 export async function stopDeployed(cli: Cli, deployed: Deployed, services: ReadonlyArray<Service>): Promise<void> {
   await keepVolumes(cli, deployed, services)
   const stop = async (service: Service): Promise<void> => {
-    if (hasTriggers(service.Spec) && !isStopped(service.Spec))
+    const { onStop } = rulesOf(service.Spec)
+    if (onStop === "pause" && !isStopped(service.Spec))
       await reported(deployed, service, ["Pausing", "Paused"], () =>
         changeService(cli, service.ID, (spec) => withLabel(spec, stoppedLabel)),
       )
-    if (service.JobStatus) {
+    if (onStop !== "stop") {
       const isAtWork = (await tasksOf(cli, service)).some(({ Status }) => !isTerminal(Status.State))
       if (isAtWork) cli.err(`${service.Spec.Name} is a job, and is left to finish\n`)
       return
@@ -115,7 +117,7 @@ export async function startDeployed(
   const start = (service: Service): Promise<void> =>
     reported(deployed, service, ["Starting", "Started"], () => startService(cli, service, (spec) => spec, timeout_s))
   for (const wave of inWaves(services))
-    await Promise.all(wave.filter(({ Spec }) => isStopped(Spec) && !hasTriggers(Spec)).map(start))
+    await Promise.all(wave.filter(({ Spec }) => isStopped(Spec) && rulesOf(Spec).onStart !== "resume").map(start))
 }
 
 /** Lets the jobs among these services run on their schedules again. It starts no run. */
@@ -125,7 +127,7 @@ export async function resumeSchedules(
   services: ReadonlyArray<Service>,
   areNamed: boolean,
 ): Promise<void> {
-  for (const job of services.filter(({ Spec }) => hasTriggers(Spec))) {
+  for (const job of services.filter(({ Spec }) => rulesOf(Spec).onStart === "resume")) {
     const { ID, Spec, Runs } = job
     if (isRetired(Spec)) {
       if (areNamed) throw new CliError(`${Spec.Name} was removed from the project's file. Put it back, and deploy`)

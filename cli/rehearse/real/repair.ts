@@ -2,8 +2,7 @@
 
 import { ifAnswered } from "../../../client/errors.ts"
 import { type Millis, seconds } from "../../../core/instant.ts"
-import { hasTriggers } from "../../../core/model/carried/triggers.ts"
-import { isCheck } from "../../../core/model/check.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import { descope } from "../../../core/model/stack.ts"
 import { listed } from "../../../rehearsal/words.ts"
 import { awaitRecovery, timeoutOf } from "./recovery.ts"
@@ -28,7 +27,7 @@ export async function repair(stage: Stage, blamed: string | undefined): Promise<
     order: stage.order,
     running: await runningOn(stage),
     jobs: (await servicesOf(stage))
-      .filter(({ Spec, JobStatus }) => JobStatus && !isCheck(Spec) && !hasTriggers(Spec))
+      .filter(({ Spec }) => rulesOf(Spec).awaited === "completion")
       .map(({ Spec }) => descope(stage.stack, Spec.Name)),
     async restarts(key) {
       stage.progress.say(`Restarting ${key}`)

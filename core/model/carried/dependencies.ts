@@ -44,12 +44,6 @@ export const runOnceLabel = "drydock.run-once"
 
 export const isRunOnce = (spec: Labelled): boolean => spec.Labels?.[runOnceLabel] !== undefined
 
-/** With `required: false`, the failure of a job is only a warning. */
-export function isOptionalJob(specs: ReadonlyArray<Labelled & { readonly Name: string }>, name: string): boolean {
-  const waits = specs.flatMap(dependenciesOf).filter(({ Service }) => Service === name)
-  return specs.some((spec) => spec.Name === name && isRunOnce(spec)) && waits.every(({ Optional }) => Optional)
-}
-
 export const stopMigrationHint = "(if it hangs, deploy or roll back with --stop-migrations)"
 
 /**

@@ -1,11 +1,10 @@
 import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
-import { isOptionalJob } from "../../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -153,7 +152,7 @@ export class Examiner {
 
     const seen: Array<Seen> = []
     for (const spec of record.Services) {
-      if (isCheck(spec) || hasTriggers(spec)) continue
+      if (isCheck(spec) || rulesOf(spec).awaited === "nothing") continue
       // A deploy of some services leaves the others stopped.
       if (isStopped(spec) && record.Release.Action !== "found") continue
       const [service] = tx.find("services", "name", spec.Name)
@@ -201,7 +200,7 @@ export class Examiner {
         until = earliest(until, finishBy)
       } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
         if (unproven.has(Name) && !haveSameTasks(spec, service.Spec)) failures.push(changedByHand(Name))
-      } else if (outcome.verdict !== "failed" || !isOptionalJob(record.Services, Name))
+      } else if (outcome.verdict !== "failed" || rulesOf(spec, record.Services).onFailure === "fail")
         failures.push({ Name, Verdict: outcome.verdict, Reason: outcome.reason ?? outcome.verdict })
     }
 

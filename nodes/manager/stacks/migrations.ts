@@ -2,9 +2,9 @@
 
 import { isRunOnce, stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
-import { isCheck } from "../../../core/model/check.ts"
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -23,7 +23,7 @@ export interface Migration {
 export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean): ReadonlyArray<Migration> =>
   reader
     .find("services", "stack", stack)
-    .filter((job) => job.JobStatus && !isCheck(job.Spec) && !hasTriggers(job.Spec) && (anyJob || runsOnce(reader, job)))
+    .filter((job) => rulesOf(job.Spec).awaited === "completion" && (anyJob || runsOnce(reader, job)))
     .flatMap((job) => runsOf(reader, job))
 
 const runsOf = (reader: Reader, job: Service): ReadonlyArray<Migration> =>

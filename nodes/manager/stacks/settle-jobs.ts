@@ -5,6 +5,7 @@ import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { outputsOf } from "../../../scheduler/data/job-outputs.ts"
 import { copiesBefore } from "../../../scheduler/data/rollback-copies.ts"
@@ -35,7 +36,7 @@ export function* settleJobs(
   const { tx, stack } = context
   const jobs = servicesWith(steps, "create", "update", "replace", "retry", "keep")
     .flatMap((name) => tx.find("services", "name", name))
-    .filter((job) => hasNewRun(tx, job) && !isCheck(job.Spec) && !hasTriggers(job.Spec))
+    .filter((job) => hasNewRun(tx, job) && rulesOf(job.Spec).awaited === "completion")
   const changed = servicesWith(steps, "create", "update", "replace")
   const released = releasesOf(tx, stack)
     .toReversed()
