@@ -3,10 +3,11 @@ import { type NextDue, parseSchedule } from "../../core/cron.ts"
 import { scan, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { hasTriggers, triggersOf } from "../../core/model/carried/triggers.ts"
-import { type MissedRun, pauseOf } from "../../core/model/job-runs.ts"
+import { pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import { Timers } from "../../core/timers.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
+import { dueInTurn, type Fate, fatesOf } from "./decisions.ts"
 import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
 import { changeRuns, followRun, startRun } from "./runs.ts"
 
@@ -73,9 +74,8 @@ export class JobTimer implements ControlLoop {
 }
 
 function startQueued(turn: CycleInput, job: Service): Service {
-  const { Queued, Current } = job.Runs ?? {}
-  if (Queued === undefined || Current || pauseOf(job)) return job
-  return startRun(turn, changeRuns(turn.tx, job, { Queued: undefined }), Queued)
+  const due = dueInTurn(job)
+  return due === undefined ? job : startRun(turn, changeRuns(turn.tx, job, { Queued: undefined }), due)
 }
 
 function keepSchedule(turn: CycleInput, job: Service): Service {
@@ -93,21 +93,17 @@ function keepSchedule(turn: CycleInput, job: Service): Service {
   return changeRuns(tx, fired, { Schedule, Next })
 }
 
-function fire(turn: CycleInput, given: Service, nextDue: NextDue, planned: Instant): Service {
+function fire(turn: CycleInput, job: Service, nextDue: NextDue, planned: Instant): Service {
+  const times = dueTimes(nextDue, job.Runs?.Started ?? [], planned, turn.tx.wallTime)
+  return fatesOf(job, times).reduce((changed, fate) => applyFate(turn, changed, nextDue, fate), job)
+}
+
+function applyFate(turn: CycleInput, job: Service, nextDue: NextDue, { due, fate }: Fate): Service {
   const { tx } = turn
-  const { Concurrency = "forbid", MissedFires = "one" } = triggersOf(given.Spec)
-  const { Started = [], Current, Queued } = given.Runs ?? {}
-  const { onTime, late } = dueTimes(nextDue, Started, planned, tx.wallTime)
-  const miss = (job: Service, Due: Instant, Because: MissedRun["Because"]): Service =>
-    changeRuns(tx, job, { Missed: { Due, Because, After: job.JobStatus?.JobIteration.Index ?? 0 } })
+  if (fate === "overlap" || fate === "outage")
+    return changeRuns(tx, job, { Missed: { Due: due, Because: fate, After: job.JobStatus?.JobIteration.Index ?? 0 } })
 
-  const job = late !== undefined && MissedFires === "skip" ? miss(given, late, "outage") : given
-  const due = onTime ?? (MissedFires === "one" ? late : undefined)
-  if (due === undefined) return job
-
-  // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
-  const mayWait = Queued === undefined && (Concurrency === "queue" || (late !== undefined && MissedFires === "one"))
-  if (Current && !mayWait) return miss(job, due, "overlap")
-  const taken = changeRuns(tx, job, { Started: withStarted(nextDue, Started, due), ...(Current && { Queued: due }) })
-  return Current ? taken : startRun(turn, taken, due)
+  const Started = withStarted(nextDue, job.Runs?.Started ?? [], due)
+  if (fate === "queue") return changeRuns(tx, job, { Started, Queued: due })
+  return startRun(turn, changeRuns(tx, job, { Started }), due)
 }

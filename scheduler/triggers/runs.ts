@@ -2,22 +2,13 @@
 
 import type { Instant } from "../../core/instant.ts"
 import { triggersOf } from "../../core/model/carried/triggers.ts"
-import { type EndedRun, failedRunOf, type JobRuns, pauseOf } from "../../core/model/job-runs.ts"
+import { type EndedRun, failedRunOf, type JobRuns } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
-import { isTerminal, stateRank, type Task } from "../../core/model/task.ts"
+import { stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { endOf } from "../causes.ts"
-import { isNodeDown } from "../condition/in-store.ts"
-import {
-  isDesiredRunning,
-  isOfIteration,
-  mayBeAlive,
-  type NewTaskContext,
-  newestOf,
-  newTask,
-  stopTask,
-} from "../tasks.ts"
+import { isOfIteration, type NewTaskContext, newestOf, newTask, stopTask } from "../tasks.ts"
+import { resultOfRun, stepOfRun } from "./decisions.ts"
 
 /** Undefined removes a field. Nothing is written if nothing changes. */
 export function changeRuns(
@@ -58,37 +49,31 @@ export function cancelRun(tx: Transaction, job: Service): Service {
   return changeRuns(tx, job, { Current: { ...current, IsCancelled: true } })
 }
 
-/** Records the result of a run that has ended. One that has no node yet gets the latest spec, which may fit on one. */
+/** Keeps the current run up to date, and records its result when it has ended. */
 export function followRun(context: NewTaskContext, job: Service): Service {
   const { tx } = context
-  const { Current, Missed } = job.Runs ?? {}
-  if (Current === undefined) return job
+  const run = job.Runs?.Current
+  if (run === undefined) return job
 
   const task = taskOfRun(tx, job)
   const node = tx.get("nodes", task?.NodeID ?? "")
-  if (task && isDesiredRunning(task) && !isTerminal(task.Status.State)) {
-    // It may wait for days, and must not begin in the middle of what the pause is for.
-    if (!mayBeAlive(task) && Current.Due !== undefined && pauseOf(job)) return followRun(context, cancelRun(tx, job))
-    const isOutdated = task.SpecVersion.Index !== job.SpecVersion.Index || (task.NodeID !== undefined && !node)
-    if (!mayBeAlive(task) && isOutdated) {
-      stopTask(tx, task.ID, "remove", job.Deploy?.Revision)
+  switch (stepOfRun(job, run, task, node)) {
+    case "keep":
+      return job
+    case "cancel":
+      return followRun(context, cancelRun(tx, job))
+    case "renew":
+      stopTask(tx, task?.ID ?? "", "remove", job.Deploy?.Revision)
       newTask(context, job, { Slot: 0 }, job.Deploy?.Revision, "complete")
-    }
-    return job
+      return job
+    case "end":
+      return endRun(tx, job, resultOfRun(run, task, node))
   }
-  // Only a user can say that a task on an unreachable node no longer counts.
-  if (task && mayBeAlive(task) && !(Current.IsCancelled && isNodeDown(node))) return job
+}
 
-  // A program may also exit with 0 because its engine has stopped it.
-  const hasSucceeded = task?.Status.State === "complete" && task.Status.Failure === undefined
-  const Failure = typeof task?.StopCause === "object" ? task.StopCause : task && endOf(task, node)
-  const Last: EndedRun = hasSucceeded
-    ? { ...Current, Result: "succeeded" }
-    : {
-        ...Current,
-        ...(Current.IsCancelled ? { Result: "cancelled" } : { Result: "failed", ...(Failure && { Failure }) }),
-      }
-  const isMadeUp = hasSucceeded && Missed !== undefined && Missed.After < Current.Number
+function endRun(tx: Transaction, job: Service, Last: EndedRun): Service {
+  const missed = job.Runs?.Missed
+  const isMadeUp = Last.Result === "succeeded" && missed !== undefined && missed.After < Last.Number
   const Failed = Last.Result === "cancelled" ? failedRunOf(job) : undefined
   return changeRuns(tx, job, { Current: undefined, Last, Failed, ...(isMadeUp && { Missed: undefined }) })
 }

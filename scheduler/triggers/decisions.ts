@@ -1,0 +1,66 @@
+// The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry the answers out.
+
+import type { Instant } from "../../core/instant.ts"
+import { triggersOf } from "../../core/model/carried/triggers.ts"
+import { type EndedRun, type JobRun, type MissedRun, pauseOf } from "../../core/model/job-runs.ts"
+import type { Node } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import { isTerminal, type Task } from "../../core/model/task.ts"
+import { endOf } from "../causes.ts"
+import { isNodeDown } from "../condition/in-store.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import type { DueTimes } from "./due-times.ts"
+
+export type Job = Pick<Service, "Spec" | "SpecVersion" | "Runs">
+
+export interface Fate {
+  readonly due: Instant
+  /** Its run starts, waits for the current one, or is missed for this reason. */
+  readonly fate: "start" | "queue" | MissedRun["Because"]
+}
+
+/** What becomes of the due times that have come, the earliest first. At most one of them gets a run. */
+export function fatesOf({ Spec, Runs = {} }: Job, { onTime, late }: DueTimes): ReadonlyArray<Fate> {
+  const { Concurrency = "forbid", MissedFires = "one" } = triggersOf(Spec)
+  const { Current, Queued } = Runs
+  const makesUp = late !== undefined && MissedFires === "one"
+  const skipped: ReadonlyArray<Fate> = late === undefined || makesUp ? [] : [{ due: late, fate: "outage" }]
+  const due = onTime ?? (makesUp ? late : undefined)
+  if (due === undefined) return skipped
+  if (Current === undefined) return [...skipped, { due, fate: "start" }]
+
+  // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
+  const mayQueue = Concurrency === "queue" || makesUp
+  return [...skipped, { due, fate: mayQueue && Queued === undefined ? "queue" : "overlap" }]
+}
+
+/** The queued due time, if it is its turn. */
+export const dueInTurn = (job: Job): Instant | undefined =>
+  job.Runs?.Current || pauseOf(job) ? undefined : job.Runs?.Queued
+
+/** What becomes of the current run. "renew": it has no node yet, and gets the latest spec, which may fit on one. */
+export function stepOfRun(
+  job: Job,
+  run: JobRun,
+  task: Task | undefined,
+  node: Node | undefined,
+): "keep" | "cancel" | "renew" | "end" {
+  if (task === undefined) return "end"
+  const isWanted = isDesiredRunning(task) && !isTerminal(task.Status.State)
+  // Only a user can say that a task on an unreachable node no longer counts.
+  if (mayBeAlive(task)) return !isWanted && run.IsCancelled && isNodeDown(node) ? "end" : "keep"
+  if (!isWanted) return "end"
+
+  // It may wait for a node for days, and must not begin in the middle of what the pause is for.
+  if (run.Due !== undefined && pauseOf(job)) return "cancel"
+  const isOutdated = task.SpecVersion.Index !== job.SpecVersion.Index || (task.NodeID !== undefined && !node)
+  return isOutdated ? "renew" : "keep"
+}
+
+export function resultOfRun(run: JobRun, task: Task | undefined, node: Node | undefined): EndedRun {
+  // A program may also exit with 0 because its engine has stopped it.
+  if (task?.Status.State === "complete" && task.Status.Failure === undefined) return { ...run, Result: "succeeded" }
+  if (run.IsCancelled) return { ...run, Result: "cancelled" }
+  const Failure = typeof task?.StopCause === "object" ? task.StopCause : task && endOf(task, node)
+  return { ...run, Result: "failed", ...(Failure && { Failure }) }
+}
