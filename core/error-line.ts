@@ -40,6 +40,9 @@ const nestedError = /^\s+(?:\[cause\]: )?[\w.$]*(?:Error|Exception): /
 const timestamp =
   /^\[?\d{4}[-/]\d\d[-/]\d\d[T ] ?\d?\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d| [A-Z]{3}(?= \[))?\]? +/
 
+/** The target of a request, and the end of a line of an access log. A visitor may ask for /missing?show=error. */
+const visitorsWords = /(?<=\b[A-Z]{3,7} +"?)\/[^\s:]*(?= HTTP\/|"| [1-5]\d\d\b|$)|(?<=HTTP\/[\d.]{1,3}" \d{3}) .*/g
+
 /** A line that is no part of a stack trace. */
 interface Statement extends ErrorLine {
   readonly isError: boolean
@@ -67,6 +70,9 @@ export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined
   return reason.hasTrace ? reason : (errors.find(({ text }) => rootCause.test(text)) ?? reason)
 }
 
+/** Whether the program itself calls this line an error. */
+export const isErrorLine = (line: string): boolean => statementsOf([line])[0]?.isMarked ?? false
+
 /** The last line that is no part of a stack trace. */
 export const lastStatementOf = (lines: ReadonlyArray<string>): ErrorLine | undefined => statementsOf(lines).at(-1)
 
@@ -80,9 +86,10 @@ function statementsOf(lines: ReadonlyArray<string>): ReadonlyArray<Statement> {
   return lines.flatMap((line, at) => {
     if (inTrace[at]) return []
     const text = messageOf(line.trim())
-    const isMarked = isMarkedAsError(text)
+    const own = text.replace(visitorsWords, "")
+    const isMarked = isMarkedAsError(own)
     const hasTrace = isMarked && [at - 1, at + 1, at + 2].some((other) => inTrace[other])
-    return { text, at, isMarked, isError: isMarked || (!otherLevel.test(text) && namesCause(text)), hasTrace }
+    return { text, at, isMarked, isError: isMarked || (!otherLevel.test(own) && namesCause(own)), hasTrace }
   })
 }
 

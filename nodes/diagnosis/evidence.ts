@@ -1,13 +1,18 @@
 // What logs say about a problem. Of a task that has ended, that is its end. Of one that runs, it is what has changed.
 
+import { isErrorLine } from "../../core/error-line.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Secrets } from "../agent/failure.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 import type { Problem, Quotes, Witness } from "../protocol/problem.ts"
+import { shapeOf, UsualLines } from "./line-shapes.ts"
 import { logLinesRead_max, type Quote, quotableLines, quoteOf, quoteOfLines, textOf } from "./log-lines.ts"
 
 /** A comparison also needs lines from before. */
 const comparedLines_max = 1_000
+
+/** Room for the cause that a program prints below its error. */
+const linesAfterError_max = 20
 
 /** How many entries from the end of a log `quoteEntries` needs. */
 export const tailFor = (since: Instant | undefined): number =>
@@ -19,29 +24,62 @@ export function quoteEntries(entries: ReadonlyArray<LogEntry>, secrets: Secrets,
   const earlier = entries.filter(({ at }) => at < since)
   const later = quotableLines(textOf(entries.filter(({ at }) => at >= since)), secrets)
   const isPastUnknown = earlier.length === 0 && entries.length >= comparedLines_max
-  if (isPastUnknown || later.length === 0) return quoteOfLines(later, secrets)
+  const ofAll = quoteOfLines(withoutRoutineErrors(later, expectedErrors(entries, secrets, since)), secrets)
+  if (isPastUnknown) return ofAll
 
   // Only the first line of each shape is kept, so that a flood of consequences cannot bury their cause.
-  const seen = new Set(quotableLines(textOf(earlier), secrets).map(shapeOf))
+  const usual = new UsualLines(quotableLines(textOf(earlier), secrets))
+  const seen = new Set<string>()
   const news: Array<string> = []
   for (const line of later) {
     const shape = shapeOf(line)
-    if (!seen.has(shape)) news.push(line)
+    if (!seen.has(shape) && !usual.has(shape)) news.push(line)
     seen.add(shape)
   }
-  const ofAll = quoteOfLines(later, secrets)
   if (news.length === 0) return ofAll
 
   // When an incident comes back, its error is no news, and any harmless line would hide it.
-  const ofNews = quoteOfLines(news, secrets)
+  const ofNews = quoteOfLines(upToLastError(news), secrets)
   const RepeatedError = ofAll.IsError && !ofNews.IsError ? ofAll.Line : undefined
   return { ...ofNews, IsNew: true, ...(RepeatedError && { RepeatedError }) }
 }
 
-/** A line without its times, counts and IDs. The status of a failed request stays: it is all that an access log shows. */
-export function shapeOf(line: string): string {
-  const status = /(?:" |\| |status\w{0,5}"?[:=] ?|response:| \/\S{0,200} )([45]\d\d)\b/i.exec(line)?.[1] ?? ""
-  return status + line.replace(/[\w-]+/g, (word) => (/\d/.test(word) ? "0" : word)).replace(/\s+/g, " ")
+/** How often each error would have been logged since then, at its rate in as long a time before. */
+function expectedErrors(
+  entries: ReadonlyArray<LogEntry>,
+  secrets: Secrets,
+  since: Instant,
+): ReadonlyMap<string, number> {
+  const span = (entries.at(-1)?.at ?? since) - since
+  const before = entries.filter(({ at }) => at < since && at >= since - span)
+  const isCutOff = entries.length >= comparedLines_max && before[0] === entries[0]
+  const scale = isCutOff && before[0] ? span / (since - before[0].at) : 1
+  const counts = countErrors(quotableLines(textOf(before), secrets))
+  return new Map(Array.from(counts, ([shape, count]) => [shape, count * scale]))
+}
+
+function countErrors(lines: ReadonlyArray<string>): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  for (const shape of lines.filter(isErrorLine).map(shapeOf)) counts.set(shape, (counts.get(shape) ?? 0) + 1)
+  return counts
+}
+
+/** Among errors that are no news, the cause has become more frequent, and is not much rarer than another such error. */
+function withoutRoutineErrors(
+  lines: ReadonlyArray<string>,
+  expected: ReadonlyMap<string, number>,
+): ReadonlyArray<string> {
+  const counts = countErrors(lines)
+  const risen = new Map([...counts].filter(([shape, count]) => count > 2 * (expected.get(shape) ?? 0)))
+  const most = Math.max(0, ...risen.values())
+  const isRoutine = (shape: string): boolean => counts.has(shape) && 2 * (risen.get(shape) ?? 0) <= most
+  return upToLastError(lines.filter((line) => !isRoutine(shapeOf(line))))
+}
+
+/** The program runs on, so any number of visitors may have followed the error. Its stack trace stays. */
+function upToLastError(lines: ReadonlyArray<string>): ReadonlyArray<string> {
+  const last = lines.findLastIndex(isErrorLine)
+  return last < 0 ? lines : lines.slice(0, last + linesAfterError_max)
 }
 
 /** A task's log from some time on, or all of it. */

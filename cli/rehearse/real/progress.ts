@@ -1,6 +1,6 @@
 import { type Instant, type Millis, seconds } from "../../../core/instant.ts"
 import { shownLine } from "../../../core/shown-text.ts"
-import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
+import { shapeOf } from "../../../nodes/diagnosis/line-shapes.ts"
 import { duration } from "../../../rehearsal/words.ts"
 import type { Cli } from "../../cli.ts"
 

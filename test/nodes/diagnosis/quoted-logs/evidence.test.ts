@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto"
 import { expect, it } from "vitest"
 import { checkResultOf } from "../../../../nodes/agent/check-result.ts"
-import { quoteEntries } from "../../../../nodes/diagnosis/evidence.ts"
+import { describeNews, quoteEntries } from "../../../../nodes/diagnosis/evidence.ts"
 import { quoteOf } from "../../../../nodes/diagnosis/log-lines.ts"
 import { quote } from "./quote.ts"
 
@@ -61,4 +61,46 @@ it.each(["hex", "base64", "base64url"] as const)("keys of 24 bytes in %s are hid
     const key = createHash("sha256").update(String(seed)).digest().subarray(0, 24).toString(encoding)
     expect(quote(`bad ${key}`, { variable: `ANY=${key}` })).not.toContain(key)
   }
+})
+
+const pages = ["lamp", "chair", "table", "shelf", "sofa", "mirror"]
+const page = (n: number): string => `${pages[n % 6]}-${pages[Math.floor(n / 6) % 6]}`
+const many = (count: number, lines: (n: number) => string | Array<string>) =>
+  Array.from({ length: count }, (_, n) => lines(n)).flat()
+const visit = (n: number) => `10.0.1.15 - - "GET /item/${page(n)}?q=invalid HTTP/1.1" 200 265 "-" "${page(n + 1)}"`
+const picture = (n: number) => `[error] 7#7: *${n} open() "/srv/${page(n)}.png" failed (2: No such file or directory)`
+const duplicate = (n: number) => `ERROR: the key (name)=(${page(n)}) exists already`
+const upstream = (n: number) =>
+  `[error] 7#7: *${n} upstream prematurely closed connection, request: "GET /${page(n)} HTTP/1.1"`
+const exception = (n: number) => [
+  `ERROR in app: Exception on /item/${page(n)} [GET]`,
+  "Traceback (most recent call last):",
+  '  File "/app.py", line 11, in cart',
+  "redis.exceptions.ResponseError: OOM command not allowed",
+  visit(n),
+]
+const calm = many(9, (n) => [visit(n), picture(n), duplicate(n)])
+
+it.each<readonly [string, ReadonlyArray<string>, ReadonlyArray<string>, RegExp]>([
+  ["the new error, not another missing picture", calm, [upstream(1), picture(20), visit(21)], /logs: .*prematurely/],
+  ["the new error, not another value in a usual one", calm, [upstream(1), duplicate(20)], /logs: .*prematurely/],
+  ["the exception, not the page on which it happened", calm, many(9, exception), /logs: .*OOM/],
+  ["an error that many new lines follow", calm, [upstream(1), ...many(30, (n) => `${page(n)} sold`)], /prematurely/],
+  [
+    "the frequent error, if the past is out of reach",
+    [],
+    many(200, (n) => [...exception(n), ...(n % 9 === 1 ? [picture(n)] : [])]),
+    /OOM/,
+  ],
+  [
+    "the error of an incident that is back",
+    [upstream(1), ...calm],
+    [upstream(2), upstream(3), picture(20)],
+    /prematurely/,
+  ],
+  ["nothing, if the routine errors just go on", calm, many(9, (n) => [visit(n + 9), picture(n + 9)]), /^$/],
+])("under traffic, the quote is %s", (_, before, after, expected) => {
+  const entries = [...before, ...after].map((line, at) => ({ stream: "stdout", at, data: `${line}\n` }) as const)
+  const quoted = quoteEntries(entries.slice(-1_000), { spec: {} }, before.length)
+  expect(describeNews([{ Service: "web", Task: "t", Since: "" }], [quoted]).join("\n")).toMatch(expected)
 })
