@@ -21,6 +21,7 @@ import { picture } from "./picture.ts"
 import { pageOptions, startScreen } from "./screen.ts"
 import { svg } from "./svg.ts"
 import { offset } from "./title.ts"
+import { withoutPasswords } from "./without-passwords.ts"
 
 /** Options of `watch`. `interval_ms` is the polling interval. SVG and JSON are printed once. */
 export interface WatchArgs {
@@ -149,7 +150,8 @@ function still(
 ): string {
   const options = pageOptions(io)
   const status = snapshot?.status ?? now
-  if (format === "json") return jsonText({ health: clusterViewOf(status, unicodeGlyphs).health, ...status })
+  if (format === "json")
+    return jsonText({ health: clusterViewOf(status, unicodeGlyphs).health, ...withoutPasswords(status) })
   if (view) {
     const unicode = format === "svg" || options.unicode
     const replay = snapshot && { replay: { snapshot, playing: false } }
