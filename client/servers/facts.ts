@@ -23,9 +23,40 @@ export interface Facts {
   readonly copies: ReadonlyArray<string>
 }
 
+/**
+ * Turns an EnvironmentFile into `export` commands, by systemd's rules: a value needs no quotes, and nothing in it is
+ * expanded. A shell that read the file itself would run the second word of such a value.
+ */
+export const environmentAsExports = String.raw`
+function add(c) { value = value (c == "\047" ? "\047\\\047\047" : c) }
+quote == "" && !goesOn {
+  if (!match($0, /^[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=/)) next
+  name = substr($0, 1, RLENGTH - 1); gsub(/[ \t]/, "", name)
+  $0 = substr($0, RLENGTH + 1); value = ""; blanks = ""; isBare = 0
+}
+{
+  goesOn = 0
+  for (i = 1; i <= length($0); i++) {
+    c = substr($0, i, 1)
+    if (c == quote) quote = ""
+    else if (c == "\\" && quote != "\047") {
+      c = substr($0, ++i, 1)
+      if (c == "") goesOn = 1
+      else if (quote != "" && !index("\"\\$\140", c)) add("\\")
+      value = value blanks; blanks = ""; add(c); isBare = quote == ""
+    }
+    else if (quote != "") add(c)
+    else if (c ~ /[ \t\r]/) blanks = isBare ? blanks c : ""
+    else if (!isBare && (c == "\047" || c == "\"")) quote = c
+    else { value = value blanks; blanks = ""; add(c); isBare = 1 }
+  }
+  if (quote != "" && !goesOn) add("\n")
+  else if (!goesOn) print "export " name "=\047" value "\047"
+}`
+
 /** Gives a script the daemon's options, and its data directory as $data. */
 export const readOptions = `
-if [ -f /etc/default/drydock ]; then set -a; . /etc/default/drydock; set +a; fi
+if [ -f /etc/default/drydock ]; then eval "$(awk '${environmentAsExports}' /etc/default/drydock)"; fi
 data=$(realpath -m "\${DRYDOCK_DATA_DIR:-/var/lib/drydock}")`
 
 const script = `
