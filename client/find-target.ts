@@ -1,4 +1,5 @@
 import { replicasOf } from "../core/model/defaults.ts"
+import { exportHint } from "../core/model/job-advice.ts"
 import { containerNameLabel, earlyNamesLabel } from "../core/model/project-labels.ts"
 import { descope, stackNameOf } from "../core/model/stack.ts"
 import * as api from "./api/index.ts"
@@ -124,7 +125,7 @@ const byPreference = (a: Task, b: Task): number =>
   Number(b.Status.State === "running") - Number(a.Status.State === "running") || (a.Slot ?? 0) - (b.Slot ?? 0)
 
 const noTask = (name: string, { Spec }: Service): CliError =>
-  new CliError(`${name} has no running task: see drydock service ps ${Spec.Name}`)
+  new CliError(`${name} has no running task: see drydock service ps ${Spec.Name}${exportHint(Spec)}`)
 
 /** A shorter prefix is more likely a misspelled name, and must not select an unrelated task. */
 const idPrefix_min = 6

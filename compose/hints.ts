@@ -10,6 +10,7 @@ const yamlHint = (message: string, source: string): string | undefined => {
   if (/tab character|cannot start any token/.test(message) && /^\s*\t|\t/.test(source)) {
     return "this line has a tab: indent YAML with spaces only"
   }
+  if (/\bcron:\s+\*/.test(source)) return 'a string that starts with * needs quotes, as in cron: "*/5 * * * *"'
   if (/cannot start any token/.test(message)) return "a string that starts with this character needs quotes"
   if (/already defined at line/.test(message)) return "a key may appear only once in a mapping"
   if (/map merge requires/.test(message)) {

@@ -59,3 +59,13 @@ export function parseSchedule(expression: string, zone = "UTC"): Result.Result<N
     return byLibrary(after)
   })
 }
+
+/** These mean what their users expect, also in summer. */
+const plainAbbreviations = ["UTC", "UCT", "GMT", "CET", "EET", "MET", "WET"]
+
+/** The zone that Node uses for an abbreviation, which is often another than the user means: BST is Bangladesh. */
+export function zoneOfAbbreviation(name: string): string | undefined {
+  if (!/^[a-z]{3}$/i.test(name) || plainAbbreviations.includes(name.toUpperCase()) || !isTimeZone(name))
+    return undefined
+  return new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone
+}

@@ -12,11 +12,13 @@ import { cleanPath } from "../../core/go/path.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
 import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { createPathLabel, optionalPath } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
@@ -51,6 +53,8 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
     ...unnamedRows(deployment, news),
     ...hostRows(deployment, news),
     ...serviceRows(deployment, news),
+    ...restartRows(deployment),
+    ...scheduleRows(deployment),
     ...settingRows(deployment, news),
     ...rangeRows(deployment, news),
   ]
@@ -72,6 +76,27 @@ function localFileRows({ name, source, kind, treatment, by }: ProjectPath): Read
   if (treatment !== "empty" || by !== "rule" || kind !== "folder" || !hasUnignoredFiles(source)) return []
   const choices = `To ship them: ${pathFlag(name, "ship")}. To end this notice: ${pathFlag(name, "empty")}`
   return [["files", `${name}: stays a volume, and your local files in it are not copied. ${choices}`]]
+}
+
+/** Servers may rely on the restart, so it stays. Adding `restart: "no"` changes no spec, so each deploy says this. */
+function restartRows({ specs, namespace, loaded }: BuiltDeployment): ReadonlyArray<Row> {
+  const restarted = specs.services
+    .filter((spec) => kindOf(spec) === "service")
+    .map(({ Name }) => descope(namespace, Name))
+    .filter((key) => {
+      const { restart, deploy } = loaded.project.services.get(key) ?? {}
+      return restart === "no" && deploy?.restart_policy?.condition === undefined
+    })
+  const text =
+    'runs again after a failure, despite restart: "no". To run it only once, set deploy.restart_policy.condition: none'
+  return rowFor("warning", restarted, text)
+}
+
+/** A deploy resumes only the jobs that it deploys. */
+function scheduleRows({ specs, deployed, retired }: BuiltDeployment): ReadonlyArray<Row> {
+  const changed = [...specs.services.map(({ Name }) => Name), ...retired]
+  const others = deployed.filter(({ Name }) => !changed.includes(Name)).map((Spec) => ({ Spec }))
+  return describePausedSchedules(others).map((text) => ["note", text])
 }
 
 function settingRows({ draft, namespace, leakedSecrets }: BuiltDeployment, news: News): ReadonlyArray<Row> {

@@ -1,7 +1,8 @@
 import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
 import { linesOf } from "../../client/output.ts"
-import { type Problem, problemLines } from "../../nodes/protocol/problem.ts"
+import type { Why } from "../../nodes/protocol/history.ts"
+import { problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define } from "../command.ts"
@@ -25,7 +26,7 @@ export const command = define({
     const why = await askWhy(cli.engine, name).catch(async (error: unknown) => {
       // The history needs a quorum. The status does not, and says why there is none.
       if (error instanceof ResponseError && error.status >= 500)
-        cli.err(linesOf((await ifAnswered(fetchProblems(cli)))?.flatMap(problemLines) ?? []))
+        cli.err(linesOf((await ifAnswered(surveyCluster(cli)))?.Problems.flatMap(problemLines) ?? []))
       if (error instanceof ResponseError && error.status === 404)
         error.message += await findHint(cli.engine, name, "service", "stack", "node")
       throw error
@@ -37,14 +38,23 @@ export const command = define({
 })
 
 async function listProblems(cli: Cli, asJson: boolean): Promise<void> {
-  const Problems = await fetchProblems(cli)
-  const text = linesOf(Problems.length > 0 ? Problems.flatMap(problemLines) : ["no problems found"])
-  cli.out(asJson ? jsonText({ Statements: [], Problems }) : withShortImagesIf(cli.isTerminal, text))
+  const { Problems, Statements } = await surveyCluster(cli)
+  const problems = Problems.length > 0 ? Problems.flatMap(problemLines) : ["no problems found"]
+  const text = linesOf([...problems, ...Statements.map(({ What }) => `Note: ${What}`)])
+  cli.out(asJson ? jsonText({ Statements, Problems }) : withShortImagesIf(cli.isTerminal, text))
   if (Problems.length > 0) throw new CliError("")
 }
 
-async function fetchProblems({ engine, host }: Cli): Promise<ReadonlyArray<Problem>> {
+/** A schedule that a user has paused is no problem, but it is easily forgotten. */
+async function surveyCluster({ engine, host }: Cli): Promise<Required<Why>> {
   const { fetchStatus } = await import("../watch/fetch.ts")
   const { readProblems } = await import("../../client/problems/read.ts")
-  return readProblems(engine, await fetchStatus(engine, host))
+  const { describePausedSchedules } = await import("../../core/model/job-advice.ts")
+  const { pauseOf } = await import("../../core/model/job-runs.ts")
+  const status = await fetchStatus(engine, host)
+  const paused = describePausedSchedules(status.services.filter((service) => pauseOf(service) === "stopped"))
+  return {
+    Statements: paused.map((What) => ({ What, Level: "info", Depth: 0 })),
+    Problems: await readProblems(engine, status),
+  }
 }

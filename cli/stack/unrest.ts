@@ -7,7 +7,7 @@ import { supports } from "../../core/model/features.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
-import { kindOf, rulesOf } from "../../core/model/service-kind.ts"
+import { kindOf } from "../../core/model/service-kind.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
@@ -41,8 +41,7 @@ export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unres
 
   for (const [service, condition] of countTasks({ ...status, services }).conditions) {
     const { Name } = service.Spec
-    const unrest = unrestOf(service, condition, status.nodes)
-    if (unrest?.isFinal && rulesOf(service.Spec, specs).onFailure !== "fail") continue
+    const unrest = unrestOf(service, condition, status.nodes, specs)
     const isYoung = condition.slots.some(
       (slot) => slot.state === "running" && status.now - runningSince(slot.task) < timeToProve(service, slot),
     )

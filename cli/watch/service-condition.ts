@@ -1,7 +1,7 @@
 import { isCheck, notRunMessage } from "../../core/model/check.ts"
 import { describeNextRun, pauseOf } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
-import { kindOf } from "../../core/model/service-kind.ts"
+import { kindOf, rulesOf } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import { describeReason } from "../../nodes/manager/history/condition-words.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
@@ -43,6 +43,8 @@ export function shownCondition(
   if (moving) return moveCondition(moving)
   if (kindOf(service.Spec) === "triggered-job") return jobCondition(service, problem)
   if (problem?.Kind === "check") return { level: "bad", state: failingCheckState, reason: problem.Cause }
+  if (condition.state === "down" && rulesOf(service.Spec).onFailure === "ignore")
+    return { level: "good", state: "failed", reason: progressOf(service, condition) }
   const [level, state] = looks[condition.state]
   const isStuck = problem?.Level === "failure" && problem.Subject.ID === service.ID && level !== "bad"
   const reason = problem?.Cause ?? progressOf(service, condition)

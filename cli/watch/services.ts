@@ -6,6 +6,7 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import { isSpared } from "../../core/model/health.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
+import { rulesOf } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import { specId } from "../../core/model/task.ts"
 import type { Problem } from "../../nodes/protocol/problem.ts"
@@ -129,7 +130,9 @@ export function serviceCounts(status: ClusterStatus): ReadonlyMap<string, string
 /** Whether there is a leader, and all services are well. */
 export function isConverged(status: ClusterStatus): boolean {
   const led = status.managers.length === 0 || status.managers.some(({ running, role }) => running && role === "leader")
-  return led && [...countTasks(status).conditions.values()].every(({ state }) => outlooks[state] === "well")
+  const isWell = ([{ Spec }, { state }]: [Service, ServiceCondition<Task>]): boolean =>
+    outlooks[state] === "well" || rulesOf(Spec).awaited === "nothing"
+  return led && [...countTasks(status).conditions].every(isWell)
 }
 
 /** A task runs only once its container is healthy. Without a check of the service's own an image may still have one: then something shows while it fails. */

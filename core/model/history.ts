@@ -118,6 +118,10 @@ export interface TaskEvent extends OfService {
   readonly Task: string
   readonly Stopped?: TaskReference
   readonly Created?: TaskReference
+  /** Its container was stopped through its engine, as by `docker stop`. */
+  readonly WasStopped?: true
+  /** Only if the stopped task was never ready: when it was to start, in steady time. The task may be deleted at once. */
+  readonly UnreadySince?: number
   readonly Cause: Cause
 }
 

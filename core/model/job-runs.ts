@@ -1,6 +1,6 @@
 // What the leader remembers of a job with triggers. All times are by its wall clock.
 
-import type { Instant } from "../instant.ts"
+import type { Instant, Millis } from "../instant.ts"
 import { isRetired, triggersOf } from "./carried/triggers.ts"
 import type { Labels } from "./common.ts"
 import type { Incident } from "./history.ts"
@@ -13,8 +13,10 @@ export interface JobRuns {
   readonly Schedule?: string
   /** No due time in these spans starts again. */
   readonly Started?: ReadonlyArray<Span>
-  /** A due time that waits for the current run. */
+  /** A due time that waits for the current run, or for the job's dependencies. */
   readonly Queued?: Instant
+  /** Read it with `waitOfRun`. */
+  readonly Waiting?: RunWait
   readonly Current?: JobRun
   readonly Last?: EndedRun
   /** A failed run before the last one, if all since were cancelled. */
@@ -27,6 +29,15 @@ export interface JobRuns {
 
 export type Span = readonly [first: Instant, last: Instant]
 
+/** The queued run is late because of the job's dependencies: it waits for them, or for a run that has done so. */
+export interface RunWait {
+  readonly Due: Instant
+  /** In steady time. */
+  readonly Since: Instant
+  /** The names of the services. Empty while it waits for the current run. */
+  readonly For: ReadonlyArray<string>
+}
+
 export interface JobRun {
   /** The `JobIteration` of its task. */
   readonly Number: number
@@ -34,6 +45,10 @@ export interface JobRun {
   /** Absent for a manual run. */
   readonly Due?: Instant
   readonly IsCancelled?: true
+  /** How much later it has started because of the job's dependencies. */
+  readonly Delay?: Millis
+  /** How many due times were dropped because it had not ended. */
+  readonly Dropped?: number
 }
 
 export interface EndedRun extends JobRun {
@@ -64,6 +79,10 @@ export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped
   return isStopped(Spec) ? "stopped" : undefined
 }
 
+/** A leader of 0.9.0 starts the queued run at once, and leaves `Waiting` behind. */
+export const waitOfRun = ({ Runs: { Queued, Waiting } = {} }: Job): RunWait | undefined =>
+  Waiting?.Due === Queued ? Waiting : undefined
+
 /** The latest failure that no success has followed. */
 export const failedRunOf = ({ Runs: { Last, Failed } = {} }: Job): EndedRun | undefined =>
   Last?.Result === "failed" ? Last : Failed
@@ -75,6 +94,8 @@ export function describeNextRun(job: Job): string {
   const pause = pauseOf(job)
   if (pause === "retired") return "paused, because the project's file no longer has it"
   if (pause !== undefined) return "paused until 'drydock compose start'"
+  const awaited = job.Runs?.Current ? [] : (waitOfRun(job)?.For ?? [])
+  if (awaited.length > 0) return `a run waits for ${awaited.join(" and ")} to be ready`
   if (job.Runs?.Queued !== undefined) return "next run when this one has ended"
   if (job.Runs?.Next !== undefined) return `next run at ${minuteText(job.Runs.Next)}`
   return triggersOf(job.Spec).Manual ? "runs with 'drydock compose run'" : "nothing starts it"

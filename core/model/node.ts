@@ -73,6 +73,12 @@ export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 export const onProblemLabel = "drydock.on-problem"
 export const lowSpaceLabel = "drydock.low-space"
 
+/**
+ * Engine labels with the IDs of the networks for which a host lacks Docker's NAT rule, or a DNS server. Managers of
+ * earlier releases keep a label, but would close the link at a `NodeProblem` that they do not know.
+ */
+export const networkFaultLabels = { nat: "drydock.no-nat", dns: "drydock.no-dns" } as const
+
 export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned", "lacks-cpu"] as const
 export const nodeProblems_max = 20
 

@@ -52,6 +52,8 @@ export interface TaskStatus {
   readonly NeverHealthy?: true
   /** A project's database has begun on empty data with init scripts, and has not been healthy since. */
   readonly ImportingSince?: string
+  /** When the kernel last killed one of its processes for memory, to a minute (not shown by the Engine API). */
+  readonly OutOfMemoryAt?: string
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }
@@ -81,6 +83,10 @@ export interface Task extends Meta {
   readonly DrainDeadline?: number
   /** Its host is shutting down, so new connections go to the other tasks of its service. */
   readonly Withdrawn?: true
+  /** Its node has registered without its container, and has yet to report its end (not shown by the Engine API). */
+  readonly IsMissing?: true
+  /** It was stopped or has failed before it was "running" (not shown by the Engine API). */
+  readonly WasNeverReady?: true
   /** The scheduler leaves the pending task alone until this is gone (not shown by the Engine API). */
   readonly WaitsFor?: "volume"
   /** What the nodes have in its host folders, until it runs (not shown by the Engine API). */

@@ -47,6 +47,21 @@ tests:
           - exp_labels: { severity: critical, service: db }
             exp_annotations: { summary: No task of db is running. }
 
+  - name: a nightly job has failed, and a disk is nearly full
+    interval: 1m
+    input_series:
+      - { series: 'drydock_problems{instance="m1",level="failure",kind="task",subject="dump"}', values: "1x5" }
+      - { series: 'drydock_problems{instance="m1",level="warning",kind="disk",subject="m2"}', values: "1x5" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: DrydockProblem }
+      - eval_time: 3m
+        alertname: DrydockProblem
+        exp_alerts:
+          - exp_labels: { severity: critical, level: failure, kind: task, subject: dump }
+            exp_annotations: { summary: "There is a problem with dump. See: drydock why" }
+          - exp_labels: { severity: warning, level: warning, kind: disk, subject: m2 }
+            exp_annotations: { summary: "There is a problem with m2. See: drydock why" }
+
   - name: a check fails across a change of leader, and another only during an update
     interval: 1m
     input_series:

@@ -35,6 +35,14 @@ groups:
         annotations:
           summary: "{{ $labels.service }} is missing {{ $value }} of its replicas."
 
+      # Everything that `drydock why` lists, such as a scheduled job that has failed or hangs.
+      - alert: DrydockProblem
+        expr: max by (level, kind, subject) (drydock_problems) > 0
+        for: 2m
+        labels: { severity: '{{ if eq $labels.level "failure" }}critical{{ else }}warning{{ end }}' }
+        annotations:
+          summary: "There is a problem with {{ $labels.subject }}. See: drydock why"
+
       # The wait covers an update that stops a task before its replacement starts.
       - alert: DrydockCheckFailing
         expr: max by (service) (drydock_check_failing) == 1

@@ -360,6 +360,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "volume":
         this.#tasks.volumeChanged(event)
         break
+      case "out-of-memory":
+        this.#tasks.ranOutOfMemory(event.containerId)
+        break
       case "away":
       case "back":
         if (!this.#engine.heard(event)) break

@@ -1,4 +1,4 @@
-import { earliest, type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis, minutes, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { factsIn } from "../../core/model/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
@@ -25,6 +25,9 @@ export interface TasksOptions {
   readonly output: (output: AgentOutput) => void
 }
 
+/** A worker may be killed at every request, and each report is written to the Raft log. */
+const memoryReport_ms_min = minutes(1)
+
 /** An agent's tasks: matches assignments with containers, drives a controller for each, and collects their statuses. */
 export class Tasks {
   readonly controllers = new Map<string, TaskController>()
@@ -49,6 +52,8 @@ export class Tasks {
   /** Tasks that a restored leader has assigned again during their removal. They start once it is done. */
   readonly #returned = new Map<string, Assignment>()
   readonly #byContainer = new Map<string, TaskController>()
+  /** By task: the last kill of a process for memory that was reported, by the monotonic and by the wall clock. */
+  readonly #memoryKills = new Map<string, { readonly at: Instant; readonly OutOfMemoryAt: string }>()
   readonly #timers = new TimerQueue<TaskController>()
   /** Undefined until the engine has listed its containers. */
   #found: FoundContainers | undefined
@@ -232,7 +237,9 @@ export class Tasks {
     this.#noted.set(taskId, status)
     // Controllers know only monotonic time.
     const offset = this.#options.wallOffset()
-    const whole = this.trends.statusOf(controller)
+    const known = this.trends.statusOf(controller)
+    const { OutOfMemoryAt } = this.#memoryKills.get(taskId) ?? {}
+    const whole = OutOfMemoryAt === undefined ? known : { ...known, OutOfMemoryAt }
     const reported = offset === 0 ? whole : { ...whole, Timestamp: toRfc3339(this.#now + offset) }
     this.#options.reports.put(taskId, reported, controller.task?.ServiceID)
     this.#options.output({ type: "task", taskId, status: reported })
@@ -244,7 +251,7 @@ export class Tasks {
   }
 
   #forget({ taskId }: TaskController): void {
-    for (const known of [this.controllers, this.#noted]) known.delete(taskId)
+    for (const known of [this.controllers, this.#noted, this.#memoryKills]) known.delete(taskId)
     this.#options.reports.forget(taskId)
     // The leader confirms nothing for a task that it has deleted.
     this.drained([taskId])
@@ -278,6 +285,16 @@ export class Tasks {
       controller.volumeChanged(volume)
       this.#note(controller)
     }
+  }
+
+  ranOutOfMemory(containerId: string): void {
+    const controller = this.#byContainer.get(containerId)
+    if (controller?.containerId !== containerId) return
+    const last = this.#memoryKills.get(controller.taskId)
+    if (last && this.#now - last.at < memoryReport_ms_min) return
+    const OutOfMemoryAt = toRfc3339(this.#now + this.#options.wallOffset())
+    this.#memoryKills.set(controller.taskId, { at: this.#now, OutOfMemoryAt })
+    this.#noteAgain(controller)
   }
 
   containerChanged(

@@ -1,9 +1,10 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import { atLeast } from "../../core/api-version.ts"
-import { apiError } from "../../core/errors.ts"
+import { type ApiError, apiError } from "../../core/errors.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { quoteEntries, tailFor } from "../diagnosis/evidence.ts"
+import { quoteEntries, tailFor, type WantedLog } from "../diagnosis/evidence.ts"
+import type { Quote } from "../diagnosis/log-lines.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { Gateway } from "./backend.ts"
@@ -34,24 +35,28 @@ export const logRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/tasks/:id/last-lines", (call) => lastLines(gateway, call)),
 ]
 
-/** Only a manager can remove a task's secrets from its log, because no client gets their values. */
-const lastLines = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
-  const taskId = call.param("id")
-  const secrets = gateway.secretsOfTask?.(taskId)
-  if (secrets === undefined)
-    return yield* Effect.fail(apiError(404, `task ${taskId} or the value of one of its secrets is not known`))
+const lastLines = (gateway: Gateway, call: Call) =>
+  Effect.map(quoteTaskLog(gateway, { Task: call.param("id"), Since: call.query("since") ?? "" }), (quote) =>
+    json(quote),
+  )
 
-  const since = Date.parse(call.query("since") ?? "") || undefined
-  const options = { follow: false, stdout: true, stderr: true, tail: tailFor(since) }
-  const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
-  return json(
-    quoteEntries(
+/** Only a manager can remove a task's secrets from its log, because no client gets their values. */
+export const quoteTaskLog: (gateway: Gateway, wanted: WantedLog) => Effect.Effect<Quote, ApiError> = Effect.fnUntraced(
+  function* (gateway, { Task: taskId, Since = "" }) {
+    const secrets = gateway.secretsOfTask?.(taskId)
+    if (secrets === undefined)
+      return yield* Effect.fail(apiError(404, `task ${taskId} or the value of one of its secrets is not known`))
+
+    const since = Date.parse(Since) || undefined
+    const options = { follow: false, stdout: true, stderr: true, tail: tailFor(since) }
+    const parts = yield* Stream.runCollect(gateway.logs({ services: [], tasks: [taskId] }, options))
+    return quoteEntries(
       parts.flatMap(({ entries }) => entries),
       secrets,
       since,
-    ),
-  )
-})
+    )
+  },
+)
 
 const logs = Effect.fnUntraced(function* (gateway: Gateway, call: Call, selector: LogSelector, spec: TaskSpec) {
   const raw = spec.ContainerSpec?.TTY === true

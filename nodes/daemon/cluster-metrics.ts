@@ -1,14 +1,16 @@
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { itemsPerYield, type Work } from "../../core/files/work.ts"
 import type { Node } from "../../core/model/node.ts"
-import { hasReplicas, rulesOf } from "../../core/model/service-kind.ts"
+import { hasReplicas, kindOf, kindRules } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { checkStateOf } from "../../scheduler/condition/check.ts"
+import { stateOfRuns } from "../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../scheduler/condition/in-store.ts"
 import { problemsOf, subjectOf } from "../../scheduler/condition/node-problems.ts"
 import { withoutData } from "../../scheduler/volumes/left-data.ts"
+import type { Problem } from "../protocol/problem.ts"
 
 /** Objects that a scrape reads before heartbeats and requests get their turn. */
 export const objectsPerTurn = 2_000
@@ -75,6 +77,19 @@ export class ClusterMetrics {
   }
 }
 
+/** What `drydock why` lists. A problem's ID may contain that of a task, which would make a new series for each. */
+export function renderProblems(problems: ReadonlyArray<Problem>): string {
+  const series = new Map<string, { readonly labels: Readonly<Record<string, string>>; readonly count: number }>()
+  for (const { Level, Kind, Subject } of problems) {
+    const labels = { level: Level, kind: Kind, subject: Subject.Name }
+    const key = JSON.stringify(labels)
+    series.set(key, { labels, count: (series.get(key)?.count ?? 0) + 1 })
+  }
+  const family = new Family("drydock_problems", "gauge", "Problems that 'drydock why' lists")
+  for (const { labels, count } of series.values()) family.add(labels, count)
+  return family.text
+}
+
 async function renderReplicas(store: Reader): Promise<string> {
   const desired = new Family("drydock_service_replicas_desired", "gauge", "Tasks that the service should have")
   const running = new Family("drydock_service_replicas_running", "gauge", "Running tasks on nodes that are not down")
@@ -87,9 +102,11 @@ async function renderReplicas(store: Reader): Promise<string> {
   function* judge(): Work<void> {
     for (const service of store.all("services")) {
       const labels = { service: service.Spec.Name }
+      const kind = kindOf(service.Spec)
+      if (kindRules[kind].onFailure === "ignore") continue
       const condition = yield* conditionIn(store, service, Date.now(), left.get(service.Spec.Name))
-      states.add({ ...labels, state: condition.state }, 1)
-      if (rulesOf(service.Spec).awaited === "verdict") {
+      states.add({ ...labels, state: kind === "triggered-job" ? stateOfRuns(service) : condition.state }, 1)
+      if (kindRules[kind].awaited === "verdict") {
         const { state } = checkStateOf(service, condition)
         checks.add(labels, state === "failing" || state === "failed" ? 1 : 0)
       }

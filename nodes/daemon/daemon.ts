@@ -9,6 +9,8 @@ import type * as Scope from "effect/Scope"
 import { onProblemLabel } from "../../core/model/node.ts"
 import { reporting } from "../../core/unexpected.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
+import { quoteTaskLog } from "../api/logs.ts"
+import type { WantedLog } from "../diagnosis/evidence.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { EventLog } from "../engine/event-log.ts"
 import { clusterOf } from "../manager/controlapi/swarm.ts"
@@ -24,7 +26,7 @@ import type { ApiTls, ListenError } from "./api/listen.ts"
 import { migrationRoutes } from "./api/migration.ts"
 import { serveApi } from "./api/server.ts"
 import { LiveStatus } from "./api/status.ts"
-import { ClusterMetrics } from "./cluster-metrics.ts"
+import { ClusterMetrics, renderProblems } from "./cluster-metrics.ts"
 import { type DaemonConfig, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
 import { copyStreams, copyType } from "./copier/streams.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
@@ -298,18 +300,20 @@ export const startDaemon: (
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
-    if (config.onProblem) {
-      const reporter = { command: config.onProblem, status: status.status(), isLeader: () => node.isLeader }
-      yield* Effect.forkScoped(reportProblems({ ...reporter, nodeName, log }))
-    }
     const metrics = new Metrics()
     metrics.read(processSamples)
     const started = live
     metrics.read(() => nodeSamples(started))
     metrics.read(() => [gauge("drydock_engine_up", "1 while the engine answers", engine.error === undefined ? 1 : 0)])
     metrics.read(() => ingressSamples(ingress.ports()))
+    const problemMetrics = Effect.match(status.status(), {
+      onSuccess: ({ problems = [] }) => renderProblems(problems),
+      onFailure: () => "",
+    })
     const scrape = async (): Promise<string> =>
-      metrics.render() + (node.manager ? await clusterMetrics.render(node.manager.store, node.isLeader) : "")
+      metrics.render() +
+      (node.manager ? await clusterMetrics.render(node.manager.store, node.isLeader) : "") +
+      (node.isLeader ? await Effect.runPromise(problemMetrics) : "")
     if (config.metrics) yield* serveMetrics(config.metrics, scrape)
     const gateway = daemonBackend({
       node,
@@ -324,6 +328,11 @@ export const startDaemon: (
       warn: (message) => log.warn(message),
       failed: options.failed,
     })
+    if (config.onProblem) {
+      const reporter = { command: config.onProblem, status: status.status(), isLeader: () => node.isLeader }
+      const quote = (wanted: WantedLog) => quoteTaskLog(gateway, wanted)
+      yield* Effect.forkScoped(reportProblems({ ...reporter, nodeName, log, quote }))
+    }
     const hosts = yield* serveApi({
       warn: (message) => log.warn(message),
       gateway: { ...gateway, takesPatches: options.rebuildProgram !== undefined },

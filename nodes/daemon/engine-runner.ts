@@ -8,7 +8,7 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import { routesLabel } from "../../core/model/host-addresses.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
-import { lowSpaceLabel, networksLabel } from "../../core/model/node.ts"
+import { lowSpaceLabel, networkFaultLabels, networksLabel } from "../../core/model/node.ts"
 import type { HostFolders } from "../api/backend.ts"
 import { objectAt } from "../api/json.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
@@ -117,6 +117,11 @@ export const openEngine: OpenEngine = (options) => {
 
 /** GET /info makes the engine start several programs. With this, every other description asks it: every 20 s, as in Swarm. */
 const engineFacts_ms = 15_000
+
+/** Keeps a label short. */
+const namedNetworks_max = 30
+
+const labelOfNetworks = (ids: ReadonlyArray<string>): string => ids.toSorted().slice(0, namedNetworks_max).join(" ")
 
 /** An engine may lack this route, or an authorization plugin may forbid it. */
 const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> =>
@@ -229,7 +234,10 @@ const dockerRunner: (
       const { info, description } = yield* engineFacts
       lowSpace = yield* findLowSpace([String(objectAt(info).DockerRootDir ?? ""), resolve(options.dataDir)], lowSpace)
       const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
+      const { nat = [], dns = [] } = current?.networks?.faults() ?? {}
       const own = {
+        ...(nat.length > 0 && { [networkFaultLabels.nat]: labelOfNetworks(nat) }),
+        ...(dns.length > 0 && { [networkFaultLabels.dns]: labelOfNetworks(dns) }),
         ...volumeLabels(info),
         ...(lowSpace && { [lowSpaceLabel]: lowSpace }),
         ...(routes !== "" && { [routesLabel]: routes }),

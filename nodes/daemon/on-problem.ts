@@ -1,15 +1,23 @@
 import { spawn } from "node:child_process"
 import * as Effect from "effect/Effect"
 import type { ApiError } from "../../core/errors.ts"
-import { shownLine } from "../../core/shown-text.ts"
+import { shortened, shownLine } from "../../core/shown-text.ts"
 import { reportUnless } from "../../core/unexpected.ts"
 import { withoutSecrets } from "../agent/failure.ts"
-import { type Alert, Alerts, alertLook_ms } from "../diagnosis/alerts.ts"
-import type { Problem } from "../protocol/problem.ts"
+import { type Alert, Alerts, alertLook_ms, messageOf } from "../diagnosis/alerts.ts"
+import { logsWantedBy, quotesFor, type WantedLog } from "../diagnosis/evidence.ts"
+import type { Quote } from "../diagnosis/log-lines.ts"
+import { detailsOf, type Problem } from "../protocol/problem.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
 import type { Log } from "./log.ts"
 
 const timeout_s = 30
+
+/** The node with a log may not answer, and an alert without the line is better than a late one. */
+const quote_ms_max = 5_000
+
+/** Chat services refuse longer messages. */
+const details_max = 3_000
 
 interface Options {
   /** The host's owner has written it. Nothing from the cluster ever becomes a part of it. */
@@ -17,6 +25,8 @@ interface Options {
   readonly nodeName: string
   /** It fails on a worker. */
   readonly status: Effect.Effect<ClusterStatus, ApiError>
+  /** Reads a log without its secrets. */
+  readonly quote?: (wanted: WantedLog) => Effect.Effect<Quote, ApiError>
   readonly isLeader: () => boolean
   readonly log: Log
 }
@@ -27,7 +37,8 @@ export const reportProblems: (options: Options) => Effect.Effect<never> = Effect
   const alerts = new Alerts()
   const now = Effect.clockWith((clock) => Effect.sync(() => Number(clock.monotonicTimeNanosUnsafe() / 1_000_000n)))
   const deliver = Effect.fnUntraced(function* (alert: Alert) {
-    const error = yield* runCommand(options, alert).pipe(
+    const details = alert.state === "firing" ? yield* readDetails(options, alert.problem) : ""
+    const error = yield* runCommand(options, alert, details).pipe(
       // `spawn` throws some errors, such as a lack of memory.
       Effect.catchDefect((defect) => Effect.succeed(String(defect))),
       Effect.timeoutOrElse({
@@ -65,13 +76,28 @@ function redacted(problem: Problem, { services }: ClusterStatus): Problem {
   return { ...problem, Cause: hide(problem.Cause), Evidence: problem.Evidence.map(hide), Advice: hide(problem.Advice) }
 }
 
+/** What `drydock why` prints below the cause. Only this has lines of logs, so a command has to ask for them. */
+const readDetails: (options: Options, problem: Problem) => Effect.Effect<string> = Effect.fnUntraced(function* (
+  { quote },
+  problem,
+) {
+  const read = (wanted: WantedLog): Effect.Effect<Quote | undefined> =>
+    (quote?.(wanted) ?? Effect.undefined).pipe(
+      Effect.timeout(quote_ms_max),
+      Effect.orElseSucceed(() => undefined),
+      Effect.catchDefect((defect) => Effect.sync(() => reportUnless("cannot quote a log", defect))),
+    )
+  const quotes = yield* Effect.forEach(logsWantedBy(problem), read, { concurrency: "unbounded" })
+  const lines = detailsOf({ ...problem, ...quotesFor(problem, quotes) })
+  return shortened(lines.map(shownLine).join("\n"), details_max)
+})
+
 /** Succeeds with the reason if it fails. */
-const runCommand = ({ command, nodeName }: Options, { state, problem }: Alert): Effect.Effect<string | undefined> =>
+const runCommand = ({ command, nodeName }: Options, alert: Alert, details: string): Effect.Effect<string | undefined> =>
   Effect.callback((resume) => {
-    // The first word keeps a program from taking the sentence for an option or a file.
-    const word = state === "resolved" ? "Resolved" : { failure: "Problem", warning: "Warning" }[problem.Level]
-    const DRYDOCK_MESSAGE = shownLine(`${word}: ${problem.Cause} (reported by ${nodeName})`)
-    const env = { ...process.env, DRYDOCK_MESSAGE, DRYDOCK_STATE: state }
+    const { state, problem } = alert
+    const own = { DRYDOCK_MESSAGE: messageOf(alert, nodeName), DRYDOCK_DETAILS: details, DRYDOCK_STATE: state }
+    const env = { ...process.env, ...own }
     const child = spawn("/bin/sh", ["-c", command], { env, detached: true, stdio: ["pipe", "ignore", "inherit"] })
     child.on("error", ({ message }) => resume(Effect.succeed(message)))
     child.on("exit", (code, signal) =>

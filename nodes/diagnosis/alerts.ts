@@ -2,10 +2,13 @@
 //
 // - A problem is reported once it has been seen for 30 s in all, and is over once it has been absent for as long. So a crash loop is one problem.
 // - It is not over while its subject has another failure, which may only hide it: a node whose full disk has stopped its engine.
+// - A failure is reported again when it has affected a further service for 30 s: a lost host may do no harm at first.
 // - The leader reports. Followers keep count too, so that a new leader can say that its predecessor's problem is over.
 // - Every manager reports a missing quorum or leader itself. Meanwhile its store is out of date, and all other problems stand still.
 
+import { listed } from "../../core/counted.ts"
 import { type Instant, type Millis, minutes, seconds } from "../../core/instant.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import type { Problem } from "../protocol/problem.ts"
 
 export const alertLook_ms = seconds(5)
@@ -26,6 +29,9 @@ interface Watched {
   absent_ms: Millis
   /** What this manager has delivered. A warning that becomes a failure is reported again. */
   reported: Problem["Level"] | undefined
+  /** How long it has affected each service, and those that were delivered. */
+  readonly affected_ms: Map<string, Millis>
+  readonly reportedServices: Set<string>
   isSending: boolean
   failures: number
   retryAt: Instant
@@ -50,6 +56,8 @@ export class Alerts {
       const problem = present.get(id)
       watched.problem = problem ?? watched.problem
       watched.present_ms += problem ? alertLook_ms : 0
+      for (const name of new Set(problem?.Services))
+        watched.affected_ms.set(name, (watched.affected_ms.get(name) ?? 0) + alertLook_ms)
       if (watched.present_ms >= lasting_ms && failing.has(subjectOf(watched.problem))) watched.absent_ms = 0
       watched.absent_ms = problem ? 0 : watched.absent_ms + alertLook_ms
       if (watched.absent_ms >= lasting_ms && !watched.isSending && this.#owed(watched) === undefined)
@@ -57,7 +65,9 @@ export class Alerts {
     }
 
     const fresh = { present_ms: 0, absent_ms: 0, reported: undefined, isSending: false, failures: 0, retryAt: 0 }
-    for (const [id, problem] of present) if (!this.#watched.has(id)) this.#watched.set(id, { problem, ...fresh })
+    for (const [id, problem] of present)
+      if (!this.#watched.has(id))
+        this.#watched.set(id, { problem, ...fresh, affected_ms: new Map(), reportedServices: new Set() })
   }
 
   /** The alerts to send now. Each needs a call of `sent`. */
@@ -83,15 +93,35 @@ export class Alerts {
     watched.isSending = false
     watched.retryAt = hasArrived ? now : now + Math.min(alertLook_ms * 2 ** watched.failures, backoff_ms_max)
     watched.failures = hasArrived ? 0 : watched.failures + 1
-    if (state === "firing" && hasArrived) watched.reported = problem.Level
+    if (state === "firing" && hasArrived) {
+      watched.reported = problem.Level
+      for (const name of new Set(problem.Services)) watched.reportedServices.add(name)
+    }
     if (state === "resolved" && (hasArrived || watched.failures >= resolutionFailures_max))
       this.#watched.delete(problem.ID)
   }
 
-  #owed({ problem, present_ms, absent_ms, reported }: Watched): Alert["state"] | undefined {
+  #owed(watched: Watched): Alert["state"] | undefined {
+    const { problem, present_ms, absent_ms, reported, affected_ms, reportedServices } = watched
     const isOwn = this.#isLeader || isAboutQuorum(problem)
     if (!isOwn || present_ms < lasting_ms) return undefined
     if (absent_ms >= lasting_ms) return "resolved"
-    return absent_ms === 0 && reported !== "failure" && reported !== problem.Level ? "firing" : undefined
+    const isWorse = reported !== "failure" && reported !== problem.Level
+    const isNews = ([name, span]: [string, Millis]): boolean =>
+      span >= lasting_ms && !reportedServices.has(name) && problem.Services.includes(name)
+    const hasSpread = problem.Level === "failure" && [...affected_ms].some(isNews)
+    return absent_ms === 0 && (isWorse || hasSpread) ? "firing" : undefined
   }
+}
+
+const namedServices_max = 10
+
+/** One sentence, which names the services that suffer. It quotes no log. */
+export function messageOf({ state, problem: { Level, Cause, Services } }: Alert, reporter: string): string {
+  // The first word keeps a program from taking the sentence for an option or a file.
+  const word = state === "resolved" ? "Resolved" : { failure: "Problem", warning: "Warning" }[Level]
+  const words = Cause.split(/[^\w-]+/)
+  const names = [...new Set(Services)]
+  const affected = names.every((name) => words.includes(name)) ? "" : `. Affected: ${listed(names, namedServices_max)}`
+  return shownLine(`${word}: ${Cause}${affected} (reported by ${reporter})`)
 }

@@ -38,7 +38,7 @@ export function* withDependencies(
 }
 
 /** Also those that it waits for through others. */
-function awaitedBy(reader: Reader, { Hold }: Service): ReadonlySet<string> {
+export function awaitedBy(reader: Reader, { Hold }: Service): ReadonlySet<string> {
   const names = new Set(Hold?.For.map(({ Service }) => Service))
   for (const name of names) for (const wait of serviceNamed(reader, name)?.Hold?.For ?? []) names.add(wait.Service)
   return names

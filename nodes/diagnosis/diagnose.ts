@@ -4,9 +4,11 @@ import { type Problem, problemKinds, type RepairAction } from "../protocol/probl
 import { assertionProblems } from "./assertions.ts"
 import { checkProblems } from "./checks.ts"
 import { closedPortProblems } from "./closed-ports.ts"
+import { killedProcesses, repeatedCrashes, withKilledProcesses } from "./crashes.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
 import { dataProblems } from "./folders.ts"
+import { withLastingOutages } from "./lasting-outages.ts"
 import { managersProblem } from "./managers.ts"
 import { networkProblems } from "./network.ts"
 import { nodeProblems } from "./nodes.ts"
@@ -19,7 +21,7 @@ import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
 
 /**
  * What is wrong with a cluster, root causes first. Every view of problems shows this list. It is empty while tasks merely
- * start, move or are updated.
+ * start, move or are updated, unless that keeps a service down for long.
  */
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)
@@ -28,7 +30,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
     ofContainers.push(...(yield* revivedContainers(facts, service)), ...(yield* sparedReplicas(facts, service)))
-    ofContainers.push(...dataProblems(facts, service))
+    ofContainers.push(...dataProblems(facts, service), ...(yield* killedProcesses(facts, service)))
     yield
   }
 
@@ -39,9 +41,9 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...(yield* networkProblems(facts)),
     ...(yield* volumeProblems(facts)),
     ...merged(findings.filter(isProblem)),
-    ...(yield* checkProblems(facts)),
+    ...(yield* checkProblems(facts)).map((check) => withKilledProcesses(check, ofContainers)),
   ])
-  const problems = [
+  const explained = [
     ...(managers ? [managers] : []),
     ...ofObjects,
     ...(yield* skippedJobProblems(facts, ofObjects)),
@@ -50,7 +52,9 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
     ...ofContainers,
     ...closedPortProblems(facts),
     ...assertionProblems(facts),
-  ].sort(worstFirst(facts))
+    ...(yield* repeatedCrashes(facts, ofObjects)),
+  ]
+  const problems = (yield* withLastingOutages(facts, explained)).toSorted(worstFirst(facts))
 
   if (facts.listed) return problems.map(withoutRepair)
   if (managers?.Level !== "failure") return problems

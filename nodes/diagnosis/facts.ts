@@ -1,4 +1,4 @@
-import type { Instant } from "../../core/instant.ts"
+import type { Instant, Millis } from "../../core/instant.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -14,6 +14,7 @@ export type HostFault = "crashed" | "frozen" | "locked" | "cut off" | "no engine
 /** The state of a cluster, as far as the caller knows it. */
 export interface ClusterFacts {
   readonly reader: Reader
+  /** By the wall clock of the managers. */
   readonly now: Instant
   /** Absent if a quorum has just confirmed the reader. */
   readonly managers?: ReadonlyArray<Member>
@@ -66,3 +67,6 @@ export const ofService = ({ ID, Spec }: Service): Subject => ({ Kind: "service",
 export const ofNode = (node: Node): Subject => ({ Kind: "node", ID: node.ID, Name: nodeName(node) })
 
 export const named = (Kind: Subject["Kind"], Name: string): Subject => ({ Kind, ID: Name, Name })
+
+/** What to subtract from a time of the wall clock, to compare it with steady times. */
+export const clockStepsOf = (reader: Reader): Millis => [...reader.all("clusters")][0]?.ClockStepSum ?? 0

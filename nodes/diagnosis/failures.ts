@@ -5,6 +5,7 @@ import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
+import { wasInterrupted } from "../../scheduler/condition/slot.ts"
 import { nodesWithData } from "../../scheduler/data/whereabouts.ts"
 import { isPaused } from "../../scheduler/orchestrator/update/status.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
@@ -112,7 +113,8 @@ function failureOf(
   // A slot is also empty for a moment while an update replaces its task.
   const abandoned = tasksOf("given-up").find(({ StopCause }) => typeof StopCause !== "number")
   if (abandoned) return of("given up", abandoned)
-  return crashed && of(slots.some(({ failures }) => failures.length > 1) ? "repeated" : "first", crashed)
+  const isRepeated = slots.some(({ failures }) => failures.length > 1 && !failures.slice(0, 2).some(wasInterrupted))
+  return crashed && of(isRepeated ? "repeated" : "first", crashed)
 }
 
 function symptomOf({ Spec: { Name }, UpdateStatus }: Service, state: Failure["state"]): string {

@@ -1,25 +1,41 @@
+import { hours } from "../../core/instant.ts"
 import { isRetired, triggersOf } from "../../core/model/carried/triggers.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
-import { type EndedRun, failedRunOf, type MissedRun, minuteText, pauseOf } from "../../core/model/job-runs.ts"
+import {
+  type EndedRun,
+  failedRunOf,
+  type JobRun,
+  type MissedRun,
+  minuteText,
+  pauseOf,
+} from "../../core/model/job-runs.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { descope, stackNameOf } from "../../core/model/stack.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { taskOfRun } from "../../scheduler/triggers/runs.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { commandLine } from "./commands.ts"
-import { about, ofService } from "./facts.ts"
+import { about, type ClusterFacts, ofService } from "./facts.ts"
 import { describeEnd } from "./task-end.ts"
+import { witnessesAmong } from "./witnesses.ts"
+
+/** A run that is older, and has made so many due times drop, is no longer just slow. */
+const hungRun_ms = hours(24)
+const hungRunDrops = 2
 
 /** Of a job with triggers. Only the user knows whether a run is safe to repeat, so no key repairs these. */
-export function jobProblems(reader: Reader, job: Service): ReadonlyArray<Problem> {
-  const { Missed } = job.Runs ?? {}
+export function jobProblems({ reader, now }: ClusterFacts, job: Service): ReadonlyArray<Problem> {
+  const { Missed, Current } = job.Runs ?? {}
   const failed = failedRunOf(job)
   if (isStopped(job.Spec) || isRetired(job.Spec)) return []
+  const hangs = Current && now - Current.StartedAt > hungRun_ms && (Current.Dropped ?? 0) >= hungRunDrops
+  const missed = Missed ? [missedRun(job, Missed)] : []
   return [
     ...(pauseOf(job) === "recovered" ? [pausedSchedule(job)] : unkeptSchedule(reader, job)),
     ...(failed ? [failedRun(reader, job, failed)] : []),
-    ...(Missed ? [missedRun(job, Missed)] : []),
+    ...(hangs ? [hungRun(reader, job, Current)] : missed),
   ]
 }
 
@@ -62,6 +78,16 @@ function failedRun(reader: Reader, job: Service, { Number: number, StartedAt, Fa
     Cause: `the job ${job.Spec.Name} has failed${end ? `: ${end.Cause}` : ""}`,
     Evidence: [`the run began at ${minuteText(StartedAt)}`, ...(end?.Evidence ?? [])],
     Advice: isOwn ? `${end.Advice}. Then ${again}` : `check how far it got, and ${again}`,
+  }
+}
+
+function hungRun(reader: Reader, job: Service, { StartedAt, Dropped }: JobRun): Problem {
+  const task = taskOfRun(reader, job)
+  return {
+    ...about("task", ofService(job), "hung"),
+    Cause: `the job ${job.Spec.Name} hangs: its run of ${minuteText(StartedAt)} has not ended, and ${Dropped} later runs were dropped`,
+    Witnesses: witnessesAmong(reader, task ? [task] : []),
+    Advice: `end it with ${composeCommandFor("kill", job)}, and give its command a time limit, as with 'timeout 1h'`,
   }
 }
 

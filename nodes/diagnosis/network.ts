@@ -1,5 +1,6 @@
 import { each, type Work } from "../../core/files/work.ts"
-import { type Node, type NodeProblem, nodeName } from "../../core/model/node.ts"
+import { type Node, type NodeProblem, networkFaultLabels, nodeName } from "../../core/model/node.ts"
+import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
@@ -9,14 +10,15 @@ import { about, type ClusterFacts, isLost, ofNode } from "./facts.ts"
 /** Further reports of the same thing that are listed. */
 const reports_max = 5
 
-/** What nodes report about ports and about each other. Many nodes that miss one peer are one problem. */
+/** What nodes report about ports, their hosts and each other. Many nodes that miss one peer are one problem. */
 export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
   const find = (id: string): Node | undefined => (isLost(facts, id) ? undefined : reader.get("nodes", id))
   const problems = new Map<string, Problem>()
 
   yield* each(reader.all("nodes"), (node) => {
-    if (!node.Status.Problems || isLost(facts, node.ID)) return
+    if (isLost(facts, node.ID)) return
+    for (const problem of hostFaults(reader, node)) problems.set(problem.ID, problem)
     for (const report of problemsOf(node, find)) {
       if (report.Type === "lacks-cpu") continue
       const Cause = describeProblem(node, report, find)
@@ -37,6 +39,41 @@ export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Proble
   return [...problems.values()]
 }
 
+const faultWords = {
+  nat: (host: string) => ({
+    Cause: `containers on ${host} cannot reach the outside: Docker's NAT rules are missing`,
+    Advice: `restart Docker on ${host}. 'nft flush ruleset' removes those rules, and so does a restart of nftables`,
+  }),
+  dns: (host: string) => ({
+    Cause: `containers on ${host} cannot resolve names: its DNS server does not work`,
+    Advice: `read the daemon's log on ${host}, which has the reason. The daemon keeps trying to start the server`,
+  }),
+}
+
+/** What a daemon has found wrong with its host, and cannot repair. */
+function hostFaults(reader: Reader, node: Node): ReadonlyArray<Problem> {
+  return (["nat", "dns"] as const).flatMap((fault) => {
+    const ids = node.Description.Engine?.Labels?.[networkFaultLabels[fault]]?.split(" ")
+    if (ids === undefined) return []
+    const tasks = reader
+      .find("tasks", "node", node.ID)
+      .filter(
+        (task) => isDesiredRunning(task) && task.NetworksAttachments?.some(({ NetworkID }) => ids.includes(NetworkID)),
+      )
+    const networks = ids.map((id) => reader.get("networks", id)?.Spec.Name ?? id)
+    return {
+      ...about("network", ofNode(node), fault),
+      ...faultWords[fault](nodeName(node)),
+      Evidence: [`on these networks: ${networks.join(", ")}`],
+      Services: serviceNamesOf(reader, tasks),
+    }
+  })
+}
+
+const serviceNamesOf = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<string> => [
+  ...new Set(tasks.flatMap(({ ServiceID }) => reader.get("services", ServiceID)?.Spec.Name ?? [])),
+]
+
 function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
   if (Type === "port-taken")
     return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it), or publish another port`
@@ -56,5 +93,5 @@ function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArr
   const tasks = reader
     .find("tasks", "node", Subject)
     .filter((task) => isDesiredRunning(task) && task.NetworksAttachments?.length)
-  return [...new Set(tasks.flatMap(({ ServiceID }) => reader.get("services", ServiceID)?.Spec.Name ?? []))]
+  return serviceNamesOf(reader, tasks)
 }

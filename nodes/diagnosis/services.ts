@@ -33,7 +33,7 @@ const preparing_ms_max = minutes(10)
 export function* examineService(facts: ClusterFacts, room: Room, service: Service): Work<ReadonlyArray<Finding>> {
   const { reader, now } = facts
   const kind = kindOf(service.Spec)
-  if (kind === "triggered-job") return [...jobProblems(reader, service), ...(yield* examineRun(facts, room, service))]
+  if (kind === "triggered-job") return [...jobProblems(facts, service), ...(yield* examineRun(facts, room, service))]
   if (isStopped(service.Spec) || kindRules[kind].onFailure === "ignore") return []
   const tasks = reader.find("tasks", "service", service.ID)
   if (yield* isPlainlyWell(facts, service, tasks)) return []
@@ -176,6 +176,8 @@ function unallocated(service: Service, tasks: ReadonlyArray<Task>): ReadonlyArra
     },
   ]
 }
+
+export const isSlowStart = ({ Kind, ID }: Problem): boolean => Kind === "task" && ID.endsWith(" slow")
 
 function slowStart(
   { reader, now }: ClusterFacts,

@@ -42,3 +42,15 @@ export function witnessesOf(reader: Reader, { Spec }: Service, Since: string): R
     .map(({ witness }) => witness)
     .filter(({ Task }) => secretsOfTask(reader, Task) !== undefined)
 }
+
+/** The whole logs of those of these tasks whose containers run. Their last lines may say what they wait for. */
+export const witnessesAmong = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<Witness> =>
+  tasks
+    .filter(({ Status }) => Status.State === "starting" || Status.State === "running")
+    .slice(0, witnesses_max)
+    .filter(({ ID }) => secretsOfTask(reader, ID) !== undefined)
+    .map(({ ID, ServiceID, CreatedAt }) => ({
+      Service: reader.get("services", ServiceID)?.Spec.Name ?? "",
+      Task: ID,
+      Since: CreatedAt,
+    }))

@@ -217,6 +217,8 @@ export type EngineEvent =
   /** Somebody else has started a container that did not run. Its exit is reported like any other. */
   | { readonly type: "revived"; readonly containerId: string }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
+  /** The kernel has killed one of its processes. If that was the first one, its exit follows. */
+  | { readonly type: "out-of-memory"; readonly containerId: string }
   /** News about a copy of a path, for one container or for all that mount it. */
   | { readonly type: "volume"; readonly containerId?: string; readonly volume: TaskVolume }
   | { readonly type: "log"; readonly command: number; readonly entries: ReadonlyArray<LogEntry> }

@@ -37,7 +37,7 @@ export interface Problem {
   readonly FinalLine?: string
   /** The name of a job that a rollback has skipped, and whose output may be the cause. */
   readonly SkippedJob?: string
-  /** Running tasks whose logs may say why a check fails. Those that the others depend on come first. */
+  /** Running tasks whose logs may say why a check fails, or why something hangs. Those that the others depend on come first. */
   readonly Witnesses?: ReadonlyArray<Witness>
   /** What is new in those logs, as one sentence for each service. A client adds them too. */
   readonly LoggedErrors?: ReadonlyArray<string>
@@ -52,7 +52,7 @@ export interface Problem {
 export interface Witness {
   readonly Service: string
   readonly Task: string
-  /** When the check last passed. Earlier lines only show what is usual. In RFC 3339. */
+  /** When the check last passed, or the task was created. Earlier lines only show what is usual. In RFC 3339. */
   readonly Since: string
 }
 

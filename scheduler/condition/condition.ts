@@ -1,8 +1,9 @@
 import { scan, type Work } from "../../core/files/work.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import { waitOf } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { hasTriggers, isRetired } from "../../core/model/carried/triggers.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { failedRunOf } from "../../core/model/job-runs.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
@@ -57,6 +58,10 @@ export interface Facts<T> extends SlotFacts<T> {
 
 /** How long new tasks must keep running before a wait for them ends. The default is the docker CLI's. */
 export const monitorOf = (spec: ServiceSpec): Millis => nanosToMillis(spec.UpdateConfig?.Monitor ?? 0) || seconds(5)
+
+/** For whoever shows a job with triggers. Nothing waits for one, so its condition is always "completed". */
+export const stateOfRuns = (job: Pick<Service, "Spec" | "Runs">): ServiceState =>
+  failedRunOf(job) && !isStopped(job.Spec) && !isRetired(job.Spec) ? "degraded" : "completed"
 
 /** The task that explains a condition best. */
 export const blamedTask = <T>({ reasons }: ServiceCondition<T>): T | undefined =>

@@ -5,7 +5,8 @@ import { checkKindOf } from "../../core/model/check.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { isSpared } from "../../core/model/health.ts"
 import type { Node } from "../../core/model/node.ts"
-import type { Service, UpdateState } from "../../core/model/service.ts"
+import type { Service, ServiceSpec, UpdateState } from "../../core/model/service.ts"
+import { rulesOf } from "../../core/model/service-kind.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import { checkStateOf } from "./check.ts"
 import { monitorOf, outlooks, type ServiceCondition } from "./condition.ts"
@@ -17,12 +18,19 @@ export interface Unrest {
   readonly isFinal?: boolean
 }
 
-/** Why a service is not well, or not at rest. Undefined if it is both. */
+/**
+ * Why a service is not well, or not at rest. Undefined if it is both, or if its kind is not waited for.
+ * `stack`: see `kindOf`.
+ */
 export function unrestOf(
   service: Service,
   condition: ServiceCondition<Task>,
   nodes: Iterable<Node>,
+  stack?: ReadonlyArray<ServiceSpec>,
 ): Unrest | undefined {
+  const { awaited, onFailure } = rulesOf(service.Spec, stack)
+  if (awaited === "nothing" || (onFailure !== "fail" && outlooks[condition.state] === "stuck")) return undefined
+
   const { Name } = service.Spec
   const outlook = outlooks[condition.state]
   const running = condition.slots.filter(({ state }) => state === "running")

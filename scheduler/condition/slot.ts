@@ -59,7 +59,8 @@ export function slotCondition<T extends SeenTask>(
   const serving = live.find((task) => task.Status.State === "running" && !isLost(task))
   if (serving) return as("running", serving)
   if (next?.Status.State === "pending" && next.Status.Err) return as("unplaced", next)
-  if (next && failures[0]) return as("failing", failures[0])
+  // One that has got as far as running is out of sight now, which has nothing to do with those before it.
+  if (next && failures[0] && next.Status.State !== "running") return as("failing", failures[0])
   const [previous] = past
   if (next?.DesiredState === "ready" && previous && isCurrent(previous) && hasCompleted(spec, previous))
     return as("completed", previous)
@@ -71,6 +72,10 @@ export function slotCondition<T extends SeenTask>(
   if (last.DesiredState === "ready" || last.DesiredState === "running") return as("failing", last)
   return as(hasEndedByItself(last) ? "given-up" : "stopped", last)
 }
+
+/** Whether a reboot, a restart of Docker or `docker stop` has ended it. That says nothing of its program. */
+export const wasInterrupted = ({ Status: { Failure, WasStopped } }: SeenTask): boolean =>
+  Failure ? Failure.Type === "node-restarted" || Failure.Type === "engine-down" : WasStopped === true
 
 /** How long a task that has ended has lived. */
 export const lifeOf = ({ CreatedAt, Status }: SeenTask): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
@@ -87,8 +92,7 @@ export function probationOf({ failures }: SlotCondition<SeenTask>): Millis {
   if (failures.length < 2) return 0
   const crashes = failures.slice(0, 2)
   if (crashes.some(({ Status }) => Status.State === "rejected")) return 0
-  // Two reboots say nothing of the program.
-  if (crashes.every(({ Status }) => Status.Failure?.Type === "node-restarted")) return 0
+  if (crashes.some(wasInterrupted)) return 0
   const lives = crashes.map(lifeOf)
   const longest = Math.max(...lives)
   const limit = longest <= Math.min(...lives) * tolerance ? regularLife_ms : shortLife_ms

@@ -123,7 +123,7 @@ function addWithDependants(reader: Reader, service: Service | undefined, due: Se
 
 /** Whether a write asks for other tasks. An automatic rollback, which leaves no previous spec, never waits. */
 function isRollout(before: Service | undefined, after: Service): boolean {
-  // As in Compose, the `depends_on` of such a job counts only for `compose run`.
+  // No deploy waits for such a job's dependencies. Each scheduled run does: see scheduler/triggers/.
   if (hasTriggers(after.Spec)) return false
   if (before === undefined || isNewRun(before, after)) return true
   if (isStopped(before.Spec) && !isStopped(after.Spec)) return true

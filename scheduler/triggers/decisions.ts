@@ -1,11 +1,12 @@
 // The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry the answers out.
 
-import type { Instant } from "../../core/instant.ts"
+import { type Instant, minutes } from "../../core/instant.ts"
 import { triggersOf } from "../../core/model/carried/triggers.ts"
-import { type EndedRun, type JobRun, type MissedRun, pauseOf } from "../../core/model/job-runs.ts"
+import { type EndedRun, type JobRun, type MissedRun, pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
 import { endOf } from "../causes.ts"
 import { isNodeDown } from "../condition/in-store.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
@@ -15,8 +16,11 @@ export type Job = Pick<Service, "Spec" | "SpecVersion" | "Runs">
 
 export interface Fate {
   readonly due: Instant
-  /** Its run starts, waits for the current one, or is missed for this reason. */
-  readonly fate: "start" | "queue" | MissedRun["Because"]
+  /**
+   * "queue": its run starts when `stepOfQueued` says so, as a rule at once. "defer": the same, although the current run
+   * forbids that, because that run has started late. Otherwise it is missed for this reason.
+   */
+  readonly fate: "queue" | "defer" | MissedRun["Because"]
 }
 
 /** What becomes of the due times that have come, the earliest first. At most one of them gets a run. */
@@ -27,16 +31,42 @@ export function fatesOf({ Spec, Runs = {} }: Job, { onTime, late }: DueTimes): R
   const skipped: ReadonlyArray<Fate> = late === undefined || makesUp ? [] : [{ due: late, fate: "outage" }]
   const due = onTime ?? (makesUp ? late : undefined)
   if (due === undefined) return skipped
-  if (Current === undefined) return [...skipped, { due, fate: "start" }]
+  if (Current === undefined) return [...skipped, { due, fate: "queue" }]
+  if (Queued !== undefined) return [...skipped, { due, fate: "overlap" }]
 
   // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
-  const mayQueue = Concurrency === "queue" || makesUp
-  return [...skipped, { due, fate: mayQueue && Queued === undefined ? "queue" : "overlap" }]
+  if (Concurrency === "queue" || makesUp) return [...skipped, { due, fate: "queue" }]
+  return [...skipped, { due, fate: Current.Delay && !Current.Dropped ? "defer" : "overlap" }]
 }
 
-/** The queued due time, if it is its turn. */
-export const dueInTurn = (job: Job): Instant | undefined =>
-  job.Runs?.Current || pauseOf(job) ? undefined : job.Runs?.Queued
+const dependencyWait_ms_max = minutes(10)
+
+/** The steady time at which the queued run has waited long enough: for its dependencies, or for a run that was late. */
+export function endOfWait(job: Job): Instant | undefined {
+  const wait = waitOfRun(job)
+  const current = job.Runs?.Current
+  const limit = current ? current.Delay : dependencyWait_ms_max
+  return wait && limit !== undefined ? wait.Since + limit : undefined
+}
+
+/**
+ * What becomes of the queued due time. `unready`: the dependencies that it would wait for.
+ * "drop": the current run would not have ended in time even without its delay.
+ */
+export function stepOfQueued(
+  job: Job,
+  unready: ReadonlyArray<string>,
+  { wallTime, steadyTime }: Pick<Transaction, "wallTime" | "steadyTime">,
+): "none" | "wait" | "start" | "drop" {
+  const { Queued, Current, Next = Number.POSITIVE_INFINITY } = job.Runs ?? {}
+  if (Queued === undefined || pauseOf(job)) return "none"
+  const isOverdue = steadyTime >= (endOfWait(job) ?? Number.POSITIVE_INFINITY)
+  if (Current) return isOverdue ? "drop" : "none"
+
+  // Only one due time can be queued, so the next one would be lost.
+  const mustMakeRoom = wallTime >= Next
+  return isOverdue || mustMakeRoom || unready.length === 0 ? "start" : "wait"
+}
 
 /** What becomes of the current run. "renew": it has no node yet, and gets the latest spec, which may fit on one. */
 export function stepOfRun(

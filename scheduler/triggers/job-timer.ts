@@ -1,15 +1,16 @@
 import * as Result from "effect/Result"
 import { type NextDue, parseSchedule } from "../../core/cron.ts"
 import { scan, type Work } from "../../core/files/work.ts"
-import type { Instant } from "../../core/instant.ts"
+import { earliest, type Instant } from "../../core/instant.ts"
 import { hasTriggers, triggersOf } from "../../core/model/carried/triggers.ts"
-import { pauseOf } from "../../core/model/job-runs.ts"
+import { pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import { Timers } from "../../core/timers.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { dueInTurn, type Fate, fatesOf } from "./decisions.ts"
+import { endOfWait, type Fate, fatesOf, stepOfQueued } from "./decisions.ts"
 import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
-import { changeRuns, followRun, startRun } from "./runs.ts"
+import { unreadyDependencies } from "./readiness.ts"
+import { changeRuns, followRun, missRun, startRun } from "./runs.ts"
 
 /** Working out a due time, in the units of WorkMeter. */
 const scheduleWork = 200
@@ -17,7 +18,9 @@ const scheduleWork = 200
 /**
  * Runs jobs on their schedules, and records the result of each run.
  *
- * - A due time is stored in the transaction that creates its task, so no leader and no clock starts it again.
+ * - A due time is stored when it is queued, and leaves the queue in the transaction that creates its task. So no leader
+ *   and no clock starts it again.
+ * - A scheduled run waits for the job's dependencies, but not for long, and no later run is lost by that.
  * - A job has one run at a time. A run on a node that is cut off counts until the node reports it, or a user cancels it.
  * - A run is never repeated, because nobody knows how far it got.
  * - The times that pass while a schedule is paused are not made up.
@@ -27,15 +30,18 @@ export class JobTimer implements ControlLoop {
   /** The IDs of the jobs with triggers. */
   readonly #jobs = new Set<string>()
   readonly #timers = new Timers()
+  /** Those with a run that waits, and when each wait ends. As a rule there are none. */
+  readonly #waiting = new Set<string>()
+  readonly #waitTimers = new Timers()
 
   nextWake(): Instant | undefined {
-    return this.#timers.next()
+    return earliest(this.#timers.next(), this.#waitTimers.next())
   }
 
   *turn(turn: CycleInput): Work<void> {
     const { tx, now, first, changes } = turn
     const toSchedule = new Set(this.#timers.due(now))
-    const toFollow = new Set<string>()
+    const toFollow = new Set([...this.#waitTimers.due(now), ...this.#waiting])
     if (first) yield* scan(tx.all("services"), ({ ID, Spec }) => hasTriggers(Spec) && toSchedule.add(ID))
 
     yield* scan(changes, ({ table, id, before, after }) => {
@@ -61,28 +67,58 @@ export class JobTimer implements ControlLoop {
     if (stored === undefined || !hasTriggers(stored.Spec)) {
       this.#jobs.delete(id)
       this.#timers.clear(id)
+      this.#wakeAfterWait(turn, id, undefined)
       return
     }
     this.#jobs.add(id)
 
-    const job = startQueued(turn, followRun(turn, stored))
+    const followed = followQueued(turn, followRun(turn, stored))
+    const job = mayBeDue ? followQueued(turn, keepSchedule(turn, followed)) : followed
+    this.#wakeAfterWait(turn, id, endOfWait(job))
     if (!mayBeDue) return
-    const next = keepSchedule(turn, job).Runs?.Next
+    const next = job.Runs?.Next
     if (next === undefined) this.#timers.clear(id)
     else this.#timers.set(id, now + Math.ceil(next - tx.wallTime))
   }
+
+  #wakeAfterWait({ tx, now }: CycleInput, id: string, end: Instant | undefined): void {
+    if (end === undefined) {
+      this.#waiting.delete(id)
+      this.#waitTimers.clear(id)
+      return
+    }
+    this.#waiting.add(id)
+    this.#waitTimers.set(id, now + Math.ceil(end - tx.steadyTime))
+  }
 }
 
-function startQueued(turn: CycleInput, job: Service): Service {
-  const due = dueInTurn(job)
-  return due === undefined ? job : startRun(turn, changeRuns(turn.tx, job, { Queued: undefined }), due)
+function followQueued(turn: CycleInput, job: Service): Service {
+  const { tx } = turn
+  const Due = job.Runs?.Queued
+  if (Due === undefined) return job
+
+  const For = unreadyDependencies(tx, job)
+  const now = Math.floor(tx.steadyTime)
+  const Since = waitOfRun(job)?.Since ?? now
+  const dequeue = (): Service => changeRuns(tx, job, { Queued: undefined, Waiting: undefined })
+  switch (stepOfQueued(job, For, tx)) {
+    case "none":
+      return job
+    case "wait":
+      return changeRuns(tx, job, { Waiting: { Due, Since, For } })
+    case "start":
+      return startRun(turn, dequeue(), { Due, ...(now > Since && { Delay: now - Since }) })
+    case "drop":
+      return missRun(tx, dequeue(), Due, "overlap")
+  }
 }
 
 function keepSchedule(turn: CycleInput, job: Service): Service {
   const { tx } = turn
   const { Cron, Timezone = "UTC" } = triggersOf(job.Spec)
   const nextDue = Cron === undefined || pauseOf(job) ? undefined : Result.getOrUndefined(parseSchedule(Cron, Timezone))
-  if (nextDue === undefined) return changeRuns(tx, job, { Next: undefined, Queued: undefined, Missed: undefined })
+  if (nextDue === undefined)
+    return changeRuns(tx, job, { Next: undefined, Queued: undefined, Waiting: undefined, Missed: undefined })
 
   const Schedule = `${Cron} ${Timezone}`
   const planned = job.Runs?.Schedule === Schedule ? job.Runs.Next : undefined
@@ -100,10 +136,9 @@ function fire(turn: CycleInput, job: Service, nextDue: NextDue, planned: Instant
 
 function applyFate(turn: CycleInput, job: Service, nextDue: NextDue, { due, fate }: Fate): Service {
   const { tx } = turn
-  if (fate === "overlap" || fate === "outage")
-    return changeRuns(tx, job, { Missed: { Due: due, Because: fate, After: job.JobStatus?.JobIteration.Index ?? 0 } })
+  if (fate === "overlap" || fate === "outage") return missRun(tx, job, due, fate)
 
   const Started = withStarted(nextDue, job.Runs?.Started ?? [], due)
-  if (fate === "queue") return changeRuns(tx, job, { Started, Queued: due })
-  return startRun(turn, changeRuns(tx, job, { Started }), due)
+  const Waiting = fate === "defer" ? { Due: due, Since: Math.floor(tx.steadyTime), For: [] } : undefined
+  return changeRuns(tx, job, { Started, Queued: due, Waiting })
 }

@@ -2,7 +2,7 @@
 
 import type { Instant } from "../../core/instant.ts"
 import { triggersOf } from "../../core/model/carried/triggers.ts"
-import { type EndedRun, failedRunOf, type JobRuns } from "../../core/model/job-runs.ts"
+import { type EndedRun, failedRunOf, type JobRun, type JobRuns, type MissedRun } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -30,16 +30,28 @@ export const taskOfRun = (reader: Reader, job: Service): Task | undefined =>
       .filter((task) => isOfIteration(task, job) && task.DesiredState !== "remove"),
   )
 
-export function startRun(context: NewTaskContext, job: Service, Due?: Instant): Service {
+export function startRun(
+  context: NewTaskContext,
+  job: Service,
+  scheduled: Pick<JobRun, "Due" | "Delay"> = {},
+): Service {
   const { tx } = context
   const Index = (job.JobStatus?.JobIteration.Index ?? 0) + 1
   const started = changeRuns(
     tx,
     { ...job, JobStatus: { JobIteration: { Index }, LastExecution: tx.timestamp } },
-    { Current: { Number: Index, StartedAt: Math.floor(tx.wallTime), ...(Due !== undefined && { Due }) } },
+    { Current: { Number: Index, StartedAt: Math.floor(tx.wallTime), ...scheduled } },
   )
   newTask(context, started, { Slot: 0 }, job.Deploy?.Revision, "complete")
   return started
+}
+
+export function missRun(tx: Transaction, job: Service, Due: Instant, Because: MissedRun["Because"]): Service {
+  const blocking = Because === "overlap" ? job.Runs?.Current : undefined
+  return changeRuns(tx, job, {
+    Missed: { Due, Because, After: job.JobStatus?.JobIteration.Index ?? 0 },
+    ...(blocking && { Current: { ...blocking, Dropped: (blocking.Dropped ?? 0) + 1 } }),
+  })
 }
 
 export function cancelRun(tx: Transaction, job: Service): Service {
@@ -84,6 +96,6 @@ export function pauseSchedules(tx: Transaction): void {
     const task = job.Runs?.Current && taskOfRun(tx, job)
     const settled = task && stateRank(task.Status.State) < stateRank("running") ? cancelRun(tx, job) : job
     if (triggersOf(job.Spec).Cron !== undefined)
-      changeRuns(tx, settled, { IsRecovered: true, Next: undefined, Queued: undefined })
+      changeRuns(tx, settled, { IsRecovered: true, Next: undefined, Queued: undefined, Waiting: undefined })
   }
 }

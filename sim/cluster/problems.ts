@@ -20,7 +20,9 @@ export function factsOf(world: World, reader: Reader): ClusterFacts {
     const fault = faultOf(host, cutOff.has(host.name))
     if (fault) hosts.set(host.nodeId, fault)
   }
-  return { reader, now: world.now, managers: membersOf(world), hosts, closedPorts: world.closedPorts }
+  const owner = world.hosts.find(({ manager }) => manager?.store === reader)
+  const now = world.now + (owner?.conditions.clock().wallOffset ?? 0)
+  return { reader, now, managers: membersOf(world), hosts, closedPorts: world.closedPorts }
 }
 
 function faultOf({ running, conditions, node, hasEngine }: Host, isCutOff: boolean): HostFault | undefined {

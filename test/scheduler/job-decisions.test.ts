@@ -1,11 +1,12 @@
 // The rules of docs/jobs.md.
 
 import { describe, expect, it } from "vitest"
+import { minutes } from "../../core/instant.ts"
 import { type Triggers, triggersLabel } from "../../core/model/carried/triggers.ts"
 import type { JobRun, JobRuns } from "../../core/model/job-runs.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
-import { dueInTurn, fatesOf, type Job, resultOfRun, stepOfRun } from "../../scheduler/triggers/decisions.ts"
+import { fatesOf, type Job, resultOfRun, stepOfQueued, stepOfRun } from "../../scheduler/triggers/decisions.ts"
 import type { DueTimes } from "../../scheduler/triggers/due-times.ts"
 
 function job(Runs: JobRuns, triggers: Partial<Triggers> = {}, labels: Record<string, string> = {}): Job {
@@ -15,23 +16,26 @@ function job(Runs: JobRuns, triggers: Partial<Triggers> = {}, labels: Record<str
 
 const paused = (Runs: JobRuns): Job => job(Runs, {}, { "drydock.stopped": "true" })
 const Current: JobRun = { Number: 1, StartedAt: 0, Due: 0 }
+const late: JobRun = { ...Current, Delay: minutes(3) }
 const queue = { Concurrency: "queue" }
 const skip = { MissedFires: "skip" }
 
 describe("a due time", () => {
   it.each<readonly [string, Job, DueTimes, string]>([
     ["that has not come does nothing", job({}), {}, ""],
-    ["starts a run", job({}), { onTime: 2 }, "start 2"],
+    ["gets a run", job({}), { onTime: 2 }, "queue 2"],
     ["is dropped during a run", job({ Current }), { onTime: 2 }, "overlap 2"],
     ["waits for a run with concurrency: queue", job({ Current }, queue), { onTime: 2 }, "queue 2"],
     ["is dropped if another waits already", job({ Current, Queued: 1 }, queue), { onTime: 2 }, "overlap 2"],
-    ["is made up after an outage", job({}), { late: 1 }, "start 1"],
-    ["is made up by the one of this minute", job({}), { late: 1, onTime: 2 }, "start 2"],
+    ["is made up after an outage", job({}), { late: 1 }, "queue 1"],
+    ["is made up by the one of this minute", job({}), { late: 1, onTime: 2 }, "queue 2"],
     ["that is made up waits for a run from before the outage", job({ Current }), { late: 1 }, "queue 1"],
     ["that is made up does not displace a waiting one", job({ Current, Queued: 0 }), { late: 1 }, "overlap 1"],
     ["is not made up with missed_fires: skip", job({}, skip), { late: 1 }, "outage 1"],
-    ["of this minute runs after a skipped one", job({}, skip), { late: 1, onTime: 2 }, "outage 1, start 2"],
+    ["of this minute runs after a skipped one", job({}, skip), { late: 1, onTime: 2 }, "outage 1, queue 2"],
     ["after a skipped one does not wait", job({ Current }, skip), { late: 1, onTime: 2 }, "outage 1, overlap 2"],
+    ["waits for a run that has started late", job({ Current: late }), { onTime: 2 }, "defer 2"],
+    ["waits for such a run only once", job({ Current: { ...late, Dropped: 1 } }), { onTime: 2 }, "overlap 2"],
   ])("%s", (_, given, times, expected) => {
     const fates = fatesOf(given, times).map(({ fate, due }) => `${fate} ${due}`)
     expect(fates.join(", ")).toBe(expected)
@@ -39,12 +43,26 @@ describe("a due time", () => {
 })
 
 describe("a queued due time", () => {
-  it.each<readonly [string, Job, number | undefined]>([
-    ["has its turn after the run before it", job({ Queued: 1 }), 1],
-    ["has no turn during a run", job({ Queued: 1, Current }), undefined],
-    ["has no turn in a pause", paused({ Queued: 1 }), undefined],
-    ["has no turn after a recovery", job({ Queued: 1, IsRecovered: true }), undefined],
-  ])("%s", (_, given, due) => expect(dueInTurn(given)).toBe(due))
+  const waiting = { Queued: 1, Next: minutes(60), Waiting: { Due: 1, Since: 0, For: ["db"] } }
+
+  it.each<readonly [string, Job, ReadonlyArray<string>, number, string]>([
+    ["starts after the run before it", job({ Queued: 1 }), [], 0, "start"],
+    ["stays queued during a run", job({ Queued: 1, Current }), [], 99, "none"],
+    ["does not start in a pause", paused({ Queued: 1 }), [], 0, "none"],
+    ["does not start after a recovery", job({ Queued: 1, IsRecovered: true }), [], 0, "none"],
+    ["waits for a dependency", job({ Queued: 1 }), ["db"], 0, "wait"],
+    ["that is made up hours later waits too", job({ Queued: 1, Next: minutes(999) }), ["db"], 300, "wait"],
+    ["starts when the dependency is ready", job(waiting), [], 1, "start"],
+    ["still waits after nine minutes", job(waiting), ["db"], 9, "wait"],
+    ["starts after ten minutes anyway", job(waiting), ["db"], 10, "start"],
+    ["starts when the next one is due", job({ ...waiting, Next: minutes(5) }), ["db"], 5, "start"],
+    ["ignores a wait that an older leader has left", job({ ...waiting, Queued: 2 }), ["db"], 20, "wait"],
+    ["outlasts a run by hand", job({ ...waiting, Current: { Number: 1, StartedAt: 0 } }), [], 20, "none"],
+    ["gives a late run the time that it has lost", job({ ...waiting, Current: late }), [], 2, "none"],
+    ["is dropped if that run takes longer still", job({ ...waiting, Current: late }), [], 3, "drop"],
+  ])("%s", (_, given, unready, minute, step) => {
+    expect(stepOfQueued(given, unready, { wallTime: minutes(minute), steadyTime: minutes(minute) })).toBe(step)
+  })
 })
 
 const node = (State: Node["Status"]["State"]) =>

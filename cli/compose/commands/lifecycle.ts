@@ -18,6 +18,7 @@ import { chosenServices, findDeployed, keyOf, serviceNamed } from "../deployed/f
 import { cancelJob } from "../deployed/jobs.ts"
 import {
   finishedAmong,
+  notePausedSchedules,
   restartDeployed,
   resumeSchedules,
   startDeployed,
@@ -49,6 +50,7 @@ export const start = composeCommand({
       const finished = await finishedAmong(cli, named)
       const { noteDifferences } = await import("../deployed/checkout.ts")
       await noteDifferences(cli, deployed, services, "restart")
+      notePausedSchedules(cli, deployed, services)
       await startDeployed(cli, deployed, withDependencies(deployed, services), flags["wait-timeout"])
       await resumeSchedules(cli, deployed, services, args.length > 0)
       // A script or a job runs again only if it is named.
@@ -97,6 +99,7 @@ export const restart = composeCommand({
         args.length > 0 || (rulesOf(service.Spec).onRestart === "replace" && !finished.includes(service))
       const { noteDifferences } = await import("../deployed/checkout.ts")
       await noteDifferences(cli, deployed, services.filter(isMeant), "restart")
+      notePausedSchedules(cli, deployed)
       return restartDeployed(cli, deployed, services.filter(isMeant))
     }
     checkServices(opened, args)

@@ -155,7 +155,7 @@ function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<vo
   if (changed.has("volume") || changed.has("volumes"))
     throw new CliError(
       "--volume does not work on a deployed project. Copy the files with 'drydock compose cp', or add the mount to the compose file. " +
-        "With 'drydock deploy --in-place', such a mount writes to this folder",
+        "With 'drydock deploy --in-place', such a mount writes to this folder. To save a volume's files, use 'drydock volume export'",
     )
   checkPullFlag(flags.pull)
   if (flags.detach && flags.rm) throw new CliError("--detach cannot be combined with --rm on a deployed project")

@@ -3,10 +3,12 @@
 import * as api from "../../../client/api/index.ts"
 import { notAService } from "../../../client/compose/bring-up.ts"
 import { CliError, isOutOfSequence } from "../../../client/errors.ts"
+import { linesOf } from "../../../client/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
+import { describePausedSchedules } from "../../../core/model/job-advice.ts"
 import { keepLabel } from "../../../core/model/kept-volumes.ts"
 import { isStopped, stoppedLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -139,6 +141,12 @@ export async function resumeSchedules(
     else if (areNamed && triggersOf(Spec).Cron === undefined) throw notAService(keyOf(deployed, job))
     else if (areNamed) cli.err(`${Spec.Name} is not paused. To run it now, use 'drydock compose run'\n`)
   }
+}
+
+/** Whoever starts a project again expects its backups to go on. `resumed`: the jobs that the command has resumed. */
+export function notePausedSchedules(cli: Cli, { services }: Deployed, resumed: ReadonlyArray<Service> = []): void {
+  const lines = describePausedSchedules(services.filter((service) => !resumed.includes(service)))
+  cli.err(linesOf(lines.map((line) => `Note: ${line}`)))
 }
 
 /** Replaces the tasks in a rolling update, and runs jobs again. */

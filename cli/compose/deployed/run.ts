@@ -9,6 +9,7 @@ import { registryAuth } from "../../../client/registry-auth.ts"
 import { runInTask } from "../../../client/task-exec.ts"
 import type { Task } from "../../../client/types.ts"
 import { hasTriggers, triggersOf } from "../../../core/model/carried/triggers.ts"
+import { exportHint } from "../../../core/model/job-advice.ts"
 import { attachingLabel, deployedImageLabel } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
@@ -41,7 +42,7 @@ export async function runDeployed(cli: Cli, deployed: Deployed, key: string, opt
   if (barred) throw new CliError(`job ${barred.Spec.Name} cannot be run by hand: it has triggers.manual: false`)
   if (isScheduled && isChanged)
     throw new CliError(
-      `job ${key} has a schedule, so it runs as it was deployed. To change it, edit the file and deploy`,
+      `job ${key} has a schedule, so it runs as it was deployed. To change it, edit the file and deploy${exportHint(service.Spec)}`,
     )
 
   await requireUpgrade(cli, [], wantsNewImage ? "run-images" : "compose-commands")

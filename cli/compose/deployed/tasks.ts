@@ -11,6 +11,7 @@ import { humanDuration } from "../../../core/go/units.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { checkKindOfTask } from "../../../core/model/check.ts"
 import { isSpared } from "../../../core/model/health.ts"
+import { exportHint } from "../../../core/model/job-advice.ts"
 import { describeLastRun, describeNextRun } from "../../../core/model/job-runs.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
@@ -29,12 +30,15 @@ export async function runningTasks(
   key: string,
   index: number | undefined,
 ): Promise<readonly [Task, ...ReadonlyArray<Task>]> {
-  const live = await listLiveTasks(cli.engine, [["service", serviceNamed(deployed, key).ID]])
+  const { ID, Spec } = serviceNamed(deployed, key)
+  const live = await listLiveTasks(cli.engine, [["service", ID]])
   const [first, ...others] = live
     .filter(({ Slot }) => !index || Slot === index)
     .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
   if (first) return [first, ...others]
-  throw new CliError(`service ${JSON.stringify(key)} is not running${index ? ` container #${index}` : ""}`)
+  throw new CliError(
+    `service ${JSON.stringify(key)} is not running${index ? ` container #${index}` : ""}${exportHint(Spec)}`,
+  )
 }
 
 export interface PlacedContainer extends ContainerSummary {

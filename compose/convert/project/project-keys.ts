@@ -1,4 +1,5 @@
 import { absolutePath } from "../../../core/client-path.ts"
+import { zoneOfAbbreviation } from "../../../core/cron.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { asksForCheck } from "../../../core/model/check.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
@@ -68,6 +69,12 @@ export function withProjectKeys(
 /** Keys that cannot mean on a cluster what they mean on one host. */
 function adviseOn(keys: ServiceKeys, spec: ServiceSpec): void {
   const { service, candidates } = keys
+  const { timezone = "" } = service.triggers?.schedule?.[0] ?? {}
+  const zone = zoneOfAbbreviation(timezone)
+  if (zone !== undefined)
+    keys.note(
+      `runs by the time of ${zone}, which is what ${timezone} stands for. Name the zone that you mean, as in Europe/London`,
+    )
   if ((service.storage_opt?.size ?? 0) > 0) keys.refuse("storage_opt", "a service has no storage options")
   if (service.container_name !== undefined)
     keys.drop(

@@ -98,7 +98,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
       switch (happening.type) {
         case "oom":
           tracker.ranOutOfMemory(containerId)
-          return []
+          return tracker.knows(containerId) ? [{ type: "out-of-memory", containerId }] : []
         case "signalled":
           tracker.signalled(containerId, happening.asksToStop)
           return []

@@ -48,6 +48,7 @@ function renderStatus(status: TaskStatus): TaskStatus {
     Revived,
     NeverHealthy,
     IsUnhealthy,
+    OutOfMemoryAt,
     ...rest
   } = status
   return {

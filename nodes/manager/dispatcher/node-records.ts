@@ -1,10 +1,12 @@
 import { scan, type Work } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import { hostName, type Node, type NodeDescription, type NodeState, type NodeStatus } from "../../../core/model/node.ts"
 import { isOnNode } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
+import { markMissingTasks } from "../../../scheduler/triggers/readiness.ts"
 import { confirmHomes, repeatSurveys } from "../../../scheduler/volumes/recovery.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import { findOrReadmit } from "../recovery.ts"
@@ -46,6 +48,8 @@ export function registerNode(tx: Transaction, registration: Registration): void 
   if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
   confirmHomes(tx, peer.id, running)
   endWithdrawal(tx, peer.id, running)
+  // A node lists no more tasks than this, so those of a full list may be incomplete.
+  if (running.length < limits.statusesPerBatch) markMissingTasks(tx, peer.id, running)
 }
 
 /**

@@ -23,11 +23,16 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
   }
 
   if (!isProgress(task.Status, status)) return
-  // A prefetch, a check's result and a revived or unhealthy container do not change since when the task has its state.
-  const keepsTime =
-    status.Prefetched || ((status.Check || status.Revived || status.Spared || status.IsUnhealthy) && !isLater)
-  const Status = keepsTime ? { ...status, Timestamp: task.Status.Timestamp } : status
-  write(tx, { ...task, Status })
+  // A prefetch and other news about a container do not change since when the task has its state.
+  const hasNews = status.Check || status.Revived || status.Spared || status.IsUnhealthy || status.OutOfMemoryAt
+  const Status = status.Prefetched || (hasNews && !isLater) ? { ...status, Timestamp: task.Status.Timestamp } : status
+  write(tx, { ...task, Status, ...(endsUnready(task.Status, status) && { WasNeverReady: true }) })
+}
+
+/** A quick script may complete before its start was reported. A server exits with 0 too, when its engine stops it. */
+function endsUnready(before: TaskStatus, { State, Failure, WasStopped }: TaskStatus): boolean {
+  const hasFinished = State === "complete" && !Failure && !WasStopped
+  return stateRank(before.State) < stateRank("running") && isTerminal(State) && !hasFinished
 }
 
 function write(tx: Transaction, task: Task): void {
@@ -49,6 +54,7 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   const facts = factsIn(after.Volumes) - factsIn(before.Volumes)
   if (facts !== 0) return facts > 0
   if (after.Revived || before.Revived) return (after.Revived?.Number ?? 0) > (before.Revived?.Number ?? 0)
+  if (Date.parse(after.OutOfMemoryAt ?? "") > (Date.parse(before.OutOfMemoryAt ?? "") || 0)) return true
   if (after.IsUnhealthy !== before.IsUnhealthy) return after.IsUnhealthy === true
   if (after.ImportingSince !== before.ImportingSince) return after.ImportingSince !== undefined
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)

@@ -8,6 +8,7 @@ import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { slotName } from "../../../scheduler/causes.ts"
+import { startDueAt, wasReady } from "../../../scheduler/condition/readiness.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 
 /** What a cycle did in one slot. `task` is the stopped one, if there is one. */
@@ -79,6 +80,8 @@ function eventOf(reader: Reader, news: SlotNews, removed: ReadonlyMap<string, st
     Service: service,
     Task: slotName(reader, service, task),
     ...(isStopped && { Stopped: reference(reader, task) }),
+    ...(isStopped && typeof cause === "object" && task.Status.WasStopped && { WasStopped: true }),
+    ...(isStopped && !wasReady(task) && { UnreadySince: Math.floor(startDueAt(reader, task)) }),
     // The scheduler has given it a node since it was created.
     ...(created && { Created: reference(reader, reader.get("tasks", created.ID) ?? created) }),
     Cause: cause,

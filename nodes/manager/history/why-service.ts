@@ -8,7 +8,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
-import { outlooks } from "../../../scheduler/condition/condition.ts"
+import { outlooks, stateOfRuns } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
 import { isDesiredRunning, isOfIteration, newestOf } from "../../../scheduler/tasks.ts"
@@ -134,7 +134,7 @@ function summaryOfJob(job: Service): WhyStatement {
     describeNextRun(job),
   ]
   const Level = Last?.Result === "failed" ? "warning" : "info"
-  return { What: `job ${job.Spec.Name}: ${parts.join("; ")}`, Level, Depth: 0, State: "completed" }
+  return { What: `job ${job.Spec.Name}: ${parts.join("; ")}`, Level, Depth: 0, State: stateOfRuns(job) }
 }
 
 /** The volumes whose data a task has left behind. With `slot`, only those that this slot mounts. */

@@ -71,6 +71,8 @@ export interface NetworkDriver {
   readonly beforeStart: (containerId: string) => Effect.Effect<void, HostNetworkError>
   readonly started: (container: AttachedContainer) => Effect.Effect<void>
   readonly stopped: (containerId: string) => void
+  /** The IDs of the networks on which this host's containers cannot reach the outside, or resolve no names. */
+  readonly faults: () => { readonly nat: ReadonlyArray<string>; readonly dns: ReadonlyArray<string> }
   /** Whether a node answers the failure detector. */
   readonly answers: (nodeId: string) => boolean
   /** With the addresses of the nodes on this one's networks. */

@@ -36,6 +36,8 @@ import { emptyHost, hostPlaces, ownPeer, wantedHost } from "./wanted-host.ts"
 
 /** A check reads a file for each container. The kernel tracks a closed connection for two minutes. */
 const limitsCheck_ms = 20_000
+/** A check starts a few programs, but only after a change of the host, or while a rule is missing. */
+const natCheck_ms = 10_000
 const hostItself = "this host"
 const standbyRules = "the virtual IPs of this host"
 
@@ -49,6 +51,7 @@ export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect
     yield* Effect.forkScoped(detectFailures(networks.detector, () => networks.peers, networks.probe, avoid))
     const checkLimits = Effect.sync(() => networks.checkLimits())
     yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(limitsCheck_ms), checkLimits)))
+    yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep(natCheck_ms), networks.checkNat)))
     return networks
   })
 
@@ -90,6 +93,9 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** Whether the next reconciliation has to read the host. */
   #mustRead = false
   updatedAt = Number.NEGATIVE_INFINITY
+  /** Whether the host was repaired since the engine's NAT rules were read, and the bridges that lacked theirs then. */
+  #mayLackNat = false
+  #withoutNat: ReadonlyArray<string> = []
   #isOwnHost = false
   #hasLeft = false
   /** The devices, routing and underlay (as JSON) at the last reconciliation. */
@@ -106,7 +112,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#kernel = kernel
     this.#fork = fork
     this.#warnings = new HostWarnings(warn)
-    this.#keeper = new HostKeeper({ kernel, restored: (changes) => this.#restored(changes) })
+    this.#keeper = new HostKeeper({ kernel, restored: (changes) => this.#warnings.restored(changes) })
     const warnings = this.#warnings
     const isRunning = ({ id }: AttachedContainer): boolean => this.#containers.has(id)
     this.#rules = new ContainerRules({ view, warnings, isRunning })
@@ -141,16 +147,26 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return new Promise((resolve) => this.#fork(reported).addObserver(() => resolve()))
   }
 
-  /** Whatever removed Drydock's rules may have removed the engine's too, which only the engine can restore. */
-  #restored(changes: ReadonlyArray<string>): void {
-    this.#warnings.restored(changes)
-    const networks = [...this.#bridges.keys()].flatMap((id) => this.view.network(id) ?? [])
-    const warn = (bridges: ReadonlyArray<string>): void => {
-      if (bridges.length > 0) this.#options.warn(`containers on ${bridges.join(", ")} ${missingNatAdvice}`)
-    }
-    // A kernel that was passed in is not the one whose rules this would read.
-    if (this.#options.kernel === undefined) void this.#run(Effect.map(bridgesWithoutNat(networks), warn))
+  /** Whatever has changed the host's rules may have removed the engine's, which only the engine can restore. */
+  get checkNat(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      // A kernel that was passed in is not the one whose rules this would read.
+      if (this.#options.kernel !== undefined || !(this.#mayLackNat || this.#withoutNat.length > 0)) return
+      this.#mayLackNat = false
+      const networks = [...this.#bridges.keys()].flatMap((id) => this.view.network(id) ?? [])
+      const bridges = yield* bridgesWithoutNat(networks)
+      // The engine removes a rule together with its bridge.
+      const lacking = bridges.filter((bridge) => this.#kernel.indexOf(bridge) !== undefined)
+      if (lacking.some((bridge) => !this.#withoutNat.includes(bridge)))
+        this.#options.warn(`containers on ${lacking.join(", ")} ${missingNatAdvice}`)
+      this.#withoutNat = lacking
+    })
   }
+
+  readonly faults: NetworkDriver["faults"] = () => ({
+    nat: [...this.#bridges.keys()].filter((id) => this.#withoutNat.includes(bridgeName(id))),
+    dns: this.#names.service.failedNetworks,
+  })
 
   readonly answers = (nodeId: string): boolean => this.detector.answers(this.peers, nodeId)
 
@@ -312,6 +328,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return Effect.gen({ self: this }, function* () {
       if (this.#isWaiting) return yield* this.#reachManagers
       this.#mustRead = true
+      this.#mayLackNat = true
       yield* this.#keepOrWarn
       yield* this.#devices.withPermit(this.#names.service.repair)
       yield* this.#attachAll

@@ -13,6 +13,7 @@ const listNatRules = `{
   iptables -w -t nat -S POSTROUTING
   grep -q nat /proc/net/ip_tables_names && iptables-legacy -w -t nat -S POSTROUTING
   nft list table ip docker-bridges
+  nft list chain ip nat POSTROUTING
 } 2>/dev/null; true`
 
 /** The bridges of those networks that should have outside access, and lack the engine's NAT rule for it. */
@@ -21,11 +22,7 @@ export const bridgesWithoutNat: (networks: ReadonlyArray<Network>) => Effect.Eff
     function* (networks) {
       const bridges = networks.filter(needsNat).map(({ ID }) => bridgeName(ID))
       if (bridges.length === 0) return []
-      const config = yield* Effect.promise(() =>
-        readFile("/etc/docker/daemon.json", "utf8").catch(reporting("cannot read daemon.json", ...unreadable)),
-      )
-      // The administrator writes the rules on such a host.
-      if (/"iptables"\s*:\s*false/.test(config ?? "")) return []
+      if (yield* Effect.promise(leavesRulesToAdministrator)) return []
       const rules = (yield* hostCommand("sh", ["-c", listNatRules]))
         .split("\n")
         .filter((rule) => /masquerade|snat/i.test(rule))
@@ -33,6 +30,15 @@ export const bridgesWithoutNat: (networks: ReadonlyArray<Network>) => Effect.Eff
     },
     Effect.catch((error) => Effect.succeed(reportUnless("cannot list the NAT rules", error) ?? [])),
   )
+
+/** Whether Docker's settings or its command line turn off its rules. */
+async function leavesRulesToAdministrator(): Promise<boolean> {
+  const read = async (path: string): Promise<string> =>
+    (await readFile(path, "utf8").catch(reporting(`cannot read ${path}`, ...unreadable))) ?? ""
+  const pid = Number.parseInt(await read("/var/run/docker.pid"), 10)
+  const settings = (await read("/etc/docker/daemon.json")) + (pid ? await read(`/proc/${pid}/cmdline`) : "")
+  return /"(iptables|ip-masq)"\s*:\s*false|--(iptables|ip-masq)=(false|0)/.test(settings)
+}
 
 const needsNat = ({ Spec }: Network): boolean =>
   !Spec.Internal && !Spec.Ingress && Spec.Options?.["com.docker.network.bridge.enable_ip_masquerade"] !== "false"

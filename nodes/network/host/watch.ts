@@ -26,6 +26,8 @@ const changes = [
   /^\w+ \w+ (ip|inet) drydock(?!-standby)/,
   /^delete table ip drydock-standby/,
   /^\w+ \w+ ip filter( FORWARD| DOCKER-USER|$)/,
+  // The engine's NAT rules, whose loss is reported.
+  /^(delete|flush) \w+ ip (nat( POSTROUTING|$)|docker-bridges$)/,
   // Events were lost.
   /^(# ERROR|netlink receive error)/,
 ]

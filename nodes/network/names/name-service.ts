@@ -46,6 +46,11 @@ export class NameService {
     return this.#wanted.some(({ id }) => !this.#joined.has(id))
   }
 
+  /** The IDs of the networks for which it has also failed at the last attempt. */
+  get failedNetworks(): ReadonlyArray<string> {
+    return this.#wanted.flatMap(({ id }) => (!this.#joined.has(id) && this.#failures.has(id) ? id : []))
+  }
+
   send(message: NameServerMessage): void {
     const socket = this.#server?.socket
     socket?.write(`${JSON.stringify(message)}\n`)

@@ -146,6 +146,7 @@ export const ReportedStatus = Schema.Struct({
   IsUnhealthy: Schema.optionalKey(Schema.Literal(true)),
   Spared: Schema.optionalKey(Schema.Struct({ Number: Count, Since: Schema.optionalKey(Time) })),
   ImportingSince: Schema.optionalKey(Time),
+  OutOfMemoryAt: Schema.optionalKey(Time),
   NeverHealthy: Schema.optionalKey(Schema.Literal(true)),
   Revived: Schema.optionalKey(Schema.Struct({ Number: Count, IsRunning: Schema.Boolean })),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),

@@ -113,10 +113,10 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   return task.Status.CheckTrend?.Rate ? undefined : lastFailedCheck(host, task)
 }
 
-/** Whether it is the running container of a task that should not run. */
+/** Whether it is the running container of a task that should not run. One that a user has started again stays. */
 function isLeftOver(store: ClusterStore, { Request, State }: SimulatedContainer): boolean {
   const taskId = Request.labels[taskIdLabel]
   if (taskId === undefined || !isUp(State)) return false
   const task = store.get("tasks", taskId)
-  return task === undefined || !isToRun(task.DesiredState)
+  return task === undefined || (!isToRun(task.DesiredState) && !task.Status.Revived?.IsRunning)
 }

@@ -16,7 +16,8 @@ const conditionOf = (store: ClusterStore, service: Service): ServiceCondition<Ta
 
 /** Why a service is not well, or not at rest. Undefined if it is both. */
 export function serviceProblem(store: ClusterStore, service: Service): Problem | undefined {
-  const unrest = unrestOf(service, conditionOf(store, service), store.all("nodes"))
+  const dependants = store.find("services", "dependency", service.Spec.Name).map(({ Spec }) => Spec)
+  const unrest = unrestOf(service, conditionOf(store, service), store.all("nodes"), dependants)
   return unrest && { ...unrest, service }
 }
 

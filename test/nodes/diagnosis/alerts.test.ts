@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { isNearlyFull } from "../../../nodes/daemon/low-space.ts"
-import { Alerts, alertLook_ms } from "../../../nodes/diagnosis/alerts.ts"
+import { Alerts, alertLook_ms, messageOf } from "../../../nodes/diagnosis/alerts.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 const crash = { ID: "crash", Kind: "task", Level: "failure", Subject: { ID: "web" } } as Problem
@@ -60,4 +60,23 @@ it.each([
   [50, 4_000, false, false],
 ])("%d of %d GiB free, where it was low: %s, is nearly full: %s", (free, total, wasLow, isLow) => {
   expect(isNearlyFull(free * 2 ** 30, total * 2 ** 30, wasLow)).toBe(isLow)
+})
+
+const lostHost = (...Services: Array<string>): Problem => ({ ...crash, Cause: "host3 is down", Services })
+
+it("a failure is reported again when it has affected a further service for 30 s", () => {
+  const phases: Array<Phase> = [
+    [60, "leader", lostHost()],
+    [20, "leader", lostHost("web")],
+    [100, "leader", lostHost("db")],
+  ]
+  expect(attempts(phases)).toEqual(["30 firing crash", "105 firing crash"])
+})
+
+it.each<[Problem, string]>([
+  [lostHost(), "Problem: host3 is down (reported by a)"],
+  [lostHost("db", "host"), "Problem: host3 is down. Affected: db, host (reported by a)"],
+  [{ ...lostHost("web"), Cause: "web keeps failing" }, "Problem: web keeps failing (reported by a)"],
+])("an alert's sentence names the services that suffer", (problem, message) => {
+  expect(messageOf({ state: "firing", problem }, "a")).toBe(message)
 })

@@ -16,6 +16,7 @@ test.each([
   "delete table ip drydock-standby",
   "delete rule inet drydock-isolation input handle 9",
   "delete rule ip filter DOCKER-USER handle 12",
+  "delete rule ip nat POSTROUTING handle 7",
   "add chain ip filter FORWARD { type filter hook forward priority filter; policy drop; }",
   "# ERROR: We lost some netlink events!",
 ])("the host is looked at after %s", (line) => {

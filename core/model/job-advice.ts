@@ -1,0 +1,25 @@
+// What commands tell the user about jobs with triggers.
+
+import { hasTriggers } from "./carried/triggers.ts"
+import { pauseOf } from "./job-runs.ts"
+import { usesOf } from "./mounts.ts"
+import type { Service, ServiceSpec } from "./service.ts"
+import { descope, stackNameOf } from "./stack.ts"
+
+/** One line for each of these jobs whose schedule waits for `compose start`. */
+export const describePausedSchedules = (jobs: ReadonlyArray<Pick<Service, "Spec" | "Runs">>): ReadonlyArray<string> =>
+  jobs
+    .filter((job) => pauseOf(job) === "stopped" || pauseOf(job) === "recovered")
+    .map(({ Spec }) => {
+      const command = `drydock compose start ${descope(stackNameOf(Spec) ?? "", Spec.Name)}`
+      return `the schedule of ${Spec.Name} is paused. To resume it, run '${command}'`
+    })
+
+/** For the errors of commands that need a container, which an idle job lacks. Empty for other services. */
+export function exportHint(spec: ServiceSpec): string {
+  if (!hasTriggers(spec)) return ""
+  const volumes = usesOf(spec).flatMap(({ kind, volume, isWritable }) =>
+    kind === "named" && volume && isWritable ? `'drydock volume export --output FILE ${volume}'` : [],
+  )
+  return volumes.length === 0 ? "" : `. To get the files that this job has written, run ${volumes.join(" or ")}`
+}
