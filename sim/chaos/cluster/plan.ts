@@ -4,6 +4,7 @@ import type { DrawGroup } from "../../actions/cluster-row.ts"
 import type { NetworkFaults } from "../../cluster/input.ts"
 import { type Load, usualLoad } from "./load.ts"
 import { operationsIn, type TimedOperation, weightedKinds } from "./operation.ts"
+import { type Outage, outageAttempts, outageCauses } from "./outages.ts"
 
 /** A run as plain data. It determines everything that happens. */
 export interface ClusterPlan {
@@ -16,6 +17,8 @@ export interface ClusterPlan {
   readonly network: NetworkFaults
   /** Absent: the cluster starts empty, and work takes no time. */
   readonly load?: Load | undefined
+  /** Follows once the cluster has settled. */
+  readonly outage?: Outage | undefined
   readonly steps: ReadonlyArray<TimedOperation>
 }
 
@@ -90,6 +93,14 @@ export function withShutdowns(plan: ClusterPlan): ClusterPlan {
   const replace = (step: TimedOperation): TimedOperation =>
     step.act.kind === "stop" ? { ...step, act: { ...step.act, kind: "shut down" } } : step
   return { ...plan, steps: plan.steps.map(replace) }
+}
+
+/** A tenth of all plans end with a long outage. Its half hour costs more than the rest of the run. */
+export function withOutage(plan: ClusterPlan): ClusterPlan {
+  if (plan.seed % 10 !== 3) return plan
+  const random = new Random(`outage ${plan.seed}`)
+  const [cause, attempt] = [random.pick(outageCauses), random.pick(outageAttempts)]
+  return { ...plan, outage: cause && attempt && { cause, attempt } }
 }
 
 const bag = (group: DrawGroup): ReadonlyArray<string> => weightedKinds(operationsIn(group))

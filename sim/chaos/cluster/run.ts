@@ -8,7 +8,8 @@ import { applyLoad, describeLongStep } from "./load.ts"
 import { Monitor } from "./monitor.ts"
 import type { Checker } from "./observation.ts"
 import { describeOperation, type Operations, operationsIn } from "./operation.ts"
-import { type ClusterPlan, drawPlan, withConditions, withRepeatedRequests, withShutdowns } from "./plan.ts"
+import { checkOutage, outageProperty } from "./outages.ts"
+import { type ClusterPlan, drawPlan, withConditions, withOutage, withRepeatedRequests, withShutdowns } from "./plan.ts"
 import { checkEventually } from "./settle.ts"
 
 export interface Figures {
@@ -31,11 +32,12 @@ const convergence = "convergence"
 
 export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
   script: "chaos:cluster",
-  draw: (seed) => withShutdowns(withRepeatedRequests(withConditions(drawPlan(seed)))),
+  draw: (seed) => withOutage(withShutdowns(withRepeatedRequests(withConditions(drawPlan(seed))))),
   play: runPlan,
-  describe: ({ managers, workers, spares, load, steps }) => [
+  describe: ({ managers, workers, spares, load, steps, outage }) => [
     `  ${managers} managers, ${workers} workers, ${spares} spares${load ? ", under load" : ""}`,
     ...steps.map(describeOperation),
+    ...(outage ? [`  then an outage: ${outage.cause}, and ${outage.attempt} is tried`] : []),
   ],
   account(runs) {
     const steps = runs.flatMap(({ performed }) => performed)
@@ -44,7 +46,7 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
       virtual_ms: runs.reduce((sum, run) => sum + run.virtual_ms, 0),
       steps,
       ...splitByTested(
-        [...allCheckers().map(({ name }) => name), failover, convergence],
+        [...allCheckers().map(({ name }) => name), failover, convergence, outageProperty],
         runs.flatMap(({ tested }) => tested),
       ),
       elections_ms: runs.flatMap(({ elections_ms }) => elections_ms),
@@ -107,10 +109,14 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
     },
   }
   const steps = plan.steps.map(({ act, run_ms }): ClusterStep => ({ do: "operation", operation: act, wait_ms: run_ms }))
-  const { load, ...rest } = plan
+  const { load, outage, ...rest } = plan
+  const reportsOutage: Check<ClusterRun> = {
+    name: outageProperty,
+    watch: ({ cluster }) => ({ finish: (runUntil) => outage && checkOutage(cluster, outage, runUntil) }),
+  }
   const schedule: ClusterSchedule = { ...rest, target: "cluster", steps }
   const elections_ms: Array<number> = []
-  const all = [settles, ...checks, timeElections(elections_ms)]
+  const all = [settles, ...checks, timeElections(elections_ms), reportsOutage]
   const { failure, run } = load
     ? runSchedule(schedule, [shortSteps, ...all], {
         log,
@@ -135,6 +141,7 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
         ...checkers.filter(({ isTested }) => isTested).map(({ name }) => name),
         ...(monitor?.hasTestedFailover ? [failover] : []),
         ...(run.performed.length > 0 ? [convergence] : []),
+        ...(outage ? [outageProperty] : []),
       ],
       elections_ms,
       kinds: plan.steps.map(({ act }) => act.kind),
