@@ -107,7 +107,9 @@ it.skipIf(lacksDebianHosts() || missingRealImages())(
     // On the next night, another volume cannot be exported.
     await manager.run('mknod "$(docker volume inspect --format {{.Mountpoint}} shop_cache)/null" c 1 3')
     const acknowledged = (await manager.run("cat rows")).split("\n")
+    await manager.run(`echo 'DRYDOCK_ON_PROBLEM=echo "$DRYDOCK_MESSAGE" >/tmp/alert' >>/etc/default/drydock`)
     await expect(manager.run("systemctl start drydock-backup")).rejects.toThrow()
+    await manager.until("grep 'Problem: the nightly backup has failed' alert")
 
     await worker.remove()
     const laptop = new Laptop(lan.add())
