@@ -63,6 +63,7 @@ export interface HostEnvironment {
   readonly network: Network<Packet>
   /** The name of the host with this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  readonly dialling: Map<string, SimulatedPlatform>
   readonly observe: (host: Host, output: ManagerOutput) => void
   readonly observeRaft: ((host: Host, ...seen: Parameters<RaftObserver>) => void) | undefined
   /** Hears what an engine tells of its containers. */
@@ -111,6 +112,8 @@ export class Host {
   #engine: SimulatedEngine
   #running: Running | undefined
   #stopping: Running | undefined
+  /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
+  #hasAttached = false
 
   constructor(options: HostOptions, world: HostEnvironment) {
     this.name = options.name
@@ -217,9 +220,13 @@ export class Host {
     this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
     this.#stopping = stopping
+    const { nodeId } = this
+    const followers = this.#world.hosts().filter((host) => host !== this && host.node?.manager?.leaderId === nodeId)
     stopping?.node.stop(timeout, () =>
       this.#world.queue.after(0, () => {
-        if (this.#running === stopping) this.crash()
+        if (this.#running !== stopping) return
+        for (const { name } of followers) this.#world.network.send(this.name, name, { kind: "closed", nodeId })
+        this.crash()
       }),
     )
   }
@@ -298,7 +305,7 @@ export class Host {
   }
 
   #platform(random: Random, engine: EngineProcess): SimulatedPlatform {
-    const { queue, network, endpointAt, trace } = this.#world
+    const { queue, network, endpointAt, dialling, trace } = this.#world
     const { name, addr, size, raftLimits, raftTiming } = this.#options
     // Only the hosts of a cluster that imitates Docker's swarm do not adopt tasks.
     const ofSwarm = this.#options.adoptsTasks === false && {
@@ -313,6 +320,7 @@ export class Host {
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
+      dialling,
       cloneAddress: (nodeId, endpoint, linked) => this.#cloneAddress(nodeId, endpoint, linked),
       describe: () => describeHost(name, { ...size, ...ofSwarm }, engine.engine.plugins()),
       engine: (number, command) => engine.command(number, command),
@@ -324,6 +332,11 @@ export class Host {
       raftTiming,
       adoptsTasks: this.#options.adoptsTasks,
       observeManager: (output) => this.#world.observe(this, output),
+      observeAgent: (output) => {
+        if (!this.#hasAttached) return
+        if (output.type === "networks") engine.input({ type: "overlays", news: { complete: output.complete } })
+        if (output.type === "attachments-refused") engine.input({ type: "overlays", news: { refused: output.refused } })
+      },
       trace: trace && {
         manager: (now, input, outputs) => trace.record(now, `${name}/manager`, input, outputs),
         agent: (now, input, outputs) => trace.record(now, `${name}/agent`, input, outputs),
@@ -398,6 +411,7 @@ export class Host {
       postponeCheck: this.conditions.postponeCheck,
       wallOffset: () => this.conditions.clock().wallOffset,
       sandbox: (container) => this.dataPlane.sandbox(container),
+      view: () => this.view,
       connectToHost: (address, port) => this.dataPlane.connectToHost(address, port),
       machine: (name, port) => this.#machine(name, port),
       ...(restored && { restored, liveRestore }),
@@ -421,6 +435,10 @@ export class Host {
       restore: (restored, runs) => this.#newEngine(restored, runs),
       event: (event) => this.conditions.deliver(() => this.#running?.node.runtime.engineEvent(event)),
       message: (message) => this.#world.hear(this, message),
+      attachments: (requests) => {
+        this.#hasAttached = true
+        this.conditions.deliver(() => this.#running?.node.runtime.attach(requests))
+      },
       observe: trace && ((now, input, outputs) => trace.record(now, `${this.name}/engine`, input, outputs)),
     })
   }

@@ -9,7 +9,7 @@ import { awaitRecovery, timeoutOf } from "./recovery.ts"
 import { restart, runningOn, type Stage, servicesOf } from "./scenarios.ts"
 
 /** A wrong guess costs this much, apart from the time in which tasks start. */
-const guess_ms = seconds(20)
+export const guess_ms = seconds(20)
 
 export interface Repairable {
   /** All services, each before those that depend on it. */
@@ -24,7 +24,7 @@ export interface Repairable {
 /** Returns what it has restarted, if that has helped. */
 export async function repair(stage: Stage, blamed: string | undefined): Promise<string | undefined> {
   const project: Repairable = {
-    order: stage.order,
+    order: stage.order.filter((key) => !stage.stuck.has(key)),
     running: await runningOn(stage),
     jobs: (await servicesOf(stage))
       .filter(({ Spec }) => rulesOf(Spec).awaited === "completion")

@@ -9,6 +9,7 @@ import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
 import { markMissingTasks } from "../../../scheduler/triggers/readiness.ts"
 import { confirmHomes, repeatSurveys } from "../../../scheduler/volumes/recovery.ts"
 import type { Peer } from "../../protocol/peer.ts"
+import { hasRegistered, newManagerError } from "../cluster-format.ts"
 import { findOrReadmit } from "../recovery.ts"
 
 /** A node's request for a session. */
@@ -36,7 +37,7 @@ export function registerNode(tx: Transaction, registration: Registration): void 
 
   const { Features: _, ...kept } = node
   const moved = node.ManagerStatus && managerAddr !== undefined && { ...node.ManagerStatus, Addr: managerAddr }
-  tx.update("nodes", {
+  const registered = tx.update("nodes", {
     ...kept,
     ...(features && { Features: features }),
     Description: { ...description, Hostname: hostName(description.Hostname) },
@@ -44,12 +45,25 @@ export function registerNode(tx: Transaction, registration: Registration): void 
     ...(moved && { ManagerStatus: moved }),
   })
 
+  if (!hasRegistered(node)) admitOlderManagerAsWorker(tx, registered)
   if (node.Status.IsUnseen && node.Description.Hostname === "") repeatSurveys(tx)
   if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
   confirmHomes(tx, peer.id, running)
   endWithdrawal(tx, peer.id, running)
   // A node lists no more tasks than this, so those of a full list may be incomplete.
   if (running.length < limits.statusesPerBatch) markMissingTasks(tx, peer.id, running)
+}
+
+/**
+ * A request to join does not say which release the host runs, so its first registration is the first chance to apply the
+ * rule for promotions. A manager that has registered before stays one: it may be in a downgrade, or have lost its database.
+ */
+function admitOlderManagerAsWorker(tx: Transaction, node: Node): void {
+  const isNewManager = node.Spec.Role === "manager" && node.ManagerStatus === undefined
+  const error = isNewManager ? newManagerError(tx, node) : undefined
+  if (error === undefined) return
+  const Status = { ...node.Status, Message: node.Status.Message ?? `joined as a worker: ${error.message}` }
+  tx.update("nodes", { ...node, Spec: { ...node.Spec, Role: "worker" }, Status })
 }
 
 /**
@@ -91,9 +105,6 @@ export function setStopped(tx: Transaction, nodeId: string): boolean {
 /** Whether the node's daemon has announced that it stops, and is neither back nor down yet. 0.4.0 wrote only the message. */
 export const isStopped = ({ State, Message, IsStopped }: NodeStatus): boolean =>
   State === "unknown" && (IsStopped ?? Message === stoppedMessage)
-
-/** Docker's message for a node that a new leader has not heard of yet. */
-export const newLeaderMessage = 'Node moved to "unknown" state due to leadership change in cluster'
 
 /** Sets a node's state. Returns whether that changed anything. */
 export function setNodeState(
