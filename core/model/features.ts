@@ -319,6 +319,12 @@ export const features = {
     shownBy: "release",
     what: "separate [limits](thresholds.md#connections) for visitors and for the cluster's own connections, and faster ones on long links",
   },
+  "silent-outages": {
+    since: "0.10.0",
+    on: "the managers and the task's node",
+    shownBy: "nothing",
+    what: "[problems](problems.md) for lasting outages, killed processes and a host's network, and scheduled runs that wait for their dependencies",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features
