@@ -53,6 +53,15 @@ interface Seen {
   readonly outcome: Outcome | undefined
 }
 
+/**
+ * - "on trial": it gets a verdict, at the latest at the timeout.
+ * - "lacks a node": it is degraded because a node is lost: its own, or that of a service which it may need. It gets no
+ *   verdict, and its time begins anew when the node is back.
+ * - "held": it waits for its dependencies while another service is down. It would be paused first, and be blamed in
+ *   place of that one.
+ */
+type Standing = "on trial" | "lacks a node" | "held"
+
 const unfinishedReason =
   "waiting for it to finish, as it did last time. It counts as a server at the timeout, or if it always restarts"
 
@@ -137,12 +146,18 @@ export class Examiner {
     return { failures, undecided, until, checkSteps }
   }
 
+  /**
+   * - The services that count are those that the release has to prove, and any other that has crashed since it began.
+   * - Each gets a verdict, unless its `Standing` puts that off.
+   * - The checks wait for each service without a verdict, except one that was stranded before the release or crashes for
+   *   want of such a one, a job's earlier run, and a service that is held behind a failed one.
+   */
   *#examineServices(
     tx: Transaction,
     record: ReleaseRecord,
     now: Instant,
   ): Work<Omit<Findings, "checkSteps"> & OtherServices> {
-    const { Unproven, Ignored = [], Stranded = [], OneShots = [], Deadline, FailsFast } = trialOf(record)
+    const { Unproven, Ignored = [], Stranded = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
     const look = lookAt(tx, now, this.#slack_ms)
     const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
@@ -162,49 +177,34 @@ export class Examiner {
     }
 
     const stranded = seen.filter(({ service, judge }) => lacksNode(tx, service, judge.condition))
-    // A release can also break a service that it has left alone.
-    const relevant = seen.filter(
+    const counted = seen.filter(
       ({ spec: { Name }, service, judge }) =>
         unproven.has(Name) || (!service.JobStatus && !Ignored.includes(Name) && hasCrashedSince(judge, record)),
     )
-    if (relevant.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
-      for (const { judge } of relevant) judge.leaveAlone(look)
+    if (counted.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
+      for (const { judge } of counted) judge.leaveAlone(look)
 
-    // Those that wait for such a service are paused first, but it is the cause.
-    const isAboutToFail = relevant.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down")
-
-    // The checks have a time limit of their own for stranded services, and for those that may crash for want of them.
-    const unawaited = new Set(Stranded)
-    const isLossOld = stranded.every(({ spec }) => Stranded.includes(spec.Name))
-
+    const standingOf = standings(record, counted, stranded)
+    const wereStrandedBefore = stranded.every(({ spec }) => Stranded.includes(spec.Name))
+    const notAwaitedByChecks = new Set(Stranded)
     let until = deadline !== undefined && deadline > now ? deadline : undefined
-    for (const entry of relevant) {
+    for (const entry of counted) {
       const { spec, service, judge } = entry
-      const { Name } = spec
-      const state = judge.condition?.state ?? "starting"
-      const isExcused =
-        state === "degraded" && (stranded.includes(entry) || (stranded.length > 0 && hasCrashedSince(judge, record)))
-      const isDeferred = isExcused || (isAboutToFail && service.Hold !== undefined)
-      const outcome = isDeferred ? undefined : (entry.outcome ?? judge.timeOut(look, deadline))
+      const standing = standingOf(entry)
+      const outcome = standing === "on trial" ? (entry.outcome ?? judge.timeOut(look, deadline)) : undefined
       until = earliest(until, judge.nextChange(service, look))
-      // Its time begins anew when the node is back.
-      if (isExcused) this.#judges.delete(service.ID)
-      if ((isExcused && isLossOld) || isEarlierRun(record, service)) unawaited.add(Name)
+      if (standing === "lacks a node") this.#judges.delete(service.ID)
+      if ((standing === "lacks a node" && wereStrandedBefore) || isEarlierRun(record, service))
+        notAwaitedByChecks.add(spec.Name)
 
-      if (outcome === undefined) {
-        const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
-        const Kind = waitsForMigration(service) ? "migration" : "other"
-        undecided.push({ Name, Reason, Kind, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
-      } else if (outcome.verdict === "converged" && now < finishBy && OneShots.includes(Name) && isUnfinished(entry)) {
-        undecided.push({ Name, Reason: unfinishedReason, Kind: "one-shot", isUnwell: false })
+      if (outcome === undefined) undecided.push(waitFor(entry, standing))
+      else if (outcome.verdict === "converged" && now < finishBy && isUnfinished(record, entry)) {
+        undecided.push({ Name: spec.Name, Reason: unfinishedReason, Kind: "one-shot", isUnwell: false })
         until = earliest(until, finishBy)
-      } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
-        if (unproven.has(Name) && !haveSameTasks(spec, service.Spec)) failures.push(changedByHand(Name))
-      } else if (outcome.verdict !== "failed" || rulesOf(spec, record.Services).onFailure === "fail")
-        failures.push({ Name, Verdict: outcome.verdict, Reason: outcome.reason ?? outcome.verdict })
+      } else failures.push(...failuresOf(record, entry, outcome, unproven))
     }
 
-    const isAwaited = undecided.some(({ Name }) => !unawaited.has(Name) && !isHeldBehind(tx, Name, failures))
+    const isAwaited = undecided.some(({ Name }) => !notAwaitedByChecks.has(Name) && !isHeldBehind(tx, Name, failures))
     return { failures, undecided, until, isAwaited }
   }
 
@@ -217,6 +217,46 @@ export class Examiner {
       return { judge, outcome: { verdict: "failed", reason: judge.reason } }
     return { judge, outcome }
   }
+}
+
+/** `stranded`: the services whose tasks have lost their node. */
+function standings(
+  record: ReleaseRecord,
+  counted: ReadonlyArray<Seen>,
+  stranded: ReadonlyArray<Seen>,
+): (entry: Seen) => Standing {
+  const isOneAboutToFail = counted.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down")
+  return (entry) => {
+    const { service, judge } = entry
+    const mayLackNode = (): boolean =>
+      stranded.includes(entry) || (stranded.length > 0 && hasCrashedSince(judge, record))
+    if (judge.condition?.state === "degraded" && mayLackNode()) return "lacks a node"
+    return isOneAboutToFail && service.Hold !== undefined ? "held" : "on trial"
+  }
+}
+
+function waitFor({ spec, service, judge }: Seen, standing: Standing): Undecided {
+  const state = judge.condition?.state ?? "starting"
+  return {
+    Name: spec.Name,
+    Reason: judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`,
+    Kind: waitsForMigration(service) ? "migration" : "other",
+    isUnwell: standing !== "lacks a node" && ["unwell", "stuck"].includes(outlooks[state]),
+  }
+}
+
+/** A service that works proves nothing if it no longer has the release's spec, and some kinds of services may fail. */
+function failuresOf(
+  record: ReleaseRecord,
+  { spec, service }: Seen,
+  { verdict, reason }: Outcome,
+  unproven: ReadonlySet<string>,
+): ReadonlyArray<ServiceFailure> {
+  const { Name } = spec
+  if (verdict === "converged" || verdict === "completed")
+    return unproven.has(Name) && !haveSameTasks(spec, service.Spec) ? [changedByHand(Name)] : []
+  if (verdict === "failed" && rulesOf(spec, record.Services).onFailure !== "fail") return []
+  return [{ Name, Verdict: verdict, Reason: reason ?? verdict }]
 }
 
 /** No service waits for a rollback's job once it has failed, so one that is retried for ever would only use up the timeout. */
@@ -258,7 +298,9 @@ function isHeldBehind(tx: Transaction, name: string, failures: ReadonlyArray<Ser
 const waitsForMigration = ({ Hold }: Service): boolean =>
   Hold?.For.some(({ Condition }) => Condition === "earlier_run_stopped") ?? false
 
-const isUnfinished = ({ service, judge }: Seen): boolean => mayBeOneShot(service) && Boolean(judge.condition?.running)
+/** A script that finished in the last release, and still runs in this one. */
+const isUnfinished = (record: ReleaseRecord, { spec, service, judge }: Seen): boolean =>
+  (trialOf(record).OneShots ?? []).includes(spec.Name) && mayBeOneShot(service) && Boolean(judge.condition?.running)
 
 function hasCrashedSince({ condition }: Judge<Task>, { CreatedAt }: ReleaseRecord): boolean {
   const isRecent = (task: Task): boolean => isOwnFailure(task) && Date.parse(task.UpdatedAt) > Date.parse(CreatedAt)
