@@ -28,12 +28,12 @@ import { serveApi } from "./api/server.ts"
 import { LiveStatus } from "./api/status.ts"
 import { ClusterMetrics, renderProblems } from "./cluster-metrics.ts"
 import { type DaemonConfig, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
-import { copyStreams, copyType } from "./copier/streams.ts"
+import { copyStreams } from "./copier/streams.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
 import { DiskWatch } from "./disk-watch.ts"
 import { HostClock } from "./driver/host-clock.ts"
-import { type OpenEngine, openEngine } from "./engine-runner.ts"
+import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
 import { logHistory } from "./history-log.ts"
@@ -43,7 +43,7 @@ import type { Log } from "./log.ts"
 import { loggedUrl } from "./logged-url.ts"
 import { gauge, Metrics, processSamples } from "./metrics.ts"
 import { serveMetrics } from "./metrics-server.ts"
-import { doctorHeader, mayExamine, NetworkDoctor } from "./network-doctor.ts"
+import { NetworkDoctor } from "./network-doctor.ts"
 import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { nodeProblems, type PeerFindings } from "./node-problems.ts"
@@ -51,15 +51,15 @@ import { reportProblems } from "./on-problem.ts"
 import { credentialsOf } from "./platform/credentials.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
-import { openDirectly, openToNode, senderOf } from "./platform/node-streams.ts"
+import { openDirectly, openToNode } from "./platform/node-streams.ts"
 import { LinkedNodes } from "./remote/linked-nodes.ts"
-import { requestType } from "./remote/requests.ts"
 import { ChunkFolder } from "./shipping/chunk-folder.ts"
 import { liveShipping } from "./shipping/host.ts"
 import { importRoutes } from "./shipping/import-route.ts"
 import { patchRoutes } from "./shipping/patch-routes.ts"
 import { storageProgram } from "./storage/thread.ts"
 import { StoreWatch } from "./store-watch.ts"
+import { routeStreams } from "./stream-routes.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { knownUnderlay } from "./underlay.ts"
 
@@ -92,7 +92,12 @@ export interface Daemon extends LiveNode {
   readonly transferLeadership: (timeout_ms: number) => Effect.Effect<void>
 }
 
-/** Runs a node and its API until the scope ends. Its containers keep running. */
+/**
+ * Runs a node and its API until the scope ends. Its containers keep running.
+ *
+ * It opens the engine, starts the node, starts what watches the host, and serves the API last. The parts that are made
+ * before the node reach it through `live`, which is undefined until then.
+ */
 export const startDaemon: (
   options: DaemonOptions,
 ) => Effect.Effect<Daemon, DaemonError | DataDirError | ListenError, Scope.Scope> = Effect.fnUntraced(
@@ -153,24 +158,9 @@ export const startDaemon: (
       },
     })
     const engine = new EngineState(runner.address)
-    if (!(yield* engine.refresh)) {
-      log.warn("the engine does not answer", { socket: runner.address.socketPath })
-      // Until its API version is known, an older engine refuses what the daemon asks it.
-      yield* Effect.forkScoped(Effect.repeat(Effect.delay(engine.refresh, 250), { until: (answers) => answers }))
-    }
-    yield* Effect.forkScoped(
-      Effect.map(engineInfo(runner.address), (info) => isInSwarmMode(info) && log.warn(swarmModeWarning)),
-    )
-    const describe = Effect.gen(function* () {
-      const described = yield* runner.describe
-      const identity = live?.node.identity
-      const address = identity && (yield* findMovedAddress(identity))
-      if (address === undefined) return described
-      const Labels = { ...described.Engine.Labels, [dataPathAddrLabel]: address }
-      return { ...described, Engine: { ...described.Engine, Labels } }
-    })
+    yield* greetEngine(engine, runner, log)
     const description = yield* keepDescription({
-      describe,
+      describe: describeHost(runner, () => live?.node.identity),
       nodeName,
       allowed: config.allowed ?? [],
       labels: config.onProblem ? { [onProblemLabel]: "true" } : undefined,
@@ -231,19 +221,7 @@ export const startDaemon: (
         log,
         failed: options.failed,
       }),
-      stream: (from, header, stream) => {
-        if (header.type === requestType) return nodes.server.take(from, header, stream)
-        const hasSender = [framesHeader.type, doctorHeader.type, copyType].some((type) => type === header.type)
-        if (!hasSender) return ingress.take(header, stream)
-        const sender = senderOf(ownStreams(), from, header, stream)
-        if (sender === undefined) return
-        if (header.type === copyType) runner.volumes.take(sender, header, stream)
-        else if (header.type === doctorHeader.type) {
-          if (mayExamine(sender, header, isManager, runner.examiner?.())) doctor.take(header, stream)
-          else stream.destroy()
-        } else if (runner.takeFrames) runner.takeFrames(sender, stream)
-        else stream.destroy()
-      },
+      stream: routeStreams({ streams: ownStreams, isManager, nodes, runner, doctor, ingress }),
       onLeave: () => {
         ingress.end()
         void runner.forward?.([])
@@ -253,14 +231,16 @@ export const startDaemon: (
         if (output.type === "applied") events.applied(clock.wall(), output.index, output.changes)
         status.observe(output)
         eventLogger.manager(output)
-        const manager = live?.node.manager
-        if (output.type === "applied" && manager && live?.node.isLeader) {
+        if (output.type !== "applied") return
+
+        const { manager, isLeader = false } = live?.node ?? {}
+        if (manager && isLeader) {
           logNodeEvents(log, output.changes)
           logHistory(log, manager.store, output.changes)
         }
-        if (output.type === "applied") clusterMetrics.observe(output.changes, live?.node.isLeader === true)
-        if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
-        if (output.type === "applied") chunks.encryptRest().catch(reporting("cannot encrypt shipped images"))
+        clusterMetrics.observe(output.changes, isLeader)
+        if (manager) storeWatch.observe(manager.store.bytes)
+        chunks.encryptRest().catch(reporting("cannot encrypt shipped images"))
       },
       observeMessage: (from, envelope) => status.hear(from, envelope),
       observeAgent: (output) => {
@@ -300,20 +280,7 @@ export const startDaemon: (
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
-    const metrics = new Metrics()
-    metrics.read(processSamples)
-    const started = live
-    metrics.read(() => nodeSamples(started))
-    metrics.read(() => [gauge("drydock_engine_up", "1 while the engine answers", engine.error === undefined ? 1 : 0)])
-    metrics.read(() => ingressSamples(ingress.ports()))
-    const problemMetrics = Effect.match(status.status(), {
-      onSuccess: ({ problems = [] }) => renderProblems(problems),
-      onFailure: () => "",
-    })
-    const scrape = async (): Promise<string> =>
-      metrics.render() +
-      (node.manager ? await clusterMetrics.render(node.manager.store, node.isLeader) : "") +
-      (node.isLeader ? await Effect.runPromise(problemMetrics) : "")
+    const { metrics, scrape } = metricsOf(live, { engine, ingress, status, clusterMetrics })
     if (config.metrics) yield* serveMetrics(config.metrics, scrape)
     const gateway = daemonBackend({
       node,
@@ -345,17 +312,7 @@ export const startDaemon: (
       ],
       taskSocket,
       taskExec: nodes.taskExec(gateway),
-      ...(runner.holdNetwork && {
-        attach: {
-          known: () => {
-            const store = node.manager?.store
-            return store ? [...store.all("networks")] : (node.agent?.networks() ?? [])
-          },
-          hold: runner.holdNetwork,
-          ...(runner.attach && { attach: runner.attach }),
-          ...(runner.reattach && { reattach: runner.reattach }),
-        },
-      }),
+      ...attachmentsOf(node, runner),
       hostFolders: runner.hostFolders,
       listenOn: config.apiHosts,
       ...(tls && { tls }),
@@ -368,28 +325,99 @@ export const startDaemon: (
     for (const host of hosts) log.info("serving the Engine API", { host })
     const { swarm, nodeId } = node.local()
     log.info("ready", { node: nodeName, swarm, ...(nodeId !== "" && { id: nodeId }), data: config.dataDir })
-    return {
-      ...live,
-      hosts,
-      announceStop: (timeout_ms) =>
-        Effect.callback((resume) => {
-          node.runtime.announceStop(timeout_ms, () => resume(Effect.void))
-        }),
-      withdraw: (timeout_ms) =>
-        Effect.callback((resume) => {
-          log.info("the host is shutting down: withdrawing its tasks from traffic")
-          node.runtime.withdraw(timeout_ms, (isConfirmed) => {
-            if (!isConfirmed) log.warn("the withdrawal was not confirmed: other nodes may still send requests here")
-            resume(Effect.void)
-          })
-        }),
-      transferLeadership: (timeout_ms) =>
-        Effect.callback((resume) => {
-          node.stop(timeout_ms, () => resume(Effect.void))
-        }),
-    }
+    return { ...live, hosts, ...waysToStop(live, log) }
   },
 )
+
+/** The daemon also starts without its engine, and keeps asking. */
+const greetEngine: (engine: EngineState, runner: EngineRunner, log: Log) => Effect.Effect<void, never, Scope.Scope> =
+  Effect.fnUntraced(function* (engine, { address }, log) {
+    if (!(yield* engine.refresh)) {
+      log.warn("the engine does not answer", { socket: address.socketPath })
+      // Until its API version is known, an older engine refuses what the daemon asks it.
+      yield* Effect.forkScoped(Effect.repeat(Effect.delay(engine.refresh, 250), { until: (answers) => answers }))
+    }
+    yield* Effect.forkScoped(
+      Effect.map(engineInfo(address), (info) => isInSwarmMode(info) && log.warn(swarmModeWarning)),
+    )
+  })
+
+/** What the engine says of its host. If the host's address has changed since it joined, a label has the new one. */
+const describeHost = (runner: EngineRunner, identityOf: () => LiveNode["node"]["identity"]): EngineRunner["describe"] =>
+  Effect.gen(function* () {
+    const described = yield* runner.describe
+    const identity = identityOf()
+    const address = identity && (yield* findMovedAddress(identity))
+    if (address === undefined) return described
+    const Labels = { ...described.Engine.Labels, [dataPathAddrLabel]: address }
+    return { ...described, Engine: { ...described.Engine, Labels } }
+  })
+
+interface Measured {
+  readonly engine: EngineState
+  readonly ingress: NodeIngress
+  readonly status: LiveStatus
+  readonly clusterMetrics: ClusterMetrics
+}
+
+/** Every node has metrics of its own. A manager adds those of the cluster, and the leader those of its problems. */
+function metricsOf(
+  live: LiveNode,
+  { engine, ingress, status, clusterMetrics }: Measured,
+): { readonly metrics: Metrics; readonly scrape: () => Promise<string> } {
+  const { node } = live
+  const metrics = new Metrics()
+  metrics.read(processSamples)
+  metrics.read(() => nodeSamples(live))
+  metrics.read(() => [gauge("drydock_engine_up", "1 while the engine answers", engine.error === undefined ? 1 : 0)])
+  metrics.read(() => ingressSamples(ingress.ports()))
+  const problemMetrics = Effect.match(status.status(), {
+    onSuccess: ({ problems = [] }) => renderProblems(problems),
+    onFailure: () => "",
+  })
+  const scrape = async (): Promise<string> =>
+    metrics.render() +
+    (node.manager ? await clusterMetrics.render(node.manager.store, node.isLeader) : "") +
+    (node.isLeader ? await Effect.runPromise(problemMetrics) : "")
+  return { metrics, scrape }
+}
+
+/** Lets standalone containers join overlay networks, if the engine can. */
+function attachmentsOf(node: LiveNode["node"], runner: EngineRunner): Pick<Parameters<typeof serveApi>[0], "attach"> {
+  if (runner.holdNetwork === undefined) return {}
+  return {
+    attach: {
+      known: () => {
+        const store = node.manager?.store
+        return store ? [...store.all("networks")] : (node.agent?.networks() ?? [])
+      },
+      hold: runner.holdNetwork,
+      ...(runner.attach && { attach: runner.attach }),
+      ...(runner.reattach && { reattach: runner.reattach }),
+    },
+  }
+}
+
+function waysToStop({ node }: LiveNode, log: Log): Pick<Daemon, "announceStop" | "withdraw" | "transferLeadership"> {
+  return {
+    announceStop: (timeout_ms) =>
+      Effect.callback((resume) => {
+        node.runtime.announceStop(timeout_ms, () => resume(Effect.void))
+      }),
+    withdraw: (timeout_ms) =>
+      Effect.callback((resume) => {
+        log.info("the host is shutting down: withdrawing its tasks from traffic")
+        node.runtime.withdraw(timeout_ms, (isConfirmed) => {
+          if (!isConfirmed) log.warn("the withdrawal was not confirmed: other nodes may still send requests here")
+          resume(Effect.void)
+        })
+      }),
+    transferLeadership: (timeout_ms) =>
+      Effect.callback((resume) => {
+        node.stop(timeout_ms, () => resume(Effect.void))
+      }),
+  }
+}
 
 const readTls = ({ verify, caCert, cert, key }: TlsFiles): Effect.Effect<ApiTls, DaemonError> =>
   Effect.try({
