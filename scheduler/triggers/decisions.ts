@@ -10,7 +10,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { endOf } from "../causes.ts"
 import { isNodeDown } from "../condition/in-store.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import type { DueTimes } from "./due-times.ts"
+import { type DueTimes, onTime_ms } from "./due-times.ts"
 
 export type Job = Pick<Service, "Spec" | "SpecVersion" | "Runs">
 
@@ -47,6 +47,20 @@ export function endOfWait(job: Job): Instant | undefined {
   const current = job.Runs?.Current
   const limit = current ? current.Delay : dependencyWait_ms_max
   return wait && limit !== undefined ? wait.Since + limit : undefined
+}
+
+/**
+ * For a new leader: what becomes of a run whose wait for its dependencies has ended while the cluster had no leader. Like
+ * any run that makes up for an outage, it gets a whole wait, because its database may still be booting.
+ */
+export function stepAfterOutage(
+  job: Job,
+  { wallTime, steadyTime }: Pick<Transaction, "wallTime" | "steadyTime">,
+): "none" | "wait again" | "miss" {
+  const { Current, Next = Number.POSITIVE_INFINITY } = job.Runs ?? {}
+  const end = endOfWait(job)
+  if (Current || end === undefined || steadyTime < end + onTime_ms) return "none"
+  return triggersOf(job.Spec).MissedFires === "skip" || wallTime >= Next ? "miss" : "wait again"
 }
 
 /**

@@ -8,7 +8,7 @@ import type { Span } from "../../core/model/job-runs.ts"
 const spans_max = 8
 
 /** A due time names a minute. A run that starts within it is on time, so an election misses none. */
-const onTime_ms = minutes(1)
+export const onTime_ms = minutes(1)
 
 export function nextUnstarted(nextDue: NextDue, started: ReadonlyArray<Span>, after: Instant): Instant {
   let due = nextDue(after)

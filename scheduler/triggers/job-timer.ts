@@ -7,7 +7,7 @@ import { pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
 import { Timers } from "../../core/timers.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { endOfWait, type Fate, fatesOf, stepOfQueued } from "./decisions.ts"
+import { endOfWait, type Fate, fatesOf, stepAfterOutage, stepOfQueued } from "./decisions.ts"
 import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
 import { unreadyDependencies } from "./readiness.ts"
 import { changeRuns, followRun, missRun, startRun } from "./runs.ts"
@@ -72,7 +72,7 @@ export class JobTimer implements ControlLoop {
     }
     this.#jobs.add(id)
 
-    const followed = followQueued(turn, followRun(turn, stored))
+    const followed = followQueued(turn, followRun(turn, turn.first ? resumeWait(turn, stored) : stored))
     const job = mayBeDue ? followQueued(turn, keepSchedule(turn, followed)) : followed
     this.#wakeAfterWait(turn, id, endOfWait(job))
     if (!mayBeDue) return
@@ -90,6 +90,14 @@ export class JobTimer implements ControlLoop {
     this.#waiting.add(id)
     this.#waitTimers.set(id, now + Math.ceil(end - tx.steadyTime))
   }
+}
+
+function resumeWait({ tx }: CycleInput, job: Service): Service {
+  const step = stepAfterOutage(job, tx)
+  const Due = job.Runs?.Queued
+  if (step === "none" || Due === undefined) return job
+  if (step === "wait again") return changeRuns(tx, job, { Waiting: undefined })
+  return missRun(tx, changeRuns(tx, job, { Queued: undefined, Waiting: undefined }), Due, "outage")
 }
 
 function followQueued(turn: CycleInput, job: Service): Service {

@@ -6,7 +6,14 @@ import { type Triggers, triggersLabel } from "../../core/model/carried/triggers.
 import type { JobRun, JobRuns } from "../../core/model/job-runs.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
-import { fatesOf, type Job, resultOfRun, stepOfQueued, stepOfRun } from "../../scheduler/triggers/decisions.ts"
+import {
+  fatesOf,
+  type Job,
+  resultOfRun,
+  stepAfterOutage,
+  stepOfQueued,
+  stepOfRun,
+} from "../../scheduler/triggers/decisions.ts"
 import type { DueTimes } from "../../scheduler/triggers/due-times.ts"
 
 function job(Runs: JobRuns, triggers: Partial<Triggers> = {}, labels: Record<string, string> = {}): Job {
@@ -62,6 +69,17 @@ describe("a queued due time", () => {
     ["is dropped if that run takes longer still", job({ ...waiting, Current: late }), [], 3, "drop"],
   ])("%s", (_, given, unready, minute, step) => {
     expect(stepOfQueued(given, unready, { wallTime: minutes(minute), steadyTime: minutes(minute) })).toBe(step)
+  })
+
+  it.each<readonly [string, Job, number, string]>([
+    ["keeps its wait through an election", job(waiting), 5, "none"],
+    ["keeps it through an election at its end", job(waiting), 10.5, "none"],
+    ["waits again after an outage", job(waiting), 30, "wait again"],
+    ["is missed after an outage with missed_fires: skip", job(waiting, skip), 30, "miss"],
+    ["leaves making up to a later due time", job(waiting), 90, "miss"],
+    ["that waits for a run is not touched by an outage", job({ ...waiting, Current: late }, skip), 30, "none"],
+  ])("%s", (_, given, minute, step) => {
+    expect(stepAfterOutage(given, { wallTime: minutes(minute), steadyTime: minutes(minute) })).toBe(step)
   })
 })
 

@@ -56,6 +56,22 @@ describe("a scheduled run", () => {
     expect(shop.lines()).toEqual(["run 10:10"])
   })
 
+  it.each([
+    ["one", ["run"]],
+    ["skip", []],
+  ])("whose wait ends during a power cut follows missed_fires: %s, and waits again", async (missed_fires, ends) => {
+    const shop = new JobShop({ managers: 1, workers: 1 })
+    await shop.push(needing(on("0 10 * * *", { missed_fires })), { cache: cache(20) })
+    shop.until("09:58")
+    shop.cluster.act({ do: "stop", host: "worker1" })
+    shop.cluster.run("4m")
+    shop.cluster.act({ do: "stop", host: "manager1" })
+    shop.cluster.run("30m")
+    for (const host of ["manager1", "worker1"]) shop.cluster.act({ do: "start", host })
+    shop.cluster.run("3m")
+    expect([shop.lines().length, shop.lines("ends")]).toEqual([ends.length, ends])
+  })
+
   it("drops no later run by waiting", async () => {
     const shop = await withoutCache(needing(on("*/5 10 * * *"), {}, "sleep 240"))
     shop.until("10:08")
