@@ -8,7 +8,7 @@ import type { World } from "../world.ts"
 import { Aftermath } from "./aftermath.ts"
 import { disagreements, quorumProblem } from "./hosts.ts"
 import type { Problem } from "./problem.ts"
-import { serviceProblem, verifiedAt, wasRolledBack } from "./services.ts"
+import { isOneOffAtWork, serviceProblem, verifiedAt, wasRolledBack } from "./services.ts"
 
 /** Virtual time between two checks. A check reads every task, which is too much to do after each event. */
 const poll_ms = 100
@@ -37,6 +37,7 @@ export class Convergence {
   /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
   holds(allowRollback: boolean): boolean {
     if (!this.#problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
+    if (this.#oneOffs().length > 0) return false
     return allowRollback || this.#newRollbacks().length + this.#newlyUndone().length === 0
   }
 
@@ -51,7 +52,7 @@ export class Convergence {
     let verified: Instant | undefined
     let lastProblems: ReadonlyArray<Problem> = [{ text: "tasks keep being replaced" }]
     for (;;) {
-      const problems = [...this.#problems()]
+      const problems = [...this.#problems(), ...(queue.now < deadline ? this.#oneOffs() : [])]
       if (problems.length === 0) {
         const at = this.#verifiedAt()
         // A task that was replaced between two checks starts the verification again.
@@ -132,6 +133,13 @@ export class Convergence {
     for (const record of store.find("volumes", "state", "moving"))
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }
     yield* disagreements(world, leader, store)
+  }
+
+  /** A test may go on to check what `compose run -d` has done. But that may also be a server, so it fails no wait. */
+  #oneOffs(): ReadonlyArray<Problem> {
+    const store = this.#world.bestStore()
+    const atWork = store ? [...store.all("services")].filter((service) => isOneOffAtWork(store, service)) : []
+    return atWork.map((service) => ({ text: `${service.Spec.Name} has not ended`, service }))
   }
 
   #verifiedAt(): Instant {

@@ -1,9 +1,10 @@
 import { complete } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
+import { kindOf } from "../../../core/model/service-kind.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
-import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { timeToProve, unrestOf } from "../../../scheduler/condition/rest.ts"
 import type { World } from "../world.ts"
@@ -20,6 +21,10 @@ export function serviceProblem(store: ClusterStore, service: Service): Problem |
   const unrest = unrestOf(service, conditionOf(store, service), store.all("nodes"), dependants)
   return unrest && { ...unrest, service }
 }
+
+/** Whether it is a container of `compose run` that has not ended yet. */
+export const isOneOffAtWork = (store: ClusterStore, service: Service): boolean =>
+  kindOf(service.Spec) === "one-off" && outlooks[conditionOf(store, service).state] === "changing"
 
 /** Reports whose timestamp was in the future, because their host's clock is ahead, and when each was first seen. */
 const firstSeen = new WeakMap<TaskStatus, Instant>()

@@ -158,3 +158,13 @@ it("converge() and stack wait accept a failed optional job, and ignore the conta
   await shop.says("stack wait shop")
   expect(await shop.says("why", 1)).toContain("shop_warm")
 })
+
+it("converge() lets a container of compose run finish its work", async () => {
+  const shop = new JobShop({}, { servesMachines: true })
+  await shop.push({})
+  const script = "sleep 30; echo seed >>/log/starts"
+  expect((await shop.run("compose", "run", "-d", "db", "sh", "-c", script)).code).toBe(0)
+  expect(shop.cluster.converged()).toBe(false)
+  shop.cluster.converge()
+  expect(shop.lines()).toEqual(["seed"])
+})
