@@ -2,7 +2,7 @@
 
 import type { Work } from "../../core/files/work.ts"
 import { earliest, fromRfc3339, type Instant, minutes, nanosToMillis } from "../../core/instant.ts"
-import { describeHold } from "../../core/model/carried/dependencies.ts"
+import { describeHold, isRunOnce } from "../../core/model/carried/dependencies.ts"
 import { hooksOf } from "../../core/model/carried/hooks.ts"
 import { minuteText } from "../../core/model/job-runs.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -142,11 +142,11 @@ function obstacleOf(reader: Reader, service: Service, task: Task | undefined): O
   if (service.Hold && !service.Hold.Serving) {
     const awaited = [...awaitedBy(reader, service)].flatMap((name) => serviceNamed(reader, name) ?? [])
     const atWork = awaited.flatMap(({ ID }) => reader.find("tasks", "service", ID))
+    const hint = ". To end a migration that hangs, run 'drydock deploy --stop-migrations'"
     return {
       Cause: `it is ${describeHold(service.Hold)}`,
       Witnesses: witnessesAmong(reader, atWork),
-      Advice:
-        "read the log of what it waits for. To end a migration that hangs, run 'drydock deploy --stop-migrations'",
+      Advice: `read the log of what it waits for${awaited.some(({ Spec }) => isRunOnce(Spec)) ? hint : ""}`,
     }
   }
 

@@ -134,6 +134,16 @@ describe("a service without a ready replica", () => {
   ])("%s", (_, story, expected) => expect(summaryAfter(story)).toMatch(expected))
 })
 
+it.each([
+  ["service_completed_successfully", true],
+  ["service_healthy", false],
+])("the advice for a wait for %s names --stop-migrations: %s", (condition, isNamed) => {
+  const first = { ...slowStart, image: "app:hangs" }
+  const world = newWorld().deployStack({ first, web: waitsFor("first", condition) })
+  const advice = problemsOf(world.after(11 * minute)).map(({ Advice }) => Advice.includes("--stop-migrations"))
+  expect(advice).toEqual([isNamed])
+})
+
 /** Ends one replica after each of these numbers of minutes. */
 function end(world: StackWorld, gaps: ReadonlyArray<number>, status: Partial<TaskStatus> = {}): StackWorld {
   for (const gap of gaps) {
