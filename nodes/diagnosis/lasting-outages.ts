@@ -164,7 +164,7 @@ function obstacleOf(reader: Reader, service: Service, task: Task | undefined): O
     }
   if (State === "preparing" || (State === "ready" && PreStart.length > 0))
     return {
-      Cause: `${host} is still pulling its image, creating its container${PreStart.length > 0 ? " or running a pre_start step" : ""}`,
+      Cause: `${host} is still pulling its image${PreStart.length > 0 ? ", running a pre_start step" : ""} or creating its container`,
       Advice: `check that ${host} reaches the registry, and the servers of its volumes`,
     }
   return { Cause: State === "running" ? `its task on ${host} is unhealthy` : `its task is still ${State}`, Advice }

@@ -96,7 +96,7 @@ describe("a service without a ready replica", () => {
         running(world)
           .setImage("web", "app:pulls")
           .after(11 * minute),
-      /^failure of shop_web: .*still pulling.*$/,
+      /^failure of shop_web: .*still pulling its image or creating its container$/,
     ],
     [
       "names the migration that it waits for",
