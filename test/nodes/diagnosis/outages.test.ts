@@ -96,7 +96,7 @@ describe("a service without a ready replica", () => {
         running(world)
           .setImage("web", "app:pulls")
           .after(11 * minute),
-      /^failure of shop_web: .*still pulling.*$/,
+      /^failure of shop_web: .*still pulling its image or creating its container$/,
     ],
     [
       "names the migration that it waits for",
@@ -132,6 +132,16 @@ describe("a service without a ready replica", () => {
       /^failure of shop_web: .* no ready replica.*$/,
     ],
   ])("%s", (_, story, expected) => expect(summaryAfter(story)).toMatch(expected))
+})
+
+it.each([
+  ["service_completed_successfully", true],
+  ["service_healthy", false],
+])("the advice for a wait for %s names --stop-migrations: %s", (condition, isNamed) => {
+  const first = { ...slowStart, image: "app:hangs" }
+  const world = newWorld().deployStack({ first, web: waitsFor("first", condition) })
+  const advice = problemsOf(world.after(11 * minute)).map(({ Advice }) => Advice.includes("--stop-migrations"))
+  expect(advice).toEqual([isNamed])
 })
 
 /** Ends one replica after each of these numbers of minutes. */
