@@ -92,23 +92,22 @@ export async function assertElection<Message>(
     throw new TypeError("a given schedule runs once: leave out numRuns and seed")
 
   const warnings = new Warnings()
-  const run: Run = async (schedule, settings) => {
-    const outcome = await runElection(spec, schedule, { ...settings, trace })
-    for (const text of warnings.merge(outcome.warnings)) warnOnce(text)
-    return outcome
+  const onWarnings = (ofRun: Warnings): void => {
+    for (const text of warnings.merge(ofRun)) warnOnce(text)
   }
+  const run: Run = (schedule, settings) => runElection(spec, schedule, { ...settings, trace, onWarnings })
   try {
     const result = await (given ? assertOne(spec, given, run, trace) : assertMany(fc, spec, parameters, run, trace))
     return { ...result, summary: [result.summary, ...warnings.lines].join("\n") }
   } catch (error) {
-    throw error instanceof ChaosError ? withWarnings(error, warnings) : error
+    throw error instanceof Error ? withWarnings(error, warnings) : error
   }
 }
 
 type Run = (schedule: ElectionSchedule, settings?: Parameters<typeof runElection>[2]) => Promise<ElectionOutcome>
 
 /** They may explain the failure. The line for a regression test stays the last one. */
-function withWarnings(error: ChaosError, { lines }: Warnings): ChaosError {
+function withWarnings(error: Error, { lines }: Warnings): Error {
   if (lines.length === 0) return error
   const at = error.message.lastIndexOf(`\n\n${regressionHeading}`)
   const [before, after] = at < 0 ? [error.message, ""] : [error.message.slice(0, at), error.message.slice(at)]

@@ -6,31 +6,40 @@ import { outside, type ZoneFiles } from "../../async/zone.ts"
 import type { Host, NodeProcess } from "./process.ts"
 import { stackFrames } from "./warnings.ts"
 
-/** The folders of one run. */
+/**
+ * The folders of one run. Each process finds its node's files under a new path, because modules outlive a crash:
+ * write-file-atomic keeps a queue for each path, in which every later write would wait for one that never ends.
+ */
 export class Folders {
   #root: string | undefined
-  readonly #paths = new Map<string, string>()
+  /** By node: the real folder, which is renamed for each process. */
+  readonly #latest = new Map<string, string>()
 
-  /** Undefined until the node has asked for it. */
+  /** What contains all paths of a node's folder. Undefined until the node has asked for it. */
   find(id: string): string | undefined {
-    return this.#paths.get(id)
+    return this.#root && this.#latest.has(id) ? join(this.#root, id) : undefined
   }
 
-  open(id: string): string {
-    return this.#paths.get(id) ?? outside(() => this.#create(id))
+  /** Call it once for each process. */
+  open(id: string, pid: number): string {
+    // A library may resolve links itself, and the temporary folder of macOS is behind one.
+    this.#root ??= fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "drydock-election-")))
+    const path = join(this.#root, id, String(pid))
+    const earlier = this.#latest.get(id)
+    if (earlier) {
+      // The files may name earlier paths. Those all lead through one link, since a chain of links has a limit.
+      const link = join(this.#root, id, "latest")
+      fs.renameSync(earlier, path)
+      fs.rmSync(link, { force: true })
+      fs.symlinkSync(path, link, "junction")
+      fs.symlinkSync(link, earlier, "junction")
+    } else fs.mkdirSync(join(path, id), { recursive: true })
+    this.#latest.set(id, path)
+    return join(path, id)
   }
 
   remove(): void {
     if (this.#root) fs.rmSync(this.#root, { recursive: true, force: true })
-  }
-
-  #create(id: string): string {
-    // A library may resolve links itself, and the temporary folder of macOS is behind one.
-    this.#root ??= fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "drydock-election-")))
-    const path = join(this.#root, id)
-    fs.mkdirSync(path)
-    this.#paths.set(id, path)
-    return path
   }
 }
 
@@ -39,10 +48,18 @@ export class ProcessFiles implements ZoneFiles {
   readonly descriptors = new Set<number>()
   readonly #process: NodeProcess
   readonly #disk: Host["disk"]
+  #path: string | undefined
 
   constructor(process: NodeProcess, disk: Host["disk"]) {
     this.#process = process
     this.#disk = disk
+  }
+
+  /** `node.folder` */
+  get path(): string {
+    const { world, id, pid } = this.#process
+    this.#path ??= outside(() => world.folders.open(id, pid))
+    return this.#path
   }
 
   get #folder(): string | undefined {

@@ -356,7 +356,7 @@ export class NodeProcess implements ZoneClock {
     const host = this.#host
     // As with files, a process reads its own writes before they are durable.
     const written = new Map(host.durable)
-    const { folders } = this.world
+    const { files } = this
     return {
       id: host.id,
       peers: [...host.peers],
@@ -376,7 +376,7 @@ export class NodeProcess implements ZoneClock {
         this.disconnectListeners.push(listener)
       },
       get folder() {
-        return folders.open(host.id)
+        return files.path
       },
       disk: {
         get: <Value>(key: string) => parse(written.get(key)) as Value | undefined,

@@ -30,7 +30,6 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly hasHadFault: boolean
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
-  readonly warnings: Warnings
 }
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
@@ -45,7 +44,13 @@ function startLimit(spec: ElectionSpec, waitsLong: boolean): Millis {
 export async function runElection(
   spec: ElectionSpec,
   schedule: ElectionSchedule,
-  { trace = false, until_ms = Number.POSITIVE_INFINITY, waitsLong = true, onEvent = (): void => {} } = {},
+  {
+    trace = false,
+    until_ms = Number.POSITIVE_INFINITY,
+    waitsLong = true,
+    onEvent = (): void => {},
+    onWarnings = (_: Warnings): void => {},
+  } = {},
 ): Promise<ElectionOutcome> {
   install()
   catchNodeErrors()
@@ -54,7 +59,10 @@ export async function runElection(
 
   const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
-  return new Runner(spec, world, onEvent).run(schedule, startLimit(spec, waitsLong))
+  // Also if the run throws, which they may explain.
+  return new Runner(spec, world, onEvent)
+    .run(schedule, startLimit(spec, waitsLong))
+    .finally(() => onWarnings(world.warnings))
 }
 
 class Runner {
@@ -127,7 +135,6 @@ class Runner {
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
-      warnings: world.warnings,
     }
   }
 

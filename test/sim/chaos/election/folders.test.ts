@@ -117,7 +117,38 @@ describe("the folder of a node", () => {
     })
     for (const _ of [1, 2]) await play(spec, { do: "crash", host: "n1", at_ms: 50, for_ms: 0 })
     expect(found).toEqual(["n1: ", "n2: ", "n1: n1", "n1: ", "n2: ", "n1: n1"])
-    expect([...folders].map((folder) => fs.existsSync(join(folder, "..")))).toEqual([false, false, false, false])
+    expect([...folders].filter((folder) => fs.existsSync(join(folder, "../../..")))).toEqual([])
+  })
+
+  it("is saved to after a crash that has left a write in a module's queue for its path", async () => {
+    const queues = new Map<string, Promise<unknown>>()
+    let saves = 0
+    const spec = onFirst(({ folder }) =>
+      setTimeout(() => {
+        const path = join(fs.realpathSync(folder), "vote")
+        const saved = Promise.resolve(queues.get(path)).then(async () => {
+          for (let step = 0; step < 20; step++) await fsp.writeFile(path, "")
+          saves++
+        })
+        queues.set(path, saved)
+      }, 45),
+    )
+    await play(spec, { do: "crash", host: "n1", at_ms: 50, for_ms: 0 })
+    expect(saves).toBe(1)
+  })
+
+  it("stays its own under the path of its first process, after fifty restarts", async () => {
+    let first: string | undefined
+    let found = ""
+    const spec = onFirst(async ({ folder }) => {
+      first ??= folder
+      await fsp.appendFile(join(first, "boots"), "x")
+      found = await fsp.readFile(join(folder, "boots"), "utf8")
+    })
+    const crashes = Array.from({ length: 50 }, (_, i) => ({ host: "n1", at_ms: 20 * (i + 1), for_ms: 0 }))
+    const { summary } = await play(spec, ...crashes.map((step) => ({ do: "crash" as const, ...step })))
+    expect(found).toBe("x".repeat(51))
+    expect(summary).not.toContain("Warning")
   })
 
   it("loses an asynchronous write that a crash comes before, and keeps a synchronous one", async () => {
@@ -172,6 +203,12 @@ describe("files elsewhere", () => {
       expect.stringMatching(/^Warning: n1 wrote to .*vote, outside its folder.*node\.folder\.$/),
     ])
     expect(fs.existsSync(path)).toBe(true)
+  })
+
+  it("get their warning in the error of a run that they have made unrepeatable", async () => {
+    const path = join(realFolder(), "vote")
+    const spec = onFirst(() => [fsp.writeFile(path, "1"), fsp.writeFile(path, "2")])
+    await expect(play(spec)).rejects.toThrow(/can end in any order.*Warning: n1 wrote to .*node\.folder\.$/s)
   })
 
   it("are read without a warning", async () => {
