@@ -29,7 +29,8 @@ const farewell =
   /\b(?:abort|exit|shut(?:ting)? ?down|terminat|giving up|failed to (?:boot|start)|contains errors|(?:see|check) .{0,80}\blogs?\b|log of)/i
 
 /** Frames, the fields of an error, and what runtimes print around them. */
-const trace = /^(?:\s|[}\])]+[;,]?$|#\d+ |\d+: 0x|goroutine \d+ \[|Node\.js v\d|(?:Stack trace|Traceback \(.*\)):$)/
+const trace =
+  /^(?:\s|[}\])]+[;,]?$|#\d+ |\d+: 0x|goroutine \d+ \[|Node\.js v\d|Emitted 'error' event .*at:$|(?:Stack trace|Traceback \(.*\)):$)/
 
 /** The line above one of these names its function. */
 const sourceLine = /^\t\S+:\d+(?: \+0x\w+)?$/

@@ -56,6 +56,16 @@ const requests = Array.from({ length: 30 }, (_, n) => `GET /items/${n} 200`)
 
 it.each<readonly [string, ReadonlyArray<string>, string]>([
   ["no line looks like an error", ["starting", "bye"], "bye"],
+  [
+    "a second trace says where the error was emitted",
+    [
+      "Error: listen EADDRINUSE",
+      "    at listen (net:1)",
+      "Emitted 'error' event on Server instance at:",
+      "    at emit (net:2)",
+    ],
+    "Error: listen EADDRINUSE",
+  ],
   ["an error was survived", ["ERROR: connection refused", ...requests], "GET /items/29 200"],
   ["a path has the word error", ["Error: no key", "GET /error 200", "GET /error.html 200"], "Error: no key"],
   ["a warning follows the error", ["ERROR bad key", "WARN cannot flush, error=closed"], "ERROR bad key"],
