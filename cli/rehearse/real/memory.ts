@@ -19,6 +19,18 @@ export interface Recall {
   readonly output?: ReadonlyArray<string>
 }
 
+/** The worst of these states, with the reason of each check that is in it. Undefined if all data was kept. */
+export function worstOf(recalls: ReadonlyArray<Recall | undefined>): Recall | undefined {
+  for (const state of ["lost", "broken", "unknown"] as const) {
+    const worst = recalls.flatMap((recall) => (recall?.state === state ? recall : []))
+    if (worst.length === 0) continue
+    const distinct = worst.filter(({ reason }, at) => !worst.slice(0, at).some((one) => one.reason.includes(reason)))
+    const output = distinct.flatMap(({ output = [] }) => output)
+    return { state, reason: distinct.map(({ reason }) => reason).join("; "), ...(output.length > 0 && { output }) }
+  }
+  return undefined
+}
+
 const failuresNeeded = 3
 const attempts_max = 9
 

@@ -12,7 +12,7 @@ import { NotStarted } from "../../compose/deployed/lifecycle.ts"
 import { gatherEvidence } from "./evidence.ts"
 import { explained } from "./explain.ts"
 import type { FileSurvey } from "./file-survey.ts"
-import type { Recall } from "./memory.ts"
+import { type Recall, worstOf } from "./memory.ts"
 import { awaitRecovery } from "./recovery.ts"
 import { repair } from "./repair.ts"
 import { isDown, type RealOutcome, summaryOf } from "./report.ts"
@@ -176,7 +176,7 @@ async function recallAll(
   const all = [earlier, ...(await Promise.all(recalls))]
   // Throws if an interrupt has ended their runs.
   await cli.sleep(0)
-  return ["lost", "broken", "unknown"].flatMap((state) => all.find((recall) => recall?.state === state) ?? [])[0]
+  return worstOf(all)
 }
 
 async function withRepair(stage: Playing, outcome: RealOutcome): Promise<RealOutcome> {

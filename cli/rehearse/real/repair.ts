@@ -17,9 +17,12 @@ export interface Repairable {
   readonly order: ReadonlyArray<string>
   readonly running: ReadonlyArray<string>
   readonly jobs: ReadonlyArray<string>
+  dependenciesOf(key: string): ReadonlyArray<string>
   /** Restarts a service, and returns whether it has started. */
   restarts(key: string): Promise<boolean>
   recovers(timeout_ms?: Millis): Promise<boolean>
+  /** Whatever the state of the services. */
+  checksPass(): Promise<boolean>
 }
 
 /** Returns what it has restarted, if that has helped. */
@@ -30,30 +33,37 @@ export async function repair(stage: Stage, blamed: string | undefined): Promise<
     jobs: (await servicesOf(stage))
       .filter(({ Spec, JobStatus }) => JobStatus && !isCheck(Spec) && !hasTriggers(Spec))
       .map(({ Spec }) => descope(stage.stack, Spec.Name)),
+    dependenciesOf: stage.dependenciesOf,
     async restarts(key) {
       stage.progress.say(`Restarting ${key}`)
       return (await ifAnswered(restart(stage, key, timeoutOf(stage) / 1_000).then(() => true))) ?? false
     },
     recovers: async (timeout_ms = timeoutOf(stage)) => (await awaitRecovery(stage, { timeout_ms })) === undefined,
+    checksPass: async () =>
+      (await awaitRecovery({ ...stage, stuck: new Set(stage.order) }, { timeout_ms: guess_ms })) === undefined,
   }
   return restartUntilWell(project, blamed)
 }
 
-export async function restartUntilWell(
-  { order, running, jobs, restarts, recovers }: Repairable,
-  blamed: string | undefined,
-): Promise<string | undefined> {
+export async function restartUntilWell(project: Repairable, blamed: string | undefined): Promise<string | undefined> {
+  const { order, running, jobs, restarts, recovers } = project
+  const services = order.filter((key) => key === blamed || running.includes(key))
   if (blamed !== undefined) {
     const hasStarted = await restarts(blamed)
     if (hasStarted && (await recovers(guess_ms))) return blamed
     // Nothing else would be restarted before it.
-    if (!hasStarted && order[0] === blamed) return undefined
+    if (!hasStarted && order[0] === blamed) {
+      await restartBeside(project, blamed, services.slice(1))
+      return undefined
+    }
   }
 
   // It stops as soon as the project works, because the next restart may be the one that breaks it.
-  const services = order.filter((key) => key === blamed || running.includes(key))
   for (const [index, key] of services.entries()) {
-    if (!(await restarts(key))) break
+    if (!(await restarts(key))) {
+      await restartBeside(project, key, services.slice(index + 1))
+      break
+    }
     if (await recovers(key === services.at(-1) ? undefined : guess_ms))
       return listed([...new Set([blamed ?? [], services.slice(0, index + 1)].flat())], "and")
   }
@@ -62,4 +72,18 @@ export async function restartUntilWell(
   // A database that has lost its files needs its migration. This comes last, since a job may fail on existing data.
   for (const key of order) if ([...jobs, ...services].includes(key) && !(await restarts(key))) return undefined
   return (await recovers()) ? "all services and jobs" : undefined
+}
+
+/** A check may fail for another reason than the service that does not start, and would be given up with it. */
+async function restartBeside(
+  { dependenciesOf, restarts, checksPass }: Repairable,
+  unstarted: string,
+  rest: ReadonlyArray<string>,
+): Promise<void> {
+  const down = new Set([unstarted])
+  for (const key of rest) {
+    if (dependenciesOf(key).some((dependency) => down.has(dependency))) down.add(key)
+    else if (await checksPass()) return
+    else if (!(await restarts(key))) down.add(key)
+  }
 }

@@ -90,8 +90,30 @@ it.each([
     jobs: ["migrate"],
     restarts: async (key: string) => keys.push(key) > 0,
     recovers: async () => keys.at(-1) === cure,
+    checksPass: async () => keys.at(-1) === cure,
+    dependenciesOf: () => [],
   }
   expect([await restartUntilWell(project, blamed), keys.join(" ")]).toEqual([named, restarted])
+})
+
+it.each([
+  { blamed: "beat", cure: "beat", restarted: "beat" },
+  { blamed: "beat", cure: "api", restarted: "beat api" },
+  { blamed: undefined, cure: "api", restarted: "beat api" },
+  { blamed: "beat", cure: "none", restarted: "beat api proxy" },
+])("beside a service that does not start, checks that need $cure get $restarted", async (row) => {
+  const keys: Array<string> = []
+  const order = ["beat", "worker", "api", "proxy"]
+  const project = {
+    order,
+    running: order,
+    jobs: [],
+    restarts: async (key: string) => keys.push(key) > 0 && key !== "beat",
+    recovers: async () => false,
+    checksPass: async () => keys.includes(row.cure),
+    dependenciesOf: (key: string) => (key === "worker" ? ["beat"] : []),
+  }
+  expect([await restartUntilWell(project, row.blamed), keys.join(" ")]).toEqual([undefined, row.restarted])
 })
 
 it.each([

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { RunResult } from "../../../cli/rehearse/real/check-runs.ts"
-import { Memory } from "../../../cli/rehearse/real/memory.ts"
+import { Memory, worstOf } from "../../../cli/rehearse/real/memory.ts"
 import type { Mode } from "../../../cli/rehearse/real/mode.ts"
 import { unsavedFolders } from "../../../cli/rehearse/real/unsaved.ts"
 import type { WrittenFile } from "../../../client/container-nodes/written-files.ts"
@@ -91,4 +91,12 @@ describe("a check that remembers", () => {
         expect((await memory.recall()).state).not.toBe("lost")
       }),
     ))
+})
+
+it("names every check that has lost its data, and each once", () => {
+  const lost = (reason: string) => ({ state: "lost", reason, output: [`${reason}!`] }) as const
+  const first = worstOf([undefined, { state: "unknown", reason: "down" }, lost("no login"), lost("no page")])
+  expect(first).toEqual({ state: "lost", reason: "no login; no page", output: ["no login!", "no page!"] })
+  expect(worstOf([first, lost("no page")])).toEqual(first)
+  expect(worstOf([{ state: "kept", reason: "" }])).toBeUndefined()
 })

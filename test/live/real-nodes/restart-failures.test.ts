@@ -68,7 +68,7 @@ describe.skipIf(isSkipped)("a real rehearsal", { timeout: 3_600_000 }, () => {
     expect(stdout, stderr).toMatch(
       /✗ all nodes are killed.*No restart repaired beat.*By then, data was lost.*possible cause/s,
     )
-    expect(stdout).toContain("Not run, because beat did not work again: beat is restarted.")
+    expect(stdout).toContain("Not run, because beat did not work again: beat is restarted")
     expect(stdout).toMatch(/✗ app is restarted: data was lost/)
     expect(stdout).toMatch(/2 problems in 3 scenarios .*; interrupted/)
     expect(code).toBe(130)
