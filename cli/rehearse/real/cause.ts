@@ -1,6 +1,7 @@
 // Picks the one line that explains a failure best, and the service to restart first.
 
 import { descope } from "../../../core/model/stack.ts"
+import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
 import type { Quote } from "../../../nodes/diagnosis/log-lines.ts"
 import { type Problem, quotedLines } from "../../../nodes/protocol/problem.ts"
 
@@ -27,21 +28,26 @@ export interface Clues {
   readonly exited?: string | undefined
   /** Services come before those that depend on them. */
   readonly testimonies: ReadonlyArray<Testimony>
+  /** The shapes of the errors that were logged while the project worked without what is stuck. */
+  readonly usualErrors?: ReadonlySet<string>
   /** What a failing script has printed. The managers know only its run in the release. */
   readonly script: string | undefined
 }
 
 const describe = (problem: Problem): string => [problem.Cause, ...quotedLines(problem).slice(0, 1)].join("; ")
 
+export const recentErrorOf = ({ recent }: Testimony): string | undefined =>
+  recent?.IsError ? recent.Line : recent?.RepeatedError
+
 /** The strongest kind of line comes first. An error that has ceased may only have been part of the restart. */
 const errorKinds: ReadonlyArray<(testimony: Testimony) => string | false | undefined> = [
   ({ whole, recent }) => whole?.IsNew && whole.IsError && recent?.IsError && recent.Line,
-  ({ recent }) => (recent?.IsError ? recent.Line : recent?.RepeatedError),
+  recentErrorOf,
   ({ whole, isSurvivor }) => isSurvivor && whole?.IsNew && whole.IsError && whole.Line,
   ({ whole, isSurvivor }) => isSurvivor && whole?.IsNew && whole.Line,
 ]
 
-export function causeOf({ stack, problems, exited, testimonies, script }: Clues): Cause {
+export function causeOf({ stack, problems, exited, testimonies, usualErrors, script }: Clues): Cause {
   const failures = problems.filter(({ Level }) => Level === "failure")
   const root = failures.find(({ Kind }) => Kind !== "check" && Kind !== "release")
   if (root) {
@@ -51,7 +57,10 @@ export function causeOf({ stack, problems, exited, testimonies, script }: Clues)
   if (exited) return { cause: `${exited} has exited with code 0, and lacks "restart: always"`, blamed: exited }
 
   for (const lineOf of errorKinds) {
-    const witness = testimonies.find(lineOf)
+    const witness = testimonies.find((testimony) => {
+      const line = lineOf(testimony)
+      return line && !usualErrors?.has(shapeOf(line))
+    })
     if (witness) return { cause: `${witness.service} logs: ${lineOf(witness)}`, blamed: witness.service }
   }
   const cause = script ?? (failures[0] && describe({ ...failures[0], LoggedErrors: [] }))

@@ -9,9 +9,10 @@ import type { Instant } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import { isTerminal } from "../../../core/model/task-state.ts"
+import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
 import { evidenceOf } from "../../../nodes/protocol/problem.ts"
 import { askWhy } from "../../history/ask-why.ts"
-import { type Cause, causeOf, type Testimony } from "./cause.ts"
+import { type Cause, causeOf, recentErrorOf, type Testimony } from "./cause.ts"
 import { describeRun } from "./memory.ts"
 import type { Watched } from "./recovery.ts"
 
@@ -28,7 +29,7 @@ const logLines_max = 3
 const lostCode = 255
 
 export async function gatherEvidence(watched: Watched, since: Instant): Promise<Evidence> {
-  const { stack, checks, stuck } = watched
+  const { stack, checks, stuck, usualErrors } = watched
   const { engine } = watched.cli
   const isNews = (name: string): boolean => !stuck.has(descope(stack, name))
   const { Problems: all = [] } = (await ifAnswered(askWhy(engine, stack))) ?? {}
@@ -74,9 +75,21 @@ export async function gatherEvidence(watched: Watched, since: Instant): Promise<
   const ended = isFailing ? services.find((service) => hasExited(service, tasks, Date.parse(query.since))) : undefined
   const exited = ended && descope(stack, ended.Spec.Name)
   return {
-    ...causeOf({ stack, problems: Problems, exited, testimonies, script }),
+    ...causeOf({ stack, problems: Problems, exited, testimonies, usualErrors, script }),
     diagnosis,
     logs: Object.fromEntries([...logs].sort()),
+  }
+}
+
+/** Call it while the checks pass. */
+export async function noteUsualErrors(watched: Watched, since: Instant): Promise<void> {
+  const { engine } = watched.cli
+  const filters = [stackFilter(watched.stack)]
+  const services = (await ifAnswered(api.listServices(engine, { filters }))) ?? []
+  const tasks = (await ifAnswered(api.listTasks(engine, { filters }))) ?? []
+  for (const testimony of await readTestimonies(watched, services, tasks, since)) {
+    const line = recentErrorOf(testimony)
+    if (line) watched.usualErrors.add(shapeOf(line))
   }
 }
 

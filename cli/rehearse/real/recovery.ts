@@ -27,6 +27,8 @@ export interface Watched {
   readonly checks: ReadonlyArray<RunningCheck>
   /** The services and checks that no restart has repaired. Nothing waits for them, or blames them again. */
   readonly stuck: Set<string>
+  /** The shapes of the errors that the other services log because of those. They explain no later failure. */
+  readonly usualErrors: Set<string>
   /** The services, each before those that depend on it. */
   readonly order: ReadonlyArray<string>
   readonly progress: Progress

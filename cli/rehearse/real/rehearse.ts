@@ -93,6 +93,7 @@ export async function rehearseReal(
       order: topologicalOrder(services.keys(), dependenciesOf),
       dependenciesOf,
       stuck: new Set<string>(),
+      usualErrors: new Set<string>(),
       progress,
       killed: new Set<string>(),
       deploy: deployFitted,

@@ -1,5 +1,6 @@
 // What no restart repairs is set aside, so that it hides neither lost data nor the failures of later scenarios.
 
+import { noteUsualErrors } from "./evidence.ts"
 import { awaitRecovery, unwellServices } from "./recovery.ts"
 import { guess_ms } from "./repair.ts"
 import type { RealScenario, Stage } from "./scenarios.ts"
@@ -32,7 +33,8 @@ export async function findStuck(project: Unrepaired): Promise<ReadonlyArray<stri
 
 /** Adds what it finds to `stage.stuck`, and returns it. */
 export async function setAsideStuck(stage: Stage): Promise<ReadonlyArray<string> | undefined> {
-  const { checks } = stage
+  const { checks, cli } = stage
+  const begun = cli.now()
   const found = await findStuck({
     checks: checks.map(({ name }) => name),
     look: async () => ({
@@ -49,6 +51,7 @@ export async function setAsideStuck(stage: Stage): Promise<ReadonlyArray<string>
     },
   })
   for (const name of found ?? []) stage.stuck.add(name)
+  if (found?.length) await noteUsualErrors(stage, begun)
   return found
 }
 

@@ -5,6 +5,7 @@ import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
 import { findStuck, neededBy } from "../../../cli/rehearse/real/stuck.ts"
+import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {
@@ -21,6 +22,13 @@ describe("the cause of a failed scenario", () => {
       logging("proxy", "502"),
     ]
     expect(causeOf({ ...clues, testimonies })).toEqual({ cause: "app logs: closed", blamed: "app" })
+  })
+
+  it("is no error that was also logged while the project worked without a stuck service", () => {
+    const testimonies = [logging("api", "ERROR no tick for 95 s")]
+    const usualErrors = new Set([shapeOf("ERROR no tick for 7 s")])
+    expect(causeOf({ ...clues, testimonies, usualErrors })).toEqual({ cause: "check fails: 500" })
+    expect(causeOf({ ...clues, testimonies: [...testimonies, logging("web", "502")], usualErrors }).blamed).toBe("web")
   })
 
   it("is a service that crashes, whatever the others log", () => {
