@@ -3,10 +3,10 @@ import http from "node:http"
 import net from "node:net"
 import fc from "fast-check"
 import { Redis } from "ioredis"
-import pg from "pg"
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { electionSchedules } from "../../../../sim/chaos/election/schedules.ts"
 import { assertElection, type ElectionNode, type ElectionSpec, type ElectionStep } from "../../../../sim/chaos/index.ts"
+import { pg } from "../../../../testbed/elections.ts"
 import { fixedLeader, play } from "./support.ts"
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}))
@@ -136,7 +136,7 @@ describe("a host that vanishes", () => {
     async (name, isFreed) => {
       let isTaken = false
       const spec = fixedLeader(async ({ id }) => {
-        const db = new pg.Client("postgres://app@db/shop").on("error", () => {})
+        const db = new pg.Client({ connectionString: "postgres://app@db/shop" }).on("error", () => {})
         await new Promise((resolve) => setTimeout(resolve, id === "n1" ? 0 : 60))
         await db.connect()
         await db.query("select pg_advisory_lock(1)")
