@@ -72,7 +72,8 @@ function gistOf({ failure, data, repairedBy, stuck = [], without = [] }: RealOut
   if (repairedBy) lines.push(`It worked again after a restart of ${repairedBy}`)
   if (stuck.length > 0) lines.push(`No restart repaired ${listed(stuck, "and")}, but the rest of the project worked`)
   if (data?.state === "lost" && !failure.hasRecovered) lines.push(`By then, data was lost: ${data.reason}`)
-  const suspects = data?.state === "lost" ? [...without, ...stuck] : without
+  // What a restart has repaired did not need them.
+  const suspects = data?.state === "lost" ? [...without, ...stuck] : repairedBy ? [] : without
   if (suspects.length > 0) lines.push(`A possible cause is that ${listed(suspects, "and")} did not work at the time`)
   return lines
 }

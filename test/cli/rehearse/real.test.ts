@@ -240,6 +240,12 @@ describe("the report of a real rehearsal", () => {
     expect(text).toMatch(/No restart repaired beat.*data was lost: no row.*possible cause is that beat.*\| 3 expected/s)
   })
 
+  it("does not suspect a stuck service of a failure that a restart has repaired", () => {
+    const outcome = { ...outage, failure: down, without: ["beat"] }
+    expect(reportOf([outcome], about).text).toContain("possible cause is that beat")
+    expect(reportOf([{ ...outcome, repairedBy: "web" }], about).text).not.toContain("possible cause")
+  })
+
   it("names unverified data and an interrupt in its headline, and fails for neither", () => {
     const outcome = { ...outage, data: { state: "unknown", reason: "check did not pass again" } } as const
     const { document } = reportOf([outcome, outage], { ...about, isInterrupted: true })
