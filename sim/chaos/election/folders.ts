@@ -3,8 +3,8 @@ import fs from "node:fs"
 import { tmpdir } from "node:os"
 import { join, sep } from "node:path"
 import { outside, type ZoneFiles } from "../../async/zone.ts"
-import type { Host, NodeProcess } from "./process.ts"
-import { stackFrames } from "./warnings.ts"
+import type { Disk } from "../../disk/disk.ts"
+import { stackFrames, type Warnings } from "./warnings.ts"
 
 /**
  * The folders of one run. Each process finds its node's files under a new path, because modules outlive a crash:
@@ -43,14 +43,24 @@ export class Folders {
   }
 }
 
+/** A node's process. */
+interface Process {
+  readonly id: string
+  readonly pid: number
+  readonly isAlive: boolean
+  readonly world: { readonly folders: Folders; readonly warnings: Warnings }
+  keepAlive(): () => void
+  enter(act: () => void): void
+}
+
 /** The files of one process. */
 export class ProcessFiles implements ZoneFiles {
   readonly descriptors = new Set<number>()
-  readonly #process: NodeProcess
-  readonly #disk: Host["disk"]
+  readonly #process: Process
+  readonly #disk: Disk<() => void>
   #path: string | undefined
 
-  constructor(process: NodeProcess, disk: Host["disk"]) {
+  constructor(process: Process, disk: Disk<() => void>) {
     this.#process = process
     this.#disk = disk
   }

@@ -1,16 +1,23 @@
 // All nodes run in one process, so a module can hand one node the connection or the timer of another.
-import type { NodeProcess } from "./process.ts"
+import type { Warnings } from "./warnings.ts"
+
+/** A node's process. */
+interface Process {
+  readonly id: string
+  readonly isAlive: boolean
+  readonly world: { readonly warnings: Warnings }
+}
 
 const remedy =
   "Create each client, pool and dispatcher in start, as in undici.request(url, { dispatcher: new undici.Agent() }), or use fetch or node:http"
 
-function describeOwner(user: NodeProcess, owner: NodeProcess): string {
+function describeOwner(user: Process, owner: Process): string {
   if (owner.world !== user.world) return `${owner.id} of an earlier run`
   return owner.id === user.id ? "its own earlier process" : owner.id
 }
 
 /** `user` writes to a connection, or gives its client a command. */
-export function noteConnectionUse(user: NodeProcess, owner: NodeProcess | undefined): void {
+export function noteConnectionUse(user: Process, owner: Process | undefined): void {
   if (owner === undefined || owner === user || !user.isAlive) return
   const what = `${user.id} used a connection that ${describeOwner(user, owner)} opened`
   user.world.warnings.add(
@@ -21,7 +28,7 @@ export function noteConnectionUse(user: NodeProcess, owner: NodeProcess | undefi
 }
 
 /** `user` restarts or clears a timer. */
-export function noteTimerUse(user: NodeProcess, owner: NodeProcess): void {
+export function noteTimerUse(user: Process, owner: Process): void {
   if (!user.isAlive) return
   const advice =
     "That timer stops with the process that set it, so the timeouts that depend on it may never fire. Keep timers in start. " +
