@@ -5,6 +5,7 @@ import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
 import { findStuck, neededBy } from "../../../cli/rehearse/real/stuck.ts"
+import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {
@@ -21,6 +22,13 @@ describe("the cause of a failed scenario", () => {
       logging("proxy", "502"),
     ]
     expect(causeOf({ ...clues, testimonies })).toEqual({ cause: "app logs: closed", blamed: "app" })
+  })
+
+  it("is no error that was also logged while the project worked without a stuck service", () => {
+    const testimonies = [logging("api", "ERROR no tick for 95 s")]
+    const usualErrors = new Set([shapeOf("ERROR no tick for 7 s")])
+    expect(causeOf({ ...clues, testimonies, usualErrors })).toEqual({ cause: "check fails: 500" })
+    expect(causeOf({ ...clues, testimonies: [...testimonies, logging("web", "502")], usualErrors }).blamed).toBe("web")
   })
 
   it("is a service that crashes, whatever the others log", () => {
@@ -90,8 +98,30 @@ it.each([
     jobs: ["migrate"],
     restarts: async (key: string) => keys.push(key) > 0,
     recovers: async () => keys.at(-1) === cure,
+    checksPass: async () => keys.at(-1) === cure,
+    dependenciesOf: () => [],
   }
   expect([await restartUntilWell(project, blamed), keys.join(" ")]).toEqual([named, restarted])
+})
+
+it.each([
+  { blamed: "beat", cure: "beat", restarted: "beat" },
+  { blamed: "beat", cure: "api", restarted: "beat api" },
+  { blamed: undefined, cure: "api", restarted: "beat api" },
+  { blamed: "beat", cure: "none", restarted: "beat api proxy" },
+])("beside a service that does not start, checks that need $cure get $restarted", async (row) => {
+  const keys: Array<string> = []
+  const order = ["beat", "worker", "api", "proxy"]
+  const project = {
+    order,
+    running: order,
+    jobs: [],
+    restarts: async (key: string) => keys.push(key) > 0 && key !== "beat",
+    recovers: async () => false,
+    checksPass: async () => keys.includes(row.cure),
+    dependenciesOf: (key: string) => (key === "worker" ? ["beat"] : []),
+  }
+  expect([await restartUntilWell(project, row.blamed), keys.join(" ")]).toEqual([undefined, row.restarted])
 })
 
 it.each([
