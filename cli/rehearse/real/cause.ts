@@ -1,7 +1,7 @@
 // Picks the one line that explains a failure best, and the service to restart first.
 
 import { descope } from "../../../core/model/stack.ts"
-import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
+import { shapeOf } from "../../../nodes/diagnosis/line-shapes.ts"
 import type { Quote } from "../../../nodes/diagnosis/log-lines.ts"
 import { type Problem, quotedLines } from "../../../nodes/protocol/problem.ts"
 

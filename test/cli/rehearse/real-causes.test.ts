@@ -5,7 +5,7 @@ import { Progress } from "../../../cli/rehearse/real/progress.ts"
 import { withoutKilled } from "../../../cli/rehearse/real/recovery.ts"
 import { restartUntilWell } from "../../../cli/rehearse/real/repair.ts"
 import { findStuck, neededBy } from "../../../cli/rehearse/real/stuck.ts"
-import { shapeOf } from "../../../nodes/diagnosis/evidence.ts"
+import { shapeOf } from "../../../nodes/diagnosis/line-shapes.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 
 describe("the cause of a failed scenario", () => {

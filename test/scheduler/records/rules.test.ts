@@ -99,7 +99,7 @@ describe("a report of the home", () => {
   const mark = { id: "a", generation: 1, revision: 3 }
   const found = (more: object) => ({ state: "plain", mark: { ...mark, ...more } })
 
-  it.each<readonly [string, object, Fields, Fields?]>([
+  it.each<[string, object, Fields, Fields?]>([
     [
       "a later revision is recorded",
       found({ revision: 7 }),
@@ -123,7 +123,7 @@ describe("a report of the home", () => {
     ],
     ["a later generation puts the record in doubt", found({ generation: 2 }), { Unconfirmed: true }],
     ["a volume with a driver binds no task", { state: "not-local" }, { NotLocal: true }],
-  ])("%s", (...[, report, expected, before = {}]) => {
+  ])("%s", (_, report, expected, before = {}) => {
     const { tx, read } = recorded(world, { ...protectedVolume, Identity, Generation: 1, ...before })
     applyVolumeReport(tx, "node1", { name, id: guardId(read()), ...report } as never)
     expect(Object.fromEntries(Object.keys(expected).map((key) => [key, Object(read())[key]]))).toEqual(expected)

@@ -31,7 +31,7 @@ function guarding(expected: object = { mark }) {
   return { controller, resumed, finds, start, mayStart: (now: number) => controller.permits(now, start, ["data"]) }
 }
 
-it.each<readonly [string, boolean, object, object?]>([
+it.each<[string, boolean, object, object?]>([
   ["the expected copy", true, {}],
   ["a later revision of it", true, { mark: { ...mark, revision: 9 } }],
   ["an older disk", false, { mark: { ...mark, revision: 2 } }],
@@ -42,7 +42,7 @@ it.each<readonly [string, boolean, object, object?]>([
   ["no volume, where a new one is expected", true, { found: "absent", mark: undefined }, { mark, adopts: "new" }],
   ["a copy whose mark cannot be written yet", true, { mark: "none" }, { mark, adopts: "any" }],
   ["a copy that a standalone container writes to", false, { containers: [{ name: "manual" }] }],
-])("a task may start on %s: %s", (...[, isPermitted, found, expected]) => {
+])("a task may start on %s: %s", (_, isPermitted, found, expected) => {
   const { resumed, finds, mayStart } = guarding(expected)
   expect(mayStart(0)).toBe(false)
   finds(0, found)
