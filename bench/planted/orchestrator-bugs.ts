@@ -164,8 +164,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "a node that was down stays down",
     file: "nodes/manager/dispatcher/node-records.ts",
-    right: "if (error === undefined) return",
-    wrong: 'if (error === undefined && node.Status.State !== "down") return',
+    right: 'if (error === undefined) return { State: "ready" }',
+    wrong: 'if (error === undefined && node.Status.State !== "down") return { State: "ready" }',
   },
   {
     name: "a changed task is not sent to its node",

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { decodeFrame, encodeFrame, formatVersion } from "../../../raft/codec/frame.ts"
 import { Reader } from "../../../raft/codec/reader.ts"
 import { Writer } from "../../../raft/codec/writer.ts"
 
@@ -23,4 +24,10 @@ it.each([
   ["a number of nine bytes", [128, 128, 128, 128, 128, 128, 128, 128, 1]],
 ])("%s is refused", (_, bytes) => {
   expect(read(Uint8Array.from(bytes))).toBeUndefined()
+})
+
+it("a number in a frame of a later version is not read", () => {
+  const frame = encodeFrame(7, (writer, value) => writer.uint(value))
+  frame[0] = formatVersion + 1
+  expect(decodeFrame(frame, (reader) => reader.uint())).toEqual({ ok: false, error: "unknown version" })
 })
