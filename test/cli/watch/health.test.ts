@@ -143,7 +143,7 @@ it("the Raft view says what the entries of a running simulation did", () => {
   cluster.drain("worker1")
   cluster.run("1s")
   const text = screen(160, 70, "raft").join("\n")
-  expect(text).toMatch(/worker1 is ready \(drain\), stop a_web on worker1/)
+  expect(text).toMatch(/worker1 was drained, stop a_web on worker1/)
   expect(text).toContain("a_web running on worker2")
   expect(text).not.toMatch(/\dB\b/)
 })
