@@ -74,7 +74,8 @@ function outageOf({ reader, now }: ClusterFacts, service: Service): Problem | un
   const attempts = attemptsOf(reader, service, tasks)
   const since = Math.max(downSince(attempts), wantedSince(reader, service) - steps)
   const startPeriod = nanosToMillis(Spec.TaskTemplate.ContainerSpec?.Healthcheck?.StartPeriod ?? 0)
-  if (now - steps - since < outage_ms_max + startPeriod) return undefined
+  // Listed tasks may lack their times.
+  if (Number.isNaN(since) || now - steps - since < outage_ms_max + startPeriod) return undefined
 
   const hasRun = attempts.some(({ unreadySince }) => unreadySince === undefined) || isInWorkingRelease(reader, service)
   const state = hasRun ? "has had no ready replica" : "has not become ready"
