@@ -56,7 +56,7 @@ interface Seen {
 /**
  * - "on trial": it gets a verdict, at the latest at the timeout.
  * - "lacks a node": it is degraded because a node is lost: its own, or that of a service which it may need. It gets no
- *   verdict, and its time begins anew when the node is back.
+ *   verdict. When the node is back, it is monitored again from the start.
  * - "held": it waits for its dependencies while another service is down. It would be paused first, and be blamed in
  *   place of that one.
  */
