@@ -1,6 +1,15 @@
 import { once } from "node:events"
-import { connect, createServer } from "node:net"
+import { connect, createServer, type Socket } from "node:net"
 import { PassThrough, Transform } from "node:stream"
+
+/** Times are as from `Date.now()`. */
+export interface SeenRequest {
+  /** Its method and path. */
+  readonly line: string
+  readonly at: number
+  /** When the last bytes of its response came. */
+  answeredAt: number
+}
 
 export interface CountingProxy {
   readonly socketPath: string
@@ -8,6 +17,8 @@ export interface CountingProxy {
   readonly bytes: () => number
   /** So far, from the clients. */
   readonly bytesUp: () => number
+  /** So far, the plain HTTP requests. */
+  readonly requests: ReadonlyArray<SeenRequest>
   readonly close: () => void
 }
 
@@ -41,12 +52,29 @@ export async function startCountingProxy(socketPath: string, target: string, mbi
       bytes[way] += length
     }
   const [up, down] = [direction(mbits), direction(mbits)]
+  const requests: Array<SeenRequest> = []
   const proxy = createServer({ allowHalfOpen: true }, (client) => {
     const server = connect({ path: target, allowHalfOpen: true })
     client.on("data", count("up")).on("error", () => server.destroy())
     server.on("data", count("down")).on("error", () => client.destroy())
+    watchRequests(client, server, requests)
     client.pipe(up()).pipe(server).pipe(down()).pipe(client)
   })
   await once(proxy.listen(socketPath), "listening")
-  return { socketPath, bytes: () => bytes.up + bytes.down, bytesUp: () => bytes.up, close: () => void proxy.close() }
+  const close = (): void => void proxy.close()
+  return { socketPath, bytes: () => bytes.up + bytes.down, bytesUp: () => bytes.up, requests, close }
+}
+
+/** A client sends its next request only after the response, so each one begins a read. */
+function watchRequests(client: Socket, server: Socket, requests: Array<SeenRequest>): void {
+  let last: SeenRequest | undefined
+  client.on("data", (bytes: Buffer) => {
+    const line = /^[A-Z]+ \/\S*/.exec(bytes.toString("latin1", 0, 200))?.[0]
+    if (line === undefined) return
+    last = { line, at: Date.now(), answeredAt: Date.now() }
+    requests.push(last)
+  })
+  server.on("data", () => {
+    if (last) last.answeredAt = Date.now()
+  })
 }

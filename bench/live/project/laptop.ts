@@ -17,6 +17,8 @@ export const run = promisify(execFile)
 export interface Setting {
   /** The `main.js` that deploys. Undefined: Docker does, to its own swarm. */
   readonly drydock: string | undefined
+  /** The `main.js` of the daemons, if it is not this checkout's. */
+  readonly daemon?: string | undefined
   /** Of all engines. */
   readonly store: string
   readonly managers: number
@@ -32,11 +34,11 @@ export interface Site extends Setting {
   readonly registry: string
 }
 
-/** Adds a sample to the row with this title. */
-export type Recorder = (title: string, value: number) => void
+/** Adds a sample to the row with this title. Rows of different groups may have the same title. */
+export type Recorder = (title: string, value: number, group?: string) => void
 
 export async function withSite(setting: Setting, act: (site: Site) => Promise<void>): Promise<void> {
-  const { drydock, store, managers } = setting
+  const { drydock, daemon, store, managers } = setting
   const engineFlags = ["--feature", `containerd-snapshotter=${store === "containerd"}`]
   const hosts = { managers, workers: managers === 1 ? 1 : 0 }
   const fleet = await startFleet({
@@ -45,6 +47,7 @@ export async function withSite(setting: Setting, act: (site: Site) => Promise<vo
     as: drydock ? "drydock" : "swarm",
     setups: privateRegistry.name,
     engineFlags,
+    settings: () => (daemon ? { program: daemon } : {}),
   })
   const { address, socketPath: managerSocket = "" } = fleet.cluster.nodes[0] ?? {}
   let laptop: Dockerd | undefined

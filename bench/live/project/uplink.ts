@@ -7,6 +7,7 @@ import { startCountingProxy } from "../../../testbed/counting-proxy.ts"
 import { within } from "../../../testbed/lan.ts"
 import { main } from "../../../testbed/node-process.ts"
 import { makeProject, type Recorder, run, type Site, timeDeploy } from "./laptop.ts"
+import { phasesOf } from "./phases.ts"
 
 const root = resolve(main, "../../..")
 const steps = "FROM busybox\nCOPY node_modules /node_modules\nCOPY site /site"
@@ -100,10 +101,14 @@ export async function deployOverUplink(
   const measure = async (title: string, changed: string): Promise<void> => {
     await run("sync")
     const before = counted()
+    const began = Date.now()
     const { healthy_ms } = await timeDeploy(site, deploy, `/${changed}`, readFileSync(join(context, changed), "utf8"))
     record(`${title}, kB uploaded`, (counted().up - before.up) / 1_000)
     record(`${title}, kB in both directions`, (counted().both - before.both) / 1_000)
     record(`${title}, ms until it is healthy`, healthy_ms)
+    const requests = api.requests.filter(({ at }) => at >= began)
+    const phases = await phasesOf(site, { began, healthyAt: began + healthy_ms, requests })
+    for (const [phase, time_ms] of phases) record(`  ${phase}`, time_ms, title)
   }
 
   try {
