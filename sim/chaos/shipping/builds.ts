@@ -24,9 +24,9 @@ const base = "nginx:alpine"
 
 /**
  * All versions share their base, and every third has the same libraries, so clean-up has to tell chunks apart. Even
- * versions have compressed layers on that plain base, so the same libraries also come in both forms.
+ * versions have compressed layers on that plain base, so the same libraries also come in both forms. A patch gives plain layers.
  */
-export function buildVersion(version: number): Build {
+export function buildVersion(version: number, isPatched = false): Build {
   const chunks = new Map<string, Buffer>()
   const addPart = (bytes: Buffer): ImagePart => {
     const Chunks: Array<string> = []
@@ -44,7 +44,7 @@ export function buildVersion(version: number): Build {
     Fingerprint: hashOf(tar),
     DiffID: `sha256:${hashOf(tar)}`,
   })
-  const addOwn = version % 2 === 0 ? addCompressed : addPlain
+  const addOwn = version % 2 === 0 && !isPatched ? addCompressed : addPlain
 
   const Layers = [
     ...catalogueLayers(base).map(({ files }) => addPlain(archiveOf(files))),

@@ -14,13 +14,13 @@ import type { ClusterRun, RunUntil } from "../property/target.ts"
 import { LayersKept } from "./layers-kept.ts"
 import { Uploader } from "./uploader.ts"
 
-type Count = "built" | "released"
+type Count = "built" | "patched" | "released"
 
-/** Uploads, releases and clean-up under faults: no committed release may lack a layer. */
+/** Uploads, patches, releases and clean-up under faults: no committed release may lack a layer. */
 export const shippingSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos shipping",
   draw: drawPlan,
-  counts: ["built", "released"],
+  counts: ["built", "patched", "released"],
   prepare,
 })
 
@@ -33,7 +33,8 @@ function operationsFor(uploader: Uploader, kept: LayersKept): Operations {
     return { do: world.host(host)?.role === "manager" ? "demote" : "promote", host, at: "leader" }
   }
   return {
-    deploy: { weight: 8, pick: ({ n }) => void uploader.deploy(n % versions) },
+    deploy: { weight: 5, pick: ({ n }) => void uploader.deploy(n % versions) },
+    "deploy a patch": { weight: 4, pick: ({ n }) => void uploader.deploy(n % versions, true) },
     "abandon an upload": { weight: 3, pick: ({ n, m }) => void uploader.abandonUpload(n % versions, m % 5) },
     "roll back": { weight: 2, pick: () => void uploader.request({ op: "stack.rollback", name: "shop" }) },
     "remove the stack": { weight: 1, pick: () => void uploader.request({ op: "service.remove", name: "shop_web" }) },
@@ -78,7 +79,7 @@ function prepare(): ReleaseRun<Count> {
     checkers: [],
     checks: [releasesHaveLayers(uploader, kept)],
     settle: (cluster, _, runUntil) => void settle(cluster, uploader, kept, runUntil),
-    count: () => ({ built: uploader.builds.size, released: kept.released.size }),
+    count: () => ({ built: uploader.builds.size, patched: uploader.rebuilt.right, released: kept.released.size }),
   }
 }
 
@@ -89,6 +90,7 @@ const releasesHaveLayers = (uploader: Uploader, kept: LayersKept): Check<Cluster
     const seen: Array<readonly [index: number | undefined, chunks: number]> = []
     const event = (): string | undefined => {
       uploader.proceed(cluster)
+      if (uploader.rebuilt.wrong.length > 0) return uploader.rebuilt.wrong[0]
       const { hosts } = cluster.world
       if (hosts.every((host, at) => seen[at]?.[0] === host.manager?.store.index && seen[at]?.[1] === host.chunks.size))
         return undefined

@@ -12,6 +12,7 @@ import { batchOf } from "../../../nodes/shipping/batch.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Input } from "../../cluster/input.ts"
 import { type Build, buildVersion } from "./builds.ts"
+import { patchTopLayer, type Rebuilt } from "./patch.ts"
 
 /** A client's requests to one manager. Each `yield` returns the body of the answer. */
 type Script = (host: string) => Generator<Input, void, unknown>
@@ -30,6 +31,8 @@ const timeout_ms = 3_000
 export class Uploader {
   /** By the name of the image. */
   readonly builds = new Map<string, Build>()
+  /** The layers that managers have rebuilt from patches. */
+  readonly rebuilt: Rebuilt = { right: 0, wrong: [] }
   readonly #clients = new Set<Client>()
   #turn = 0
 
@@ -38,9 +41,11 @@ export class Uploader {
   }
 
   /** Returns the image's name. The client does not wait for a majority: the managers must refuse it until there is one. */
-  deploy(version: number): string {
-    const build = this.#build(version)
+  deploy(version: number, isPatched = false): string {
+    const build = this.#build(version, isPatched)
+    const { rebuilt } = this
     this.#begin(function* (host) {
+      if (isPatched) yield* patchTopLayer(host, build, rebuilt)
       yield* upload(host, build, build.chunks.size)
       for (let tries = 0; tries < 50; tries++) {
         const deployed = (yield { type: "request", host, request: release(build) }) as Deployed
@@ -89,8 +94,8 @@ export class Uploader {
     this.#clients.add({ script, attemptsLeft, retryAt: 0 })
   }
 
-  #build(version: number): Build {
-    const build = buildVersion(version)
+  #build(version: number, isPatched = false): Build {
+    const build = buildVersion(version, isPatched)
     this.builds.set(build.image.Name, build)
     return build
   }

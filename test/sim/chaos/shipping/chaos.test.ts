@@ -6,4 +6,5 @@ it.each([1, 2])("no release lacks a layer under faults, and unused layers are de
   const { failure, figures } = shippingSuite.play(shippingSuite.draw(seed))
   expect(failure).toBeUndefined()
   expect(figures.released).toBeGreaterThan(1)
+  expect(figures.patched).toBeGreaterThan(0)
 })

@@ -42,6 +42,17 @@ it("chaos finds that clean-up takes an image that a release names", () => {
   expect(failedCheck(["deploy"], ["deploy", 1])).toBe("releases have their layers")
 })
 
+it("chaos finds that a manager rebuilds a layer from the wrong chunk", () => {
+  expect(failedCheck(["deploy"], ["deploy a patch", 1])).toBeUndefined()
+  const { find } = Replica.prototype
+  let first: string | undefined
+  vi.spyOn(Replica.prototype, "find").mockImplementation(function (this: Replica, image, chunk) {
+    first ??= chunk
+    return find.call(this, image, first)
+  })
+  expect(failedCheck(["deploy"], ["deploy a patch", 1])).toBe("releases have their layers")
+})
+
 it("chaos finds that chunks are never deleted", () => {
   vi.spyOn(ChunkStore.prototype, "remove").mockImplementation(function* () {})
   expect(failedCheck(["deploy"])).toBe("unused layers are deleted")
