@@ -37,7 +37,7 @@ try {
     dryRun: DryRun,
     ...(Platform && { platform: Platform }),
     isLocal: process.platform === "linux",
-    sendsWholeLayers: true,
+    isLinkFast: async () => true,
     usesThreads: true,
     signal: cancelled.signal,
     onProgress,

@@ -66,21 +66,25 @@ export async function describeLayer(source: Bytes, onChunk: OnChunk, onPiece?: O
 
 /**
  * Cuts a layer's gzip file into chunks as it is. The diff ID comes from its content, not from its manifest: an engine
- * that already has a layer accepts any file for it.
+ * that already has a layer accepts any file for it. `onUnpacked` gets the chunks that its plain archive would have.
  */
 export async function describeCompressedLayer(
   source: Bytes,
   onChunk: OnChunk,
   onPiece?: OnPiece,
+  onUnpacked?: (archive: ImagePart) => void,
 ): Promise<ShippedLayer> {
   const chunker = new Chunker(onChunk)
   const diffId = createHash("sha256")
+  const unpacked = onUnpacked && new Chunker(() => {})
   const archive = gunzipStream(observed(source, (bytes) => chunker.add(bytes)))
   const Fingerprint = await layerFingerprint(
-    observed(archive, (bytes) => diffId.update(bytes)),
+    observed(archive, (bytes) => (unpacked ? unpacked.add(bytes) : diffId.update(bytes))),
     onPiece,
   )
-  return { ...(await chunker.end()), Fingerprint, DiffID: `sha256:${diffId.digest("hex")}` }
+  const plain = await unpacked?.end()
+  if (plain) onUnpacked?.(plain)
+  return { ...(await chunker.end()), Fingerprint, DiffID: plain?.Digest ?? `sha256:${diffId.digest("hex")}` }
 }
 
 async function layerFingerprint(archive: Bytes, onPiece: OnPiece | undefined): Promise<string> {

@@ -1,6 +1,6 @@
 import { repositoryOf } from "../../core/image-name.ts"
 import type { FileListing } from "../../core/model/file-times.ts"
-import { diffIdOf, type ShippedImage, type ShippedLayer } from "../../core/model/shipped-image.ts"
+import { diffIdOf, type ImagePart, type ShippedImage, type ShippedLayer } from "../../core/model/shipped-image.ts"
 import { imageTag } from "../../nodes/shipping/image-tag.ts"
 import { blobPath } from "../../nodes/shipping/load-archive.ts"
 import { CliError } from "../errors.ts"
@@ -24,14 +24,21 @@ import {
 import type { Spool } from "./spool.ts"
 import { joined } from "./tar-stream.ts"
 
+/** What a patch of a layer needs. It is noted during the first reading, so that nothing is hashed twice. */
+export interface PatchNotes {
+  readonly pieces: Array<Piece>
+  /** The plain archive, if the layer is a gzip file. */
+  unpacked?: ImagePart
+}
+
 /** An image on the client's side. */
 export interface LocalImage {
   readonly image: ShippedImage
   readonly platform: ImagePlatform
   /** Hands out each of these chunks once. */
   readonly read: (hashes: ReadonlyArray<string>, onChunk: OnChunk) => Promise<void>
-  /** By the digest of each layer that was read with `listsPieces`. */
-  readonly pieces: ReadonlyMap<string, ReadonlyArray<Piece>>
+  /** By the digest of each layer that was read with `takesNotes`. */
+  readonly notes: ReadonlyMap<string, PatchNotes>
   /** The same image, with plain archives in place of some gzip files. */
   readonly withLayers: (layers: ReadonlyArray<ShippedLayer>) => LocalImage
 }
@@ -51,11 +58,11 @@ export const knownImage = (
   origin: Origin,
   image: ShippedImage,
   platform: ImagePlatform,
-  pieces: LocalImage["pieces"] = new Map(),
+  notes: LocalImage["notes"] = new Map(),
 ): LocalImage => ({
   image,
   platform,
-  pieces,
+  notes,
   read: (hashes, onChunk) => readChunks(origin, image.Layers, new Set(hashes), onChunk),
   withLayers: (Layers) => {
     const Name = `${repositoryOf(image.Name)}:${imageTag({ ...image, Layers })}`
@@ -76,7 +83,7 @@ export interface ReadOptions {
   /** Tried last for chunks that the upload needs: reads layers that the source leaves out. */
   readonly readAgain?: ((sink: LayerSink) => Promise<unknown>) | undefined
   readonly listing?: FileListing | undefined
-  readonly listsPieces?: boolean
+  readonly takesNotes?: boolean
   readonly onSpooled?: (hash: string) => void
   readonly onRead?: (bytes: number) => void
 }
@@ -86,7 +93,7 @@ export async function readImage(
   source: ImageSource,
   repository: string,
   known: ReadonlyArray<ShippedLayer>,
-  { compressed, spool, readNew, readAgain, listing, listsPieces, onRead, onSpooled }: ReadOptions = {},
+  { compressed, spool, readNew, readAgain, listing, takesNotes, onRead, onSpooled }: ReadOptions = {},
 ): Promise<LocalImage> {
   const layers = new Map(known.map((layer) => [layer.Digest, layer]))
   const knownChunks = new Set(known.flatMap(({ Chunks }) => Chunks))
@@ -98,13 +105,16 @@ export async function readImage(
     onRead?.(bytes)
   }
 
-  const pieces = new Map<string, ReadonlyArray<Piece>>()
+  const notes = new Map<string, PatchNotes>()
   let room = pieces_max
   const describe = async (part: SourceLayer): Promise<ShippedLayer> => {
-    const found: Array<Piece> = []
-    const onPiece = listsPieces ? (piece: Piece) => room-- > 0 && found.push(piece) : undefined
-    const layer = await describeSourceLayer(part, compressed !== undefined, keep, onPiece)
-    pieces.set(layer.Digest, found)
+    if (!takesNotes) return describeSourceLayer(part, compressed !== undefined, keep)
+    const noted: PatchNotes = { pieces: [] }
+    const onPiece = (piece: Piece) => room-- > 0 && noted.pieces.push(piece)
+    const layer = await describeSourceLayer(part, compressed !== undefined, keep, onPiece, (archive) => {
+      noted.unpacked = archive
+    })
+    notes.set(layer.Digest, noted)
     return layer
   }
   const sink: LayerSink = {
@@ -138,14 +148,15 @@ export async function readImage(
     Architecture: config.architecture,
     ...(config.variant && { Variant: config.variant }),
   }
-  return knownImage({ source, spool, readAgain }, image, platform, pieces)
+  return knownImage({ source, spool, readAgain }, image, platform, notes)
 }
 
 async function describeSourceLayer(
   part: SourceLayer,
   keepsGzip: boolean,
   onChunk: OnChunk,
-  onPiece: OnPiece | undefined,
+  onPiece?: OnPiece,
+  onUnpacked?: (archive: ImagePart) => void,
 ): Promise<ShippedLayer> {
   if (part.type !== "gzip" || !keepsGzip)
     return {
@@ -153,7 +164,7 @@ async function describeSourceLayer(
       ...(part.savedAs && { SavedAs: part.savedAs }),
     }
 
-  const layer = await describeCompressedLayer(part.content, onChunk, onPiece)
+  const layer = await describeCompressedLayer(part.content, onChunk, onPiece, onUnpacked)
   if (!isFileOf(layer, part)) throw new CliError(`the image has a layer that does not match its digest: ${rebuild}`)
   return layer
 }

@@ -13,7 +13,8 @@ import { EarlyUpload } from "./early-upload.ts"
 import { listFiles } from "./listing.ts"
 import { knownImage, type LocalImage, readImage } from "./local-image.ts"
 import { type EngineImage, readBorrowedLayers, readNewLayers } from "./new-layers.ts"
-import { findBases, Patcher } from "./patches/patcher.ts"
+import { BaseIndexes, findBases } from "./patches/bases.ts"
+import { Patcher } from "./patches/patcher.ts"
 import { inspectForPlatform } from "./platform.ts"
 import { filesImage, type ImagePlatform, type ImageSource, savedImage } from "./source.ts"
 import { Spool } from "./spool.ts"
@@ -27,8 +28,10 @@ export interface ShipOptions extends UploadOptions {
   readonly name: string
   /** Whether the engine that has the image runs on this host. */
   readonly isLocal?: boolean
-  /** For the manager's own host, where a patch would only cost time. */
-  readonly sendsWholeLayers?: boolean
+  /** Asked only if a patch is possible. On a fast link, it would only cost time. */
+  readonly isLinkFast?: () => Promise<boolean>
+  /** Those that were fetched during the build. */
+  readonly indexes?: BaseIndexes
 }
 
 export interface Shipped {
@@ -40,6 +43,10 @@ export interface Shipped {
   /** The cluster has kept an image that differs at most in its times, and `image` is that one. */
   readonly isUnchanged: boolean
 }
+
+/** drydock.invalid/STACK/NAME */
+export const repositoryFor = (stack: string, name: string): string =>
+  `${shippedPrefix}${pathComponent(stack)}/${pathComponent(name)}`
 
 /** Throws CliError if the cluster cannot hold images. */
 export async function checkShipping(manager: Engine): Promise<void> {
@@ -76,7 +83,7 @@ async function ship(
 ): Promise<Shipped> {
   const { isLocal = false, signal, dryRun } = options
   const inspected = origin?.image
-  const repository = `${shippedPrefix}${pathComponent(options.stack)}/${pathComponent(options.name)}`
+  const repository = repositoryFor(options.stack, options.name)
   const known = await findKnown(options, repository, inspected?.RootFS?.Layers ?? [])
   const onRead = (bytes: number): void => options.onProgress?.({ phase: "save", bytes, total: 0 })
   onRead(0)
@@ -88,10 +95,12 @@ async function ship(
     return uploadImage(knownImage({ source }, same, imagePlatform(inspected)), known, sender, options)
 
   const diffIds = inspected?.RootFS?.Layers ?? []
-  const bases = options.sendsWholeLayers ? undefined : findBases(known, diffIds)
+  const replaced = findBases(known, diffIds)
+  const bases = replaced && origin && (await options.isLinkFast?.()) ? undefined : replaced
+  const { indexes = new BaseIndexes(options.manager) } = options
   // Project files are in memory already, and a dry run reads chunks only to make patches.
   const spool = bases || (origin && !dryRun) ? new Spool() : undefined
-  const patcher = bases && spool && new Patcher({ ...options, bases, spool, sender })
+  const patcher = bases && spool && new Patcher({ ...options, bases, indexes, spool, sender })
   // Only reading them shows whether project files have changed.
   if (origin) void patcher?.fetchIndexes()
 
@@ -106,7 +115,7 @@ async function ship(
       readNew: from && ((sink) => readNewLayers(from, sink)),
       readAgain: from && ((sink) => readBorrowedLayers(from, sink)),
       listing: options.listing,
-      listsPieces: patcher !== undefined,
+      takesNotes: patcher !== undefined,
       onRead,
       onSpooled: (hash) => early?.add(hash),
     })

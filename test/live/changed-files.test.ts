@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto"
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
 import type { Engine, RequestOptions } from "../../client/engine-client.ts"
 import { httpEngine } from "../../client/http.ts"
+import { measureLink } from "../../client/shipping/patches/link.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
 import { joined } from "../../client/shipping/tar-stream.ts"
 import { file } from "../../core/files/entry.ts"
@@ -75,12 +76,13 @@ class App {
     return this.build(steps)
   }
 
-  /** From a fresh clone. */
-  async build(steps = ""): Promise<void> {
+  /** From a fresh clone, unless the files keep their times. */
+  async build(steps = "", keepsTimes = false): Promise<void> {
     const { folder, docker } = engineWith(this.#store)
     const context = join(folder, `clone${++names}`)
     mkdirSync(join(context, "app"), { recursive: true })
     for (const [name, content] of this.files) writeFileSync(join(context, "app", name), content)
+    if (keepsTimes) for (const name of this.files.keys()) utimesSync(join(context, "app", name), 1e9, 1e9)
     writeFileSync(join(context, "Dockerfile"), `FROM busybox\n${steps}\nCOPY app /app\nCMD ["sleep", "1d"]\n`)
     await docker("build", "-q", "--no-cache", "-t", this.name, context)
   }
@@ -204,6 +206,61 @@ describe.skipIf(missingDockerd() !== undefined)("two managers, one with each ima
     expect(third.uploaded).toBeLessThan(30_000)
     await app.expectToRun(third)
   })
+
+  it.each(stores)(
+    "a fast link gets the whole layer of the %s store, and another link later keeps that image",
+    async (store) => {
+      const [fast, slow] = [true, false].map((isFast) => ({ isLinkFast: async () => isFast }))
+      const app = await App.shipped(store)
+      for (const [now, later, bytes] of [
+        [fast, slow, 1_000],
+        [slow, fast, 5_000],
+      ] as const) {
+        await app.change(bytes)
+        const otherwise = await app.ship({ ...later, dryRun: true })
+        const shipped = await app.ship(now)
+        expect([shipped.uploaded > 3.9e6, otherwise.bytesSent > 3.9e6]).toEqual([now === fast, later === fast])
+        await app.expectToRun(shipped)
+
+        const layersOf = (image: string) => engineWith(store).docker("inspect", "-f", "{{.RootFS.Layers}}", image)
+        expect(await layersOf(shipped.image)).toBe(await layersOf(app.name))
+        expect(await app.ship(later)).toMatchObject({ image: shipped.image, isUnchanged: true, bytesSent: 0 })
+        await app.build()
+        expect(await app.ship(later)).toMatchObject({ image: shipped.image, isUnchanged: true, bytesSent: 0 })
+      }
+    },
+  )
+
+  it("a manager takes every probe of its link", async () => {
+    const before = link.bytesUp()
+    // With a clock that stands, only an error could end the probes early.
+    expect(await measureLink(manager(), () => 0)).toBe(true)
+    expect(link.bytesUp() - before).toBeGreaterThan(2 ** 20)
+  })
+
+  it.each(stores)(
+    "a change that moves no other file in the %s store is one chunk, and needs no rebuild",
+    async (store) => {
+      const app = await App.shipped(store)
+      const replace = async (name: string, bytes: number): Promise<void> => {
+        app.files.set(name, randomBytes(bytes))
+        await app.build("", true)
+      }
+      // The manager has a plain archive from here on.
+      await replace("file10", 1_000)
+      await app.ship()
+
+      await replace("file10", 1_001)
+      const planned = await app.ship({ dryRun: true })
+      const before = link.requests.length
+      const shipped = await app.ship()
+      expect(shipped).toMatchObject({ image: planned.image, bytesSent: planned.bytesSent })
+      expect(shipped.uploaded).toBeLessThan(1.1 * limits.chunkBytes)
+      expect(link.requests.slice(before).filter(({ line }) => line.includes("/rebuild"))).toEqual([])
+      await app.expectToRun(shipped)
+      expect(await app.ship()).toMatchObject({ image: shipped.image, isUnchanged: true })
+    },
+  )
 
   it("project files upload only those that have changed", async () => {
     const photo = file(randomBytes(3e6).toString("latin1"))

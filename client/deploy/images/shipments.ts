@@ -15,8 +15,10 @@ import { stackFilter } from "../../release/namespace.ts"
 import { allowHeapToGrow } from "../../shipping/heap.ts"
 import { importImage } from "../../shipping/import.ts"
 import { removeOldBuilds } from "../../shipping/old-builds.ts"
+import { BaseIndexes } from "../../shipping/patches/bases.ts"
+import { linkMeter } from "../../shipping/patches/link.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
-import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
+import { repositoryFor, type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
 import type { Shipments } from "../adapt.ts"
 import type { BuiltDeployment, Deployment, ImagePlan } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
@@ -49,9 +51,10 @@ export async function buildAndShip(
 ): Promise<BuiltDeployment> {
   const caller = interruptedByTermination(given)
   const { contents, paths, namespace } = deployment
-  const { images, inspected, failure } = await shipImages(given, deployment, options)
+  const isLinkFast = linkMeter(caller.engine)
+  const { images, inspected, failure } = await shipImages(given, deployment, options, isLinkFast)
   const shipped = { images, files: new Map(deployment.seeds) }
-  const upload = uploader(caller, namespace, options)
+  const upload = uploader(caller, namespace, options, isLinkFast)
   for (const path of paths) {
     const { tar } = contents.get(path.name) ?? {}
     if (tar === undefined) continue
@@ -72,6 +75,7 @@ export async function shipImages(
   given: Deployer,
   deployment: ImagePlan,
   options: Pick<Options, "dryRun">,
+  isLinkFast: () => Promise<boolean> = linkMeter(given.engine),
 ): Promise<Pick<BuiltDeployment, "inspected" | "failure"> & Pick<Shipments, "images">> {
   const caller = interruptedByTermination(given)
   const { loaded, images, namespace } = deployment
@@ -87,14 +91,21 @@ export async function shipImages(
   // On other systems, the engine behind a local socket is in a virtual machine.
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
   if (images.builder) allowHeapToGrow()
-  const upload = uploader(caller, namespace, options)
+  const upload = uploader(caller, namespace, options, isLinkFast)
   const shipped = new Map<string, { name: string; hasHealthCheck: boolean }>()
   const inspected = new Map<string, api.InspectedImage>()
   const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
   const results = new Map<string, ReadonlySet<Shipped>>()
+  const indexes = new BaseIndexes(caller.engine)
+  // What the manager builds is never patched.
+  const patchable = images.builder ? built.flatMap((key) => deployedRepository(deployment, key) ?? []) : []
   let failure: BuildFailure | undefined
   try {
-    if (built.length > 0) failure = await build(builder, deployment, built, (key) => ownTags.get(nameOf(key)))
+    if (built.length > 0) {
+      const building = build(builder, deployment, built, (key) => ownTags.get(nameOf(key)))
+      const repositories = [...new Set(patchable)].map((name) => repositoryFor(namespace, name))
+      failure = await indexes.during(building, repositories, isLinkFast)
+    }
     if (failure && !options.dryRun) throw failure
 
     for (const key of deployedFirst(deployment)) {
@@ -125,7 +136,7 @@ export async function shipImages(
         earlier?.sent ??
         (await upload(titleOf(deployment, key), name, (how) =>
           images.builder
-            ? shipImage(builder.engine, reference, { ...how, isLocal, usesThreads: true, platform })
+            ? shipImage(builder.engine, reference, { ...how, isLocal, usesThreads: true, platform, indexes })
             : importImage(reference, { ...how, platform }),
         ))
       if (!earlier) uploads.push({ id, name, sent })
@@ -135,6 +146,7 @@ export async function shipImages(
       shipped.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
     }
   } finally {
+    indexes.close()
     for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
   }
   const unused = built.map((key) => titleOf(deployment, key)).filter((title) => !results.has(title))
@@ -164,14 +176,19 @@ function deployedRepository({ deployed, namespace }: ImagePlan, key: string): st
 
 type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
 
-function uploader(caller: Deployer, stack: string, { dryRun }: Pick<Options, "dryRun">): Upload {
+function uploader(
+  caller: Deployer,
+  stack: string,
+  { dryRun }: Pick<Options, "dryRun">,
+  isLinkFast: () => Promise<boolean>,
+): Upload {
   return async (title, name, ship) => {
     const onProgress: ShipOptions["onProgress"] = (progress) =>
       caller.emit({ type: "upload-progress", title, progress })
     let shipped: Shipped | undefined
     caller.emit({ type: "upload-started", title })
     await interruptible(caller, async (signal) => {
-      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress })
+      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress, isLinkFast })
     }).finally(() => caller.emit({ type: "upload-ended", title }))
     if (shipped === undefined) throw new CliError("interrupted", interrupted)
     return shipped

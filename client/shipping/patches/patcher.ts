@@ -1,48 +1,33 @@
 import { gzipSync } from "node:zlib"
 import { repositoryOf } from "../../../core/image-name.ts"
 import { limits } from "../../../core/limits.ts"
-import { diffIdOf, type ImagePart, isCompressed, type ShippedLayer } from "../../../core/model/shipped-image.ts"
+import { type ImagePart, isCompressed, type ShippedLayer } from "../../../core/model/shipped-image.ts"
 import { gunzipStream } from "../../../core/platform/zlib.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
-import {
-  type IndexRequest,
-  type PatchResult,
-  patchFormat,
-  type RebuildRequest,
-} from "../../../nodes/protocol/patches.ts"
-import type { KnownImages } from "../../../nodes/protocol/shipping.ts"
+import type { IndexRequest, RebuildRequest } from "../../../nodes/protocol/patches.ts"
 import { batchChunks } from "../../../nodes/shipping/batch.ts"
 import { blobPath } from "../../../nodes/shipping/load-archive.ts"
 import { runPatchJob } from "../../api/shipping.ts"
 import { CliError } from "../../errors.ts"
 import type { ChunkSender } from "../chunk-sender.ts"
 import { Chunker, describePart } from "../describe.ts"
-import type { LocalImage } from "../local-image.ts"
+import type { LocalImage, PatchNotes } from "../local-image.ts"
 import type { Spool } from "../spool.ts"
-import { observed } from "../tar-stream.ts"
+import { ByteReader, type Bytes, joined } from "../tar-stream.ts"
 import { retrying, type UploadOptions } from "../upload.ts"
+import { type BaseIndexes, chunks_min } from "./bases.ts"
 import { type Copy, planCopies, writePatch } from "./patch.ts"
-import { decodeIndex, type Piece, type PieceIndex } from "./pieces.ts"
+import { decodeIndex, type Piece } from "./pieces.ts"
 
-/** A single chunk is uploaded sooner than a layer is rebuilt. */
-const chunks_min = 2
-/** So is a smaller share of a layer than this. The other chunks of a plain archive may be those of its base. */
+/** A smaller share of a layer is uploaded sooner than the layer is rebuilt. Its other chunks may be those of its base. */
 const missingShare_min = 0.05
 /** A patch is used if it has at most this share of what would be uploaded without it. */
 const patchShare_max = 0.75
 
-/** The layers that an image with these diff IDs would replace. Undefined: there is nothing to patch, or the manager cannot. */
-export function findBases(known: KnownImages, diffIds: ReadonlyArray<string>): IndexRequest | undefined {
-  const [previous] = known.Images
-  if (previous === undefined || known.PatchFormat !== patchFormat) return undefined
-  const Layers = previous.Layers.filter(
-    (layer) => layer.Chunks.length >= chunks_min && !diffIds.includes(diffIdOf(layer)),
-  )
-  return Layers.length > 0 ? { Image: previous.Name, Layers } : undefined
-}
-
 interface PatcherOptions extends UploadOptions {
   readonly bases: IndexRequest
+  readonly indexes: BaseIndexes
+  readonly isLinkFast?: () => Promise<boolean>
   /** Has the new layers, and gets their patches. */
   readonly spool: Spool
   readonly sender: ChunkSender
@@ -55,22 +40,23 @@ interface Plan {
 
 const totalLength = (parts: ReadonlyArray<Copy | Piece>): number => parts.reduce((sum, { length }) => sum + length, 0)
 
+const isFew = (missing: ReadonlyArray<string>, { Chunks }: ImagePart): boolean =>
+  missing.length < chunks_min || missing.length / Chunks.length < missingShare_min
+
 /** Has the manager rebuild the new layers of one image from patches. See README.md. */
 export class Patcher {
   readonly #options: PatcherOptions
   readonly #closed = new AbortController()
-  #indexes: Promise<ReadonlyArray<PieceIndex>> | undefined
+  #indexes: Promise<ReadonlyArray<string>> | undefined
 
   constructor(options: PatcherOptions) {
     this.#options = options
   }
 
   /** One for each base. An early call lets the manager read them while the client reads the image. */
-  fetchIndexes(): Promise<ReadonlyArray<PieceIndex>> {
+  fetchIndexes(): Promise<ReadonlyArray<string>> {
     if (this.#indexes) return this.#indexes
-    this.#indexes = retrying(this.#signal, () => this.#ask("index", this.#options.bases)).then(({ indexes = [] }) =>
-      indexes.map(decodeIndex),
-    )
+    this.#indexes = this.#options.indexes.of(this.#options.bases, this.#signal)
     // A failure matters only if a layer turns out to need them.
     void Promise.allSettled([this.#indexes])
     return this.#indexes
@@ -82,8 +68,7 @@ export class Patcher {
     const rebuilt = new Map<ShippedLayer, ShippedLayer>()
     for (const layer of new Set(Layers)) {
       try {
-        const plan = await this.#plan(layer, local.pieces.get(layer.Digest) ?? [])
-        if (plan) rebuilt.set(layer, await this.#patchLayer(layer, plan))
+        rebuilt.set(layer, await this.#patchLayer(layer, local.notes.get(layer.Digest) ?? { pieces: [] }))
       } catch (error) {
         this.#options.signal?.throwIfAborted()
         reportUnless("cannot send only the changed files, so a whole layer is uploaded", error)
@@ -101,58 +86,75 @@ export class Patcher {
     return signal ? AbortSignal.any([signal, this.#closed.signal]) : this.#closed.signal
   }
 
-  async #plan({ Chunks }: ShippedLayer, pieces: ReadonlyArray<Piece>): Promise<Plan | undefined> {
-    const { bases, sender, spool, signal } = this.#options
-    if (pieces.length === 0 || Chunks.length < chunks_min || !Chunks.every((hash) => spool.has(hash))) return undefined
-    const missing = await retrying(signal, () => sender.findMissing(Chunks))
-    const missingShare = missing.length / Chunks.length
-    if (missing.length < chunks_min || missingShare < missingShare_min) return undefined
+  async #patchLayer(layer: ShippedLayer, { pieces, unpacked }: PatchNotes): Promise<ShippedLayer> {
+    const { sender, spool, signal, dryRun, isLinkFast } = this.#options
+    const { Chunks, Fingerprint } = layer
+    const plain = unpacked ? { ...unpacked, Fingerprint, SavedAs: blobPath(layer) } : layer
+    // A larger archive can be stored only as its gzip file.
+    if (pieces.length === 0 || Chunks.length < chunks_min || plain.Size >= limits.layerBytes) return layer
+    if (!Chunks.every((hash) => spool.has(hash))) return layer
 
+    const findMissing = (part: ImagePart) => retrying(signal, () => sender.findMissing(part.Chunks))
+    const missing = await findMissing(layer)
+    if (isFew(missing, layer) || (await isLinkFast?.())) return layer
+
+    // Any change alters the rest of a gzip file. In the plain archive, a small one mostly leaves the other files in place.
+    const changed = unpacked && (await findMissing(unpacked))
+    if (changed && isFew(changed, plain) && changed.length <= missing.length) {
+      await this.#spoolUnpacked(layer, plain, new Set(changed))
+      return plain
+    }
+
+    const plan = await this.#plan(pieces, missing.length / Chunks.length)
+    if (plan === undefined) return layer
+    const patch = await this.#spoolPatch(layer, plan.copies)
+    if (dryRun) sender.assumeSent(plain.Chunks, patch.Size)
+    else await retrying(signal, () => this.#send(plan.base, patch, plain))
+    return plain
+  }
+
+  async #plan(pieces: ReadonlyArray<Piece>, missingShare: number): Promise<Plan | undefined> {
     const indexes = await this.fetchIndexes()
-    const plans = bases.Layers.map((base, at) => ({
+    const plans = this.#options.bases.Layers.map((base, at) => ({
       base,
-      copies: planCopies(pieces, indexes[at] ?? new Map()),
+      copies: planCopies(pieces, decodeIndex(indexes[at] ?? "")),
     }))
     const best = plans.reduce((a, b) => (totalLength(b.copies) > totalLength(a.copies) ? b : a))
     const changedShare = 1 - totalLength(best.copies) / totalLength(pieces)
     return changedShare <= patchShare_max * missingShare ? best : undefined
   }
 
-  async #patchLayer(layer: ShippedLayer, { base, copies }: Plan): Promise<ShippedLayer> {
-    const { sender, signal, dryRun } = this.#options
-    const { patch, plain } = await this.#spoolPatch(layer, copies)
-    // Such a layer can be stored only as its gzip file.
-    if (plain.Size >= limits.layerBytes) return layer
-
-    if (dryRun) sender.assumeSent(plain.Chunks, patch.Size)
-    else await retrying(signal, () => this.#send(base, patch, plain))
-    return plain
+  #readArchive(layer: ShippedLayer): Bytes {
+    const stored = this.#options.spool.stream(layer.Chunks)
+    return isCompressed(layer) ? gunzipStream(stored) : stored
   }
 
-  async #spoolPatch(
-    layer: ShippedLayer,
-    copies: ReadonlyArray<Copy>,
-  ): Promise<{ patch: ImagePart; plain: ShippedLayer }> {
+  #keep(hash: string, content: Uint8Array): void {
     const { spool, signal } = this.#options
-    const unpacked = new Chunker(() => {})
-    const stored = spool.stream(layer.Chunks)
-    const archive = isCompressed(layer) ? observed(gunzipStream(stored), (bytes) => unpacked.add(bytes)) : stored
+    signal?.throwIfAborted()
+    spool.add(hash, content)
+    if (!spool.has(hash)) throw new CliError("the temporary folder has no room")
+  }
 
-    const packed = new Chunker((hash, content) => {
-      signal?.throwIfAborted()
-      spool.add(hash, content)
-      if (!spool.has(hash)) throw new CliError("the temporary folder has no room")
-    })
+  /** Puts these chunks of a gzip file's plain archive where the upload finds them. */
+  async #spoolUnpacked(layer: ShippedLayer, { Chunks }: ImagePart, wanted: Set<string>): Promise<void> {
+    const archive = new ByteReader(this.#readArchive(layer))
+    for (const [at, hash] of Chunks.entries()) {
+      if (!wanted.delete(hash)) continue
+      await archive.skipTo(at * limits.chunkBytes)
+      this.#keep(hash, await joined(archive.upTo((at + 1) * limits.chunkBytes)))
+    }
+  }
+
+  async #spoolPatch(layer: ShippedLayer, copies: ReadonlyArray<Copy>): Promise<ImagePart> {
+    const packed = new Chunker((hash, content) => this.#keep(hash, content))
     // A gzip file may have many members. One stream would cost a call into zlib for each header.
-    await describePart(writePatch(archive, copies), (_, content) => packed.add(gzipSync(content)))
-    const patch = await packed.end()
-
-    if (!isCompressed(layer)) return { patch, plain: layer }
-    return { patch, plain: { ...(await unpacked.end()), Fingerprint: layer.Fingerprint, SavedAs: blobPath(layer) } }
+    await describePart(writePatch(this.#readArchive(layer), copies), (_, content) => packed.add(gzipSync(content)))
+    return packed.end()
   }
 
   async #send(Base: ShippedLayer, patch: ImagePart, Layer: ImagePart): Promise<void> {
-    const { bases, sender, spool, onProgress } = this.#options
+    const { manager, bases, sender, spool, onProgress } = this.#options
     const repository = repositoryOf(bases.Image)
     const total = sender.bytesSent + patch.Size
     const onSent = () => onProgress?.({ phase: "upload", bytes: sender.bytesSent, total })
@@ -166,12 +168,7 @@ export class Patcher {
 
     const Batch = await sender.announceBatch(repository, Layer.Chunks)
     const Missing = await sender.findMissing(Layer.Chunks)
-    await this.#ask("rebuild", { Image: bases.Image, Base, Patch: patch.Chunks, Layer, Batch, Missing })
-  }
-
-  async #ask(job: "index" | "rebuild", body: IndexRequest | RebuildRequest): Promise<PatchResult> {
-    const result = await runPatchJob(this.#options.manager, job, { body, signal: this.#signal })
-    if (result.error !== undefined) throw new CliError(result.error)
-    return result
+    const body: RebuildRequest = { Image: bases.Image, Base, Patch: patch.Chunks, Layer, Batch, Missing }
+    await runPatchJob(manager, "rebuild", { body, signal: this.#signal })
   }
 }

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import { always, listOf, struct, text } from "../../../core/go/json/types.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import type { Gateway, Uploads } from "../../api/backend.ts"
+import { nothing } from "../../api/reply.ts"
 import { type Route, route } from "../../api/route.ts"
 import { hashes, Layer, Part, uploadsOf } from "../../api/shipped-images.ts"
 import type { ChunkCall, ChunkReply, PatchJob } from "../../protocol/patches.ts"
@@ -27,6 +28,8 @@ export function patchRoutes(gateway: Gateway, program: URL | undefined): Readonl
     Effect.map(uploadsOf(gateway), (uploads) => respond(() => start(program, job, uploads)))
 
   return [
+    // A client times this, to choose between a patch and the whole layer.
+    route("POST", "/drydock/images/probe", (call) => Effect.as(call.bytes, nothing())),
     route("POST", "/drydock/images/index", (call) =>
       Effect.flatMap(call.read(Index), ({ value }) => answer({ index: value })),
     ),
@@ -40,6 +43,8 @@ function start(program: URL, job: PatchJob, uploads: Uploads): ChildProcess {
   const child = spawn(process.execPath, [fileURLToPath(program)], {
     stdio: ["pipe", "pipe", "inherit", "ipc"],
     serialization: "advanced",
+    // It makes no connections, and parsing those certificates would double the time of its start.
+    env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
   })
   const send = (message: PatchJob | ChunkReply): void => {
     if (child.connected)

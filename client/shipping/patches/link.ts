@@ -1,0 +1,46 @@
+import { randomBytes } from "node:crypto"
+import { reportUnless } from "../../../core/unexpected.ts"
+import { sendProbe } from "../../api/shipping.ts"
+import type { Engine } from "../../engine-client.ts"
+import { isTemporary } from "../../errors.ts"
+
+/**
+ * What a near link of 100 Mbit/s manages. From about that rate, a layer is uploaded sooner than a manager rebuilds it.
+ * The probes grow, so that a distant link wastes no bytes, and a slow one few. The last outlasts the burst of a rate limit.
+ */
+const probes = [
+  { bytes: 0, ms_max: 25 },
+  { bytes: 2 ** 16, ms_max: 15 },
+  { bytes: 2 ** 18, ms_max: 35 },
+  { bytes: 2 ** 20, ms_max: 100 },
+]
+/** A manager that hangs is left to the upload, which Ctrl-C can end. */
+const patience_ms = 5_000
+
+/** Whether the link to the manager is near and fast. Both answers lead to the same image, so a wrong one only costs time. */
+export async function measureLink(manager: Engine, now = (): number => performance.now()): Promise<boolean> {
+  const signal = AbortSignal.timeout(patience_ms)
+  try {
+    for (const { bytes, ms_max } of probes) {
+      // Random, because ssh may compress them.
+      const body = randomBytes(bytes)
+      const began = now()
+      await sendProbe(manager, { body, signal })
+      if (now() - began > ms_max) return false
+    }
+    return true
+  } catch (error) {
+    // Managers before 0.10.0 lack the route. If the manager is lost, the upload reports that.
+    if (!signal.aborted && !isTemporary(error)) reportUnless("cannot measure the link to the manager", error)
+    return false
+  }
+}
+
+/** Returns a function that measures the link when it is first called. */
+export function linkMeter(manager: Engine): () => Promise<boolean> {
+  let isFast: Promise<boolean> | undefined
+  return () => {
+    isFast ??= measureLink(manager)
+    return isFast
+  }
+}
