@@ -8,7 +8,7 @@
 import { readFileSync } from "node:fs"
 import { availableParallelism } from "node:os"
 import { main } from "../../testbed/node-process.ts"
-import { ratio, type Samples, summary } from "../samples.ts"
+import { median, ratio, type Samples, summary } from "../samples.ts"
 import { readOptions } from "./options.ts"
 import { type Recorder, type Setting, type Site, withSite } from "./project/laptop.ts"
 import { deployLargeImage } from "./project/large.ts"
@@ -70,7 +70,7 @@ for (const name of only.split(",")) {
     row(`${store} store, ${heading}`, before ? "before" : "Docker", "Drydock", "ratio")
     for (const [key, { title, samples }] of ours) {
       const reference = theirs.get(key)?.samples ?? []
-      row(title, summary(reference), summary(samples), reference.length > 0 ? ratio(samples, reference) : "")
+      row(title, summary(reference), summary(samples), median(reference) > 0 ? ratio(samples, reference) : "")
     }
   }
 }

@@ -5,14 +5,14 @@ import type { Engine } from "../../engine-client.ts"
 import { isTemporary } from "../../errors.ts"
 
 /**
- * What a near link of 100 Mbit/s manages. From about that rate, a layer is uploaded sooner than a manager rebuilds it.
+ * What a near link of 50 Mbit/s manages. From about that rate, a layer of code is uploaded sooner than a manager rebuilds it.
  * The probes grow, so that a distant link wastes no bytes, and a slow one few. The last outlasts the burst of a rate limit.
  */
 const probes = [
   { bytes: 0, ms_max: 25 },
   { bytes: 2 ** 16, ms_max: 15 },
-  { bytes: 2 ** 18, ms_max: 35 },
-  { bytes: 2 ** 20, ms_max: 100 },
+  { bytes: 2 ** 18, ms_max: 50 },
+  { bytes: 2 ** 20, ms_max: 180 },
 ]
 /** A manager that hangs is left to the upload, which Ctrl-C can end. */
 const patience_ms = 5_000

@@ -13,7 +13,7 @@ const managerWith = (post: (path: string, options: RequestOptions) => Promise<un
 describe("the link to a manager", () => {
   it.each([
     { link: "a LAN", mbits: 1_000, roundTrip_ms: 1, burst: 0, isFast: true, sent_max: 1.4e6 },
-    { link: "a LAN of 100 Mbit/s", mbits: 100, roundTrip_ms: 2, burst: 0, isFast: true, sent_max: 1.4e6 },
+    { link: "a wireless LAN", mbits: 50, roundTrip_ms: 2, burst: 0, isFast: true, sent_max: 1.4e6 },
     { link: "a slow uplink nearby", mbits: 20, roundTrip_ms: 1, burst: 0, isFast: false, sent_max: 66e3 },
     { link: "a rate limit with a burst", mbits: 20, roundTrip_ms: 1, burst: 5e5, isFast: false, sent_max: 1.4e6 },
     { link: "a distant server", mbits: 1_000, roundTrip_ms: 40, burst: 0, isFast: false, sent_max: 0 },
