@@ -31,7 +31,7 @@ export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem
 
   const others = volumes.flatMap((volume) => [
     ...(volume.WithoutData ?? []).map((left) => leftData(facts, volume.Name, left)),
-    ...stuckMove(volume),
+    ...stuckMove(volume, reader.get("volumes", volume.Name)),
   ])
   return [...idle, ...others]
 }
@@ -62,12 +62,18 @@ export const dataOnLostNodes = (facts: ClusterFacts): ReadonlyArray<Consequence>
     }),
   )
 
-function stuckMove({ Name, Move, Status, Services }: ShownVolume): ReadonlyArray<Problem> {
+function stuckMove(
+  { Name, Move, Status, Services }: ShownVolume,
+  record: VolumeRecord | undefined,
+): ReadonlyArray<Problem> {
   if (!Move || !(Move.IsStuck || (Move.State === "waiting" && Move.Failures > 0))) return []
+  // What keeps the volume from moving now matters more than why an earlier attempt has failed.
+  const obstacle = Move.State === "waiting" && Move.Error && !record?.Move?.IsHalted ? record?.Stuck : undefined
   return [
     {
       ...about("volume", named("volume", Name), "move"),
-      Cause: `volume ${Name} cannot leave ${Move.From}: ${Status}`,
+      Cause: `volume ${Name} cannot leave ${Move.From}: ${obstacle ?? Status}`,
+      ...(obstacle && { Evidence: [`the last attempt to move it failed: ${Move.Error}`] }),
       Services,
       Advice: `keep ${Move.From} running, because it has the data, and provide a node with enough space that suits the service`,
     },

@@ -71,6 +71,23 @@ describe("a volume that follows", () => {
     },
   )
 
+  it("is reported with what keeps it from moving now, and with its failed attempt as evidence", () => {
+    const { cluster, reaches } = database("follow")
+    cluster.drain("worker1")
+    reaches("copying")
+    cluster.drain("worker2")
+    cluster.run(seconds(60))
+    const { Problems } = cluster.request({ op: "why", name: "db" })
+    expect(Problems.map(({ Cause, Evidence }) => [Cause, ...Evidence])).toMatchInlineSnapshot(`
+      [
+        [
+          "volume data cannot leave worker1: no other node can take it (worker2: drained; manager1: node.role==worker does not hold)",
+          "the last attempt to move it failed: worker2 is drained",
+        ],
+      ]
+    `)
+  })
+
   it("stays, with its task untouched, if the target's disk is full", () => {
     const { cluster, volume, reaches, move } = database("follow")
     const before = cluster.running("db")
