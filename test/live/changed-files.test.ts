@@ -234,7 +234,7 @@ describe.skipIf(missingDockerd() !== undefined)("two managers, one with each ima
   it("a manager takes every probe of its link", async () => {
     const before = link.bytesUp()
     // With a clock that stands, only an error could end the probes early.
-    expect(await measureLink(manager(), () => 0)).toBe(true)
+    expect(await measureLink(manager(), new AbortController().signal, () => 0)).toBe(true)
     expect(link.bytesUp() - before).toBeGreaterThan(2 ** 20)
   })
 

@@ -16,7 +16,7 @@ import { allowHeapToGrow } from "../../shipping/heap.ts"
 import { importImage } from "../../shipping/import.ts"
 import { removeOldBuilds } from "../../shipping/old-builds.ts"
 import { BaseIndexes } from "../../shipping/patches/bases.ts"
-import { linkMeter } from "../../shipping/patches/link.ts"
+import { type LinkMeter, linkMeter } from "../../shipping/patches/link.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
 import { repositoryFor, type ShipOptions, type Shipped, shipFiles, shipImage } from "../../shipping/ship.ts"
 import type { Shipments } from "../adapt.ts"
@@ -51,10 +51,9 @@ export async function buildAndShip(
 ): Promise<BuiltDeployment> {
   const caller = interruptedByTermination(given)
   const { contents, paths, namespace } = deployment
-  const isLinkFast = linkMeter(caller.engine)
-  const { images, inspected, failure } = await shipImages(given, deployment, options, isLinkFast)
+  const { images, inspected, failure } = await shipImages(given, deployment, options)
   const shipped = { images, files: new Map(deployment.seeds) }
-  const upload = uploader(caller, namespace, options, isLinkFast)
+  const upload = uploader(caller, namespace, options, linkMeter(caller.engine))
   for (const path of paths) {
     const { tar } = contents.get(path.name) ?? {}
     if (tar === undefined) continue
@@ -75,7 +74,6 @@ export async function shipImages(
   given: Deployer,
   deployment: ImagePlan,
   options: Pick<Options, "dryRun">,
-  isLinkFast: () => Promise<boolean> = linkMeter(given.engine),
 ): Promise<Pick<BuiltDeployment, "inspected" | "failure"> & Pick<Shipments, "images">> {
   const caller = interruptedByTermination(given)
   const { loaded, images, namespace } = deployment
@@ -91,7 +89,8 @@ export async function shipImages(
   // On other systems, the engine behind a local socket is in a virtual machine.
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
   if (images.builder) allowHeapToGrow()
-  const upload = uploader(caller, namespace, options, isLinkFast)
+  const link = linkMeter(caller.engine)
+  const upload = uploader(caller, namespace, options, link)
   const shipped = new Map<string, { name: string; hasHealthCheck: boolean }>()
   const inspected = new Map<string, api.InspectedImage>()
   const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
@@ -104,7 +103,7 @@ export async function shipImages(
     if (built.length > 0) {
       const building = build(builder, deployment, built, (key) => ownTags.get(nameOf(key)))
       const repositories = [...new Set(patchable)].map((name) => repositoryFor(namespace, name))
-      failure = await indexes.during(building, repositories, isLinkFast)
+      failure = await indexes.during(building, repositories, link.isFast)
     }
     if (failure && !options.dryRun) throw failure
 
@@ -146,6 +145,7 @@ export async function shipImages(
       shipped.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
     }
   } finally {
+    link.close()
     indexes.close()
     for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
   }
@@ -176,19 +176,15 @@ function deployedRepository({ deployed, namespace }: ImagePlan, key: string): st
 
 type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
 
-function uploader(
-  caller: Deployer,
-  stack: string,
-  { dryRun }: Pick<Options, "dryRun">,
-  isLinkFast: () => Promise<boolean>,
-): Upload {
+function uploader(caller: Deployer, stack: string, { dryRun }: Pick<Options, "dryRun">, link: LinkMeter): Upload {
   return async (title, name, ship) => {
     const onProgress: ShipOptions["onProgress"] = (progress) =>
       caller.emit({ type: "upload-progress", title, progress })
     let shipped: Shipped | undefined
     caller.emit({ type: "upload-started", title })
     await interruptible(caller, async (signal) => {
-      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress, isLinkFast })
+      signal.addEventListener("abort", link.close)
+      shipped = await ship({ manager: caller.engine, stack, name, dryRun, signal, onProgress, isLinkFast: link.isFast })
     }).finally(() => caller.emit({ type: "upload-ended", title }))
     if (shipped === undefined) throw new CliError("interrupted", interrupted)
     return shipped

@@ -14,12 +14,15 @@ const probes = [
   { bytes: 2 ** 18, ms_max: 50 },
   { bytes: 2 ** 20, ms_max: 180 },
 ]
-/** A manager that hangs is left to the upload, which Ctrl-C can end. */
 const patience_ms = 5_000
 
 /** Whether the link to the manager is near and fast. Both answers lead to the same image, so a wrong one only costs time. */
-export async function measureLink(manager: Engine, now = (): number => performance.now()): Promise<boolean> {
-  const signal = AbortSignal.timeout(patience_ms)
+export async function measureLink(
+  manager: Engine,
+  closed: AbortSignal,
+  now = (): number => performance.now(),
+): Promise<boolean> {
+  const signal = AbortSignal.any([closed, AbortSignal.timeout(patience_ms)])
   try {
     for (const { bytes, ms_max } of probes) {
       // Random, because ssh may compress them.
@@ -36,11 +39,19 @@ export async function measureLink(manager: Engine, now = (): number => performan
   }
 }
 
-/** Returns a function that measures the link when it is first called. */
-export function linkMeter(manager: Engine): () => Promise<boolean> {
-  let isFast: Promise<boolean> | undefined
-  return () => {
-    isFast ??= measureLink(manager)
-    return isFast
+export interface LinkMeter {
+  /** Measures at the first call. */
+  readonly isFast: () => Promise<boolean>
+  /** Cancels a measurement in progress. */
+  readonly close: () => void
+}
+
+export function linkMeter(manager: Engine): LinkMeter {
+  const closed = new AbortController()
+  let measured: Promise<boolean> | undefined
+  const isFast = (): Promise<boolean> => {
+    measured ??= measureLink(manager, closed.signal)
+    return measured
   }
+  return { isFast, close: () => closed.abort() }
 }

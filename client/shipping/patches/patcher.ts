@@ -40,9 +40,6 @@ interface Plan {
 
 const totalLength = (parts: ReadonlyArray<Copy | Piece>): number => parts.reduce((sum, { length }) => sum + length, 0)
 
-const isFew = (missing: ReadonlyArray<string>, { Chunks }: ImagePart): boolean =>
-  missing.length < chunks_min || missing.length / Chunks.length < missingShare_min
-
 /** Has the manager rebuild the new layers of one image from patches. See README.md. */
 export class Patcher {
   readonly #options: PatcherOptions
@@ -96,16 +93,17 @@ export class Patcher {
 
     const findMissing = (part: ImagePart) => retrying(signal, () => sender.findMissing(part.Chunks))
     const missing = await findMissing(layer)
-    if (isFew(missing, layer) || (await isLinkFast?.())) return layer
+    const missingShare = missing.length / Chunks.length
+    if (missing.length < chunks_min || missingShare < missingShare_min || (await isLinkFast?.())) return layer
 
-    // Any change alters the rest of a gzip file. In the plain archive, a small one mostly leaves the other files in place.
+    // Any change alters the rest of a gzip file. In the plain archive, a small one may alter a single chunk.
     const changed = unpacked && (await findMissing(unpacked))
-    if (changed && isFew(changed, plain) && changed.length <= missing.length) {
-      await this.#spoolUnpacked(layer, plain, new Set(changed))
+    if (changed && changed.length < chunks_min) {
+      await this.#spoolUnpacked(layer, plain, changed)
       return plain
     }
 
-    const plan = await this.#plan(pieces, missing.length / Chunks.length)
+    const plan = await this.#plan(pieces, missingShare)
     if (plan === undefined) return layer
     const patch = await this.#spoolPatch(layer, plan.copies)
     if (dryRun) sender.assumeSent(plain.Chunks, patch.Size)
@@ -136,11 +134,11 @@ export class Patcher {
     if (!spool.has(hash)) throw new CliError("the temporary folder has no room")
   }
 
-  /** Puts these chunks of a gzip file's plain archive where the upload finds them. */
-  async #spoolUnpacked(layer: ShippedLayer, { Chunks }: ImagePart, wanted: Set<string>): Promise<void> {
+  /** Puts these chunks of a gzip file's plain archive, given in their order, where the upload finds them. */
+  async #spoolUnpacked(layer: ShippedLayer, { Chunks }: ImagePart, wanted: ReadonlyArray<string>): Promise<void> {
     const archive = new ByteReader(this.#readArchive(layer))
-    for (const [at, hash] of Chunks.entries()) {
-      if (!wanted.delete(hash)) continue
+    for (const hash of wanted) {
+      const at = Chunks.indexOf(hash)
       await archive.skipTo(at * limits.chunkBytes)
       this.#keep(hash, await joined(archive.upTo((at + 1) * limits.chunkBytes)))
     }

@@ -25,15 +25,29 @@ describe("the link to a manager", () => {
       requests++
     })
     const now = () => requests * roundTrip_ms + (8 * Math.max(0, sent - burst)) / (1_000 * mbits)
-    expect(await measureLink(manager, now)).toBe(isFast)
+    expect(await measureLink(manager, new AbortController().signal, now)).toBe(isFast)
     expect(sent).toBeLessThanOrEqual(sent_max)
   })
 
   it("is measured once, and a manager before 0.10.0 gets patches as before", async () => {
     const post = vi.fn(() => Promise.reject(new ResponseError(404, "page not found")))
-    const isFast = linkMeter(managerWith(post))
+    const { isFast } = linkMeter(managerWith(post))
     expect([await isFast(), await isFast()]).toEqual([false, false])
     expect(post).toHaveBeenCalledOnce()
+  })
+
+  it("is not waited for once the deploy has ended", async () => {
+    const signals: Array<AbortSignal | undefined> = []
+    const link = linkMeter(
+      managerWith((_, { signal }) => {
+        signals.push(signal)
+        return new Promise((_, reject) => signal?.addEventListener("abort", reject))
+      }),
+    )
+    const measured = link.isFast()
+    link.close()
+    expect(signals.map((signal) => signal?.aborted)).toEqual([true])
+    expect(await measured).toBe(false)
   })
 })
 
