@@ -57,21 +57,6 @@ const namesWithoutTasks = [
   keepsName("28: docker exec $container-of-asker nslookup tasks.web (on worker1)", []),
 ]
 
-const tasksAlone = (step: string, network: string): Difference => ({
-  scenario: "lookups",
-  step: `${step} (on worker2)`,
-  reason: "Simulated engines put no containers but tasks on the cluster's networks.",
-  instead: () => ({
-    code: 125,
-    stdout: [],
-    stderr: [
-      `docker: Error response from daemon: failed to set up container networking: network ${network} not found`,
-      "",
-      "Run 'docker run --help' for more information",
-    ],
-  }),
-})
-
 const refusedAtOnce: Difference = {
   scenario: "lookups",
   step: "25: docker run --rm --network back busybox:1.36 true (on worker2)",
@@ -88,9 +73,7 @@ export const simulatedDifferences: ReadonlyArray<Difference> = [
   templatedConfig,
   unknownMember,
   ...namesWithoutTasks,
-  tasksAlone("23: docker run --rm --network front busybox:1.36 wget -qO /dev/null http://tasks.web", "front"),
-  tasksAlone("24: docker run --rm --network front busybox:1.36 nslookup db", "front"),
-  tasksAlone("25: docker run --rm --network back busybox:1.36 true", "back"),
+  refusedAtOnce,
 ]
 
 /** The same behind daemons. */
