@@ -78,7 +78,7 @@ describe("a volume that follows", () => {
     cluster.drain("worker2")
     cluster.run(seconds(60))
     const { Problems } = cluster.request({ op: "why", name: "db" })
-    expect(Problems.map(({ Cause, Evidence }) => [Cause, ...Evidence])).toMatchInlineSnapshot(`
+    expect(Problems?.map(({ Cause, Evidence }) => [Cause, ...Evidence])).toMatchInlineSnapshot(`
       [
         [
           "volume data cannot leave worker1: no other node can take it (worker2: drained; manager1: node.role==worker does not hold)",
