@@ -25,22 +25,30 @@ function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   return `Back up data with 'drydock volume export'${exception}. Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
 }
 
-const sentence_columns_max = 140
+const list_columns_max = 100
+const stays = "stays on one node"
+const andWaits = "and waits for that node if it is lost"
+const declared = "any volume that its image declares"
+
+const dataOf = ({ data, mayDeclare }: DataWait): string => [...data, ...(mayDeclare ? [declared] : [])].join(", ")
 
 function describeWaits(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {
-  const declared = "any volume that its image declares"
-  const phrases = waits.map(
-    ({ key, data, mayDeclare }) => `${key} waits for ${[...data, ...(mayDeclare ? [declared] : [])].join(", ")}`,
-  )
-  const sentence = `If its node is lost, ${phrases.join("; ")}.`
-  if (sentence.length <= sentence_columns_max) return [sentence]
-  if (!isFolded) return ["If its node is lost,", ...phrases.map((phrase) => `  ${phrase}`)]
-
-  const summary = (what: string, keys: ReadonlyArray<string>): ReadonlyArray<string> => {
-    if (keys.length === 0) return []
-    return [`If its node is lost, ${keys.length > 1 ? "each of " : ""}${foldedList(keys)} waits for ${what}.`]
+  const summary = (what: string, some: ReadonlyArray<DataWait>): ReadonlyArray<string> => {
+    if (some.length === 0) return []
+    const names = foldedList(some.map(({ key }) => key))
+    return [`${some.length > 1 ? "Each of " : ""}${names} ${stays} with ${what}, ${andWaits}.`]
   }
-  const withData = waits.filter(({ data }) => data.length > 0).map(({ key }) => key)
-  const others = waits.filter(({ data }) => data.length === 0).map(({ key }) => key)
-  return [...summary("the data there", withData), ...summary(declared, others)]
+  const [only] = waits
+  if (only !== undefined && waits.length === 1 && (!isFolded || dataOf(only).length <= list_columns_max))
+    return summary(dataOf(only), waits)
+
+  const heading = `Each of these services ${stays}, ${andWaits}:`
+  const phrases = waits.map((wait) => `${wait.key} with ${dataOf(wait)}`)
+  const list = phrases.join("; ")
+  if (list.length <= list_columns_max) return [`${heading} ${list}.`]
+  if (!isFolded) return [heading, ...phrases.map((phrase) => `  ${phrase}`)]
+
+  const withData = waits.filter(({ data }) => data.length > 0)
+  const others = waits.filter(({ data }) => data.length === 0)
+  return [...summary("its data", withData), ...summary(declared, others)]
 }

@@ -47,7 +47,7 @@ it("the plan of a large project is short, and --no-trunc names everything", asyn
     [/variable is not set/g, 135],
     [/variable \w+ added/g, 135],
     [/a read-only copy/g, 12],
-    [/waits for shop_/g, 12],
+    [/^ {2}database\d+ with shop_/gm, 12],
   ] as const)
     expect(whole.match(pattern)).toHaveLength(count)
 })

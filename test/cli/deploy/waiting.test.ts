@@ -8,17 +8,20 @@ const cache = { ...server, image: "redis:alpine" }
 const db = { ...server, volumes: ["rows:/rows"] }
 const volumes = { rows: {} }
 
-const waitingIn = (text: string) => /^If its node is lost, (.*?)\.( Back up .*)?$/m.exec(text)?.[1]
+function waitingIn(text: string) {
+  const [, key, data] = /^(\S+) stays on one node with (.*), and waits for that node if it is lost\./m.exec(text) ?? []
+  return key ? `${key} with ${data}` : /waits for that node if it is lost: (.*)\.$/m.exec(text)?.[1]
+}
 
 it("a deploy names the services that wait for a node, when that is new", async () => {
   const shop = new Checkout({ workers: 2 })
   shop.save({ cache, web: server })
-  expect(waitingIn(await shop.deploys())).toBe("cache waits for /data")
+  expect(waitingIn(await shop.deploys())).toBe("cache with /data")
 
   shop.save({ cache: { ...cache, environment: { A: 1 } }, web: { ...server, volumes: ["/srv/a:/a"] }, db }, { volumes })
-  expect(waitingIn(await shop.deploys())).toBe("db waits for shop_rows; web waits for /srv/a")
+  expect(waitingIn(await shop.deploys())).toBe("db with shop_rows; web with /srv/a")
   expect(waitingIn(await shop.deploys())).toBeUndefined()
-  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toContain("cache waits for /data; db waits")
+  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toContain("cache with /data; db with")
 })
 
 it("the label in that line lets the services fail over, and ends the line", async () => {
@@ -44,7 +47,7 @@ it("the label in that line lets the services fail over, and ends the line", asyn
 it("a deploy says so if no node has pulled the image yet", async () => {
   const shop = new Checkout({ workers: 2 })
   shop.save({ cache })
-  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toBe("cache waits for any volume that its image declares")
+  expect(waitingIn(await shop.deploys(0, "--dry-run"))).toBe("cache with any volume that its image declares")
 })
 
 it("a service that may run on only one node is not told to fail over", async () => {
@@ -61,7 +64,7 @@ it("a service without data is named with the member of its group that has some",
   expect(waitingIn(await shop.deploys())).toBeUndefined()
 
   shop.save({ proxy, db: { ...db, deploy } }, { volumes })
-  expect(waitingIn(await shop.deploys())).toBe("db waits for shop_rows; proxy waits for db")
+  expect(waitingIn(await shop.deploys())).toBe("db with shop_rows; proxy with db")
   shop.save({ proxy: { ...proxy, environment: { A: 1 } }, db: { ...db, deploy } }, { volumes })
   expect(waitingIn(await shop.deploys())).toBeUndefined()
 })
@@ -73,7 +76,7 @@ it("a volume that only a failed release has had is new when it comes back", asyn
   shop.save({ cache: { ...cache, command: "false" } })
   await shop.deploys(4)
   shop.save({ cache })
-  expect(waitingIn(await shop.deploys())).toBe("cache waits for /data")
+  expect(waitingIn(await shop.deploys())).toBe("cache with /data")
 })
 
 it("an update that waits for a host port names the port, although its service has a volume", async () => {
