@@ -39,7 +39,7 @@ export type Finding = Problem | Consequence
 export const isProblem = (finding: Finding): finding is Problem => "ID" in finding
 
 /** Whether a node can run no new task, although nobody has drained or paused it. */
-export function isLost({ reader, hosts }: ClusterFacts, nodeId: string): boolean {
+export function isOutOfAction({ reader, hosts }: ClusterFacts, nodeId: string): boolean {
   const node = reader.get("nodes", nodeId)
   const fault = hosts?.get(nodeId)
   return (
@@ -48,7 +48,7 @@ export function isLost({ reader, hosts }: ClusterFacts, nodeId: string): boolean
 }
 
 export const isOpen = (facts: ClusterFacts, node: Node | undefined): boolean =>
-  node?.Status.State === "ready" && node.Spec.Availability === "active" && !isLost(facts, node.ID)
+  node?.Status.State === "ready" && node.Spec.Availability === "active" && !isOutOfAction(facts, node.ID)
 
 type Heading = Pick<Problem, "ID" | "Kind" | "Level" | "Subject" | "Services" | "Evidence">
 

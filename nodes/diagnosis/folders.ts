@@ -5,7 +5,7 @@ import { folderHomeOf } from "../../scheduler/data/folders.ts"
 import { leftFolders } from "../../scheduler/data/left-folders.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { about, type ClusterFacts, type Finding, isLost, ofService } from "./facts.ts"
+import { about, type ClusterFacts, type Finding, isOutOfAction, ofService } from "./facts.ts"
 
 export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
   [...leftFolders(reader, service), ...cutImports(service, now)].map(({ key, cause, advice }) => ({
@@ -20,7 +20,7 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
   const nodeId = folderHomeOf(facts.reader, task)?.Node ?? ""
-  if (facts.reader.get("nodes", nodeId) && isLost(facts, nodeId)) return { nodeId, service: Name, text }
+  if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
   const Advice = "let it run on the node with its data again, or copy the folder before you run that command"
   return { ...about("volume", ofService(service)), Cause: text, Advice }
 }

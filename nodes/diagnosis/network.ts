@@ -5,7 +5,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { about, type ClusterFacts, isLost, ofNode } from "./facts.ts"
+import { about, type ClusterFacts, isOutOfAction, ofNode } from "./facts.ts"
 
 /** Further reports of the same thing that are listed. */
 const reports_max = 5
@@ -13,11 +13,11 @@ const reports_max = 5
 /** What nodes report about ports, their hosts and each other. Many nodes that miss one peer are one problem. */
 export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const { reader } = facts
-  const find = (id: string): Node | undefined => (isLost(facts, id) ? undefined : reader.get("nodes", id))
+  const find = (id: string): Node | undefined => (isOutOfAction(facts, id) ? undefined : reader.get("nodes", id))
   const problems = new Map<string, Problem>()
 
   yield* each(reader.all("nodes"), (node) => {
-    if (isLost(facts, node.ID)) return
+    if (isOutOfAction(facts, node.ID)) return
     for (const problem of hostFaults(reader, node)) problems.set(problem.ID, problem)
     for (const report of problemsOf(node, find)) {
       if (report.Type === "lacks-cpu") continue

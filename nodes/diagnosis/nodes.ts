@@ -12,7 +12,7 @@ import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records
 import type { Problem } from "../protocol/problem.ts"
 import { quorumOf } from "../protocol/quorum.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Consequence, isLost, named, ofNode } from "./facts.ts"
+import { about, type ClusterFacts, type Consequence, isOutOfAction, named, ofNode } from "./facts.ts"
 
 /** Consequences that are spelled out for one node. */
 const consequences_max = 8
@@ -37,7 +37,7 @@ export function* nodeProblems(
     if (disk) problems.push(diskProblem(node, disk))
     const folder = node.Description.Engine?.Labels?.[lowSpaceLabel]
     if (folder && node.Status.State === "ready") problems.push(spaceProblem(node, folder))
-    if (isUnreachable(facts, node) || isLost(facts, node.ID))
+    if (isUnreachable(facts, node) || isOutOfAction(facts, node.ID))
       problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
     else if (lacksCpu(node)) problems.push(cpuProblem(node))
   })

@@ -15,7 +15,7 @@ import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode, boundVolumes } from "../../scheduler/volumes/binding.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Finding, isLost, isOpen, ofService } from "./facts.ts"
+import { about, type ClusterFacts, type Finding, isOpen, isOutOfAction, ofService } from "./facts.ts"
 import { describeObstacle } from "./obstacles.ts"
 import { rollbackFor } from "./rollback.ts"
 import type { Room } from "./room.ts"
@@ -52,7 +52,7 @@ export function* examinePlacement(
   const fitting = candidates.filter(({ failed }) => failed.length === 0)
 
   // After an election, nodes are unknown until they have reconnected.
-  if (fitting.some(({ node }) => node.Status.State === "unknown" && !isLost(facts, node.ID))) return []
+  if (fitting.some(({ node }) => node.Status.State === "unknown" && !isOutOfAction(facts, node.ID))) return []
   if (candidates.length === 0 || fitting.some(({ node }) => isOpen(facts, node)))
     return room.isGrowing || tasks.length === 0 ? [] : [unexplained(search)]
 
@@ -133,7 +133,7 @@ function closedNodes(facts: ClusterFacts, search: Search, fitting: ReadonlyArray
   const { service } = search
   const name = service.Spec.Name
   const wanted = fitting.some(({ hasData }) => hasData) ? fitting.filter(({ hasData }) => hasData) : fitting
-  const lost = wanted.filter(({ node }) => isLost(facts, node.ID))
+  const lost = wanted.filter(({ node }) => isOutOfAction(facts, node.ID))
   if (lost.length > 0)
     return lost.map(({ node }) => ({
       nodeId: node.ID,

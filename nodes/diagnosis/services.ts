@@ -16,7 +16,7 @@ import { hostOf } from "../../scheduler/volumes/records.ts"
 import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { about, type ClusterFacts, type Consequence, type Finding, isLost, ofService } from "./facts.ts"
+import { about, type ClusterFacts, type Consequence, type Finding, isOutOfAction, ofService } from "./facts.ts"
 import { failingService } from "./failures.ts"
 import { examineFolderWait, heldStarts } from "./folders.ts"
 import { composeCommandFor, jobProblems } from "./jobs.ts"
@@ -41,7 +41,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
   const condition = yield* conditionOf(service, tasks, {
     now,
     nodeOf: (id) => reader.get("nodes", id),
-    isDown: (id) => isLost(facts, id),
+    isDown: (id) => isOutOfAction(facts, id),
     isCurrent: (task) => hasServingVersion(service, task),
   })
   const next = condition.slots.flatMap((slot) => slot.next ?? [])
@@ -67,7 +67,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
 function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<ReadonlyArray<Finding>> {
   const task = job.Runs?.Current && taskOfRun(facts.reader, job)
   if (task === undefined) return []
-  if (task.NodeID && mayBeAlive(task) && isLost(facts, task.NodeID)) {
+  if (task.NodeID && mayBeAlive(task) && isOutOfAction(facts, task.NodeID)) {
     const text = `${job.Spec.Name} has a run there, and starts no other until that ends. To give it up: ${composeCommandFor("kill", job)}`
     return [{ nodeId: task.NodeID, service: job.Spec.Name, text }]
   }
@@ -83,7 +83,7 @@ export function* revivedContainers(facts: ClusterFacts, service: Service): Work<
   const problems: Array<Problem> = []
   yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
     const { ID, Status, NodeID = "" } = task
-    if (!Status.Revived?.IsRunning || isLost(facts, NodeID)) return
+    if (!Status.Revived?.IsRunning || isOutOfAction(facts, NodeID)) return
     const name = containerName(service.Spec.Name, task, NodeID)
     const host = hostOf(facts.reader, NodeID)
     problems.push({
@@ -105,7 +105,7 @@ export function* sparedReplicas(facts: ClusterFacts, service: Service): Work<Rea
   const problems: Array<Problem> = []
   yield* scan(facts.reader.find("tasks", "service", service.ID), (task) => {
     const { ID, NodeID = "" } = task
-    if (!isSpared(task) || !isDesiredRunning(task) || task.IsOnTrial || isLost(facts, NodeID)) return
+    if (!isSpared(task) || !isDesiredRunning(task) || task.IsOnTrial || isOutOfAction(facts, NodeID)) return
     problems.push({
       ...about("task", ofService(service), `spared ${ID}`),
       Level: "warning",
@@ -131,7 +131,7 @@ function* isPlainlyWell(facts: ClusterFacts, service: Service, tasks: ReadonlyAr
     } else if (task.Status.State !== "shutdown") others++
   })
   const isWhole = others === 0 && running >= (service.Spec.Mode?.Replicated?.Replicas ?? 1)
-  return isWhole && !isPaused(service) && ![...nodeIds].some((id) => isLost(facts, id))
+  return isWhole && !isPaused(service) && ![...nodeIds].some((id) => isOutOfAction(facts, id))
 }
 
 function lostTasks({ Spec }: Service, { slots }: ServiceCondition<Task>): ReadonlyArray<Consequence> {

@@ -17,7 +17,16 @@ import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
 import { reasonOfSurplus, replicaAdvice } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { commandLine, type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Consequence, type Finding, isLost, isOpen, named, ofService } from "./facts.ts"
+import {
+  about,
+  type ClusterFacts,
+  type Consequence,
+  type Finding,
+  isOpen,
+  isOutOfAction,
+  named,
+  ofService,
+} from "./facts.ts"
 
 /** Services that run without their data or have lost it, and moves that get no further. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
@@ -57,7 +66,7 @@ function missingWhileIdle(facts: ClusterFacts, record: VolumeRecord): ReadonlyAr
 export const dataOnLostNodes = (facts: ClusterFacts): ReadonlyArray<Consequence> =>
   facts.reader.find("volumes", "state", "left").flatMap(({ ID, Users }) =>
     Users.flatMap(({ Service, DataOn }) => {
-      if (DataOn === undefined || !isLost(facts, DataOn) || !serviceNamed(facts.reader, Service)) return []
+      if (DataOn === undefined || !isOutOfAction(facts, DataOn) || !serviceNamed(facts.reader, Service)) return []
       return { nodeId: DataOn, service: Service, text: `it has the data of ${Service}, in volume ${ID}` }
     }),
   )
@@ -93,7 +102,7 @@ function leftData(facts: ClusterFacts, volume: string, { Service, Node, DataOn }
       return { Advice: "join the host that has the data again, or import a backup of the volume" }
     if (!acceptsNode(service, holder))
       return { Advice: `let the constraints of ${Service} allow ${DataOn}, and then ${advice}` }
-    if (isLost(facts, holder.ID)) return { Advice: `bring ${DataOn} back, and then ${advice}` }
+    if (isOutOfAction(facts, holder.ID)) return { Advice: `bring ${DataOn} back, and then ${advice}` }
     if (!isOpen(facts, holder)) return { Advice: `make ${DataOn} active, and then ${advice}` }
     return repairedBy(advice, { Type: "use-volume", Volume: volume, Node: nodeArgument(reader, holder.ID) })
   }
@@ -145,7 +154,7 @@ export function examineVolumeWait(
     const { ID, Home = "", Fixed, Missing, NewBy, Move, Import, Unconfirmed, Doubt } = record
     const nodeId = Import?.To ?? Home
     const exists = reader.get("nodes", nodeId) !== undefined
-    if (Fixed && exists && isLost(facts, nodeId)) {
+    if (Fixed && exists && isOutOfAction(facts, nodeId)) {
       const text = `${Name} waits for its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
@@ -206,7 +215,7 @@ function homeStateOf({ reader }: ClusterFacts, record: VolumeRecord): readonly [
 
 function lastResortOf(facts: ClusterFacts, service: Service, record: VolumeRecord): Problem["LastResort"] {
   const { reader } = facts
-  const copy = candidatesOf(reader, record).find(({ nodeId }) => !isLost(facts, nodeId))
+  const copy = candidatesOf(reader, record).find(({ nodeId }) => !isOutOfAction(facts, nodeId))
   if (copy) {
     const Command = commandLine(["volume", "use"], record.ID, nodeArgument(reader, copy.nodeId))
     return { Command, Loses: `all that the copy on ${hostOf(reader, copy.nodeId)} lacks` }

@@ -6,7 +6,7 @@ import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isOwnData } from "../data/holdings.ts"
-import { isLost } from "../orchestrator/nodes.ts"
+import { mustGiveUpTasks } from "../orchestrator/nodes.ts"
 import { penaltyOf } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
@@ -68,7 +68,7 @@ export const joinCrews = (crews: ReadonlyArray<Crew>): Crew => ({
 
 function homeOf(reader: Reader, task: Task): string | undefined {
   const volume = boundVolumes(reader, task).find(({ Fixed }) => Fixed)
-  const isLeft = isLost(reader.get("nodes", volume?.Home ?? ""))
+  const isLeft = mustGiveUpTasks(reader.get("nodes", volume?.Home ?? ""))
   return (isLeft && volume?.Move?.To) || volume?.Home
 }
 
@@ -84,7 +84,7 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
   const folder = folderNodeOf(reader, task)
   const data = (writesToVolume ? preferred : undefined) ?? (writesToFolder(reader, task) ? folder : undefined)
   return {
-    data: isLost(reader.get("nodes", data ?? "")) ? undefined : data,
+    data: mustGiveUpTasks(reader.get("nodes", data ?? "")) ? undefined : data,
     preferred: preferred ?? folder ?? expectedNodes(reader, task)[0],
   }
 }
@@ -175,7 +175,7 @@ const isServer = ({ member: { service } }: Wanted): boolean => !service.JobStatu
 
 /** A group stays on a node that is paused, or has yet to register with a new leader, unless it is better off elsewhere. */
 function isCandidate({ id, node, isOpen }: NodeInfo, { wanted }: Crew): boolean {
-  if (isOpen || isLost(node)) return isOpen
+  if (isOpen || mustGiveUpTasks(node)) return isOpen
   if (wanted.some(({ home }) => home === id)) return true
   const canWait = node?.Status.State === "unknown" || wanted.every(({ task }) => task.Status.State !== "pending")
   return canWait && wanted.some(({ task }) => task.NodeID === id)

@@ -10,7 +10,7 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isOwnData, writesToHost } from "../data/holdings.ts"
-import { isLost } from "../orchestrator/nodes.ts"
+import { mustGiveUpTasks } from "../orchestrator/nodes.ts"
 import { isTaskDirty } from "../orchestrator/update/dirty.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
@@ -129,7 +129,7 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
   const isUnderWay = (part: VolumeGroup): boolean =>
     part.volumes.some(({ Move }) => Move) || reasonToLeave(reader, part) !== undefined
   // A lost node is the problem, and a move would start nothing.
-  if (parts.some(isUnderWay) || nodeIds.some((id) => isLost(reader.get("nodes", id)))) return {}
+  if (parts.some(isUnderWay) || nodeIds.some((id) => mustGiveUpTasks(reader.get("nodes", id)))) return {}
 
   const volumes = parts.flatMap((part) => part.volumes)
   const rank = (id: string): ReadonlyArray<number> => {
@@ -137,7 +137,7 @@ function splitOf(reader: Reader, group: Group): Pick<ShownGroup, "Split" | "Comm
     return [-here.filter(({ isRooted }) => isRooted).length, ...meetingRank(reader, volumes, id), -here.length]
   }
   const [target] = suitable
-    .flatMap((node) => (isLost(node) ? [] : node.ID))
+    .flatMap((node) => (mustGiveUpTasks(node) ? [] : node.ID))
     .sort((a, b) => compareRanks(rank(a), rank(b)))
   if (target === undefined || nodeIds.every((id) => id === target)) return {}
 

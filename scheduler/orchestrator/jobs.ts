@@ -11,7 +11,7 @@ import { isLeftToFinish } from "../dependencies/run-once.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { meetsNeeds } from "../placement/needs.ts"
 import { isDesiredRunning, isOfIteration, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
-import { isLost } from "./nodes.ts"
+import { mustGiveUpTasks } from "./nodes.ts"
 import { mayRestart } from "./restart-policy.ts"
 
 /**
@@ -79,7 +79,7 @@ export function reconcileGlobalJobOnNode(
   for (const task of tasks) if (!current.includes(task)) stopOldIteration(tx, service, task)
   if (!node) {
     for (const task of tasks) tx.delete("tasks", task.ID)
-  } else if (isLost(node)) {
+  } else if (mustGiveUpTasks(node)) {
     for (const task of current) if (!isTerminal(task.Status.State)) stopTask(tx, task.ID, "shutdown", lossOf(node))
   } else if (takesJobs(tx, node, service) && !current.some((task) => isDesiredRunning(task) || isGivenUp(tx, task))) {
     if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, service.Deploy?.Revision, "complete")

@@ -10,7 +10,7 @@ import { mayKeepTask, meetsNeeds } from "../placement/needs.ts"
 import { isOfIteration, type NewTaskContext, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
 import { homesOfGlobal } from "../volumes/binding.ts"
 import { reconcileGlobalJobOnNode } from "./jobs.ts"
-import { isLost } from "./nodes.ts"
+import { mustGiveUpTasks } from "./nodes.ts"
 import { inKeepingOrder } from "./scale-down.ts"
 import { type Slot, slotsOf, updatableTasksInSlot } from "./slots.ts"
 
@@ -95,8 +95,8 @@ export function reconcileOnNode(
   }
   const updatable = updatableTasksInSlot(tx, service, tasks) ?? []
   const template = service.Spec.TaskTemplate
-  if (isLost(node) || !nodeMatches(constraintsOf(template), node) || !mayKeepTask(template, node)) {
-    const cause = isLost(node) ? lossOf(node) : (revision ?? onNode("constraint", node))
+  if (mustGiveUpTasks(node) || !nodeMatches(constraintsOf(template), node) || !mayKeepTask(template, node)) {
+    const cause = mustGiveUpTasks(node) ? lossOf(node) : (revision ?? onNode("constraint", node))
     for (const task of updatable) stopTask(tx, task.ID, "shutdown", cause)
   } else if (node.Spec.Availability === "active" && updatable.length === 0 && meetsNeeds(template, node)) {
     if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, revision ?? onNode("node-available", node))

@@ -9,7 +9,7 @@ import { isEqualSpec } from "../spec-equality.ts"
  * Whether tasks on the node have to be replaced: it was removed, is down or drained (swarmkit
  * manager/orchestrator/task.go InvalidNode).
  */
-export const isLost = (node: Node | undefined): boolean =>
+export const mustGiveUpTasks = (node: Node | undefined): boolean =>
   node === undefined || node.Status.State === "down" || node.Spec.Availability === "drain"
 
 /** Whether the node's engine went down before the task started, so that there is no container to wait for. */
@@ -17,12 +17,13 @@ export const isStranded = (task: Task, node: Node | undefined): boolean =>
   node?.Status.State === "disconnected" && stateRank(task.Status.State) < stateRank("starting")
 
 /** Whether some or all of the node's tasks may have to be replaced. */
-export const mayLoseTasks = (node: Node | undefined): boolean => isLost(node) || node?.Status.State === "disconnected"
+export const mayLoseTasks = (node: Node | undefined): boolean =>
+  mustGiveUpTasks(node) || node?.Status.State === "disconnected"
 
 /** Whether the node can get a new task of a global service: it is ready, active and meets the present constraints. */
 export const mayGetTask = (service: Service, node: Node | undefined): boolean =>
   node !== undefined &&
-  !isLost(node) &&
+  !mustGiveUpTasks(node) &&
   node.Spec.Availability === "active" &&
   nodeMatches(constraintsOf(service.Spec.TaskTemplate), node) &&
   meetsNeeds(service.Spec.TaskTemplate, node)

@@ -20,7 +20,7 @@ import { isKeptForMove } from "../volumes/binding.ts"
 import { inheritanceOf } from "../volumes/inherited.ts"
 import { releasedNode } from "../volumes/touched.ts"
 import { Handovers } from "./handovers.ts"
-import { isLost, isStranded, mayGetTask, mayLoseTasks } from "./nodes.ts"
+import { isStranded, mayGetTask, mayLoseTasks, mustGiveUpTasks } from "./nodes.ts"
 import { mayRestart, restartDelayOf } from "./restart-policy.ts"
 import type { DelayedStarts } from "./starts.ts"
 import { isTaskDirty } from "./update/dirty.ts"
@@ -160,7 +160,7 @@ const withoutDrainDuringMove = (reader: Reader, task: Task, node: Node): Node =>
     : node
 
 const hasLostPlace = (task: Task, node: Node | undefined): boolean =>
-  task.NodeID !== undefined && (isLost(node) || isStranded(task, node))
+  task.NodeID !== undefined && (mustGiveUpTasks(node) || isStranded(task, node))
 
 /** Decides on a desired task: keep it, give it up, or replace it. */
 function decide(service: Service, task: Task, node: Node | undefined): "keep" | "stop" | "restart" {

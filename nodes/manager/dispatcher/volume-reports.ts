@@ -24,7 +24,7 @@ interface Survey {
   readonly answers: Map<string, VolumeReport>
 }
 
-const isLost = (node: Node | undefined): boolean => node === undefined || node.Status.State === "down"
+const isRemovedOrDown = (node: Node | undefined): boolean => node === undefined || node.Status.State === "down"
 
 /** The dispatcher's part in volumes: it sends the nodes their orders, and writes their reports. */
 export class VolumeReports {
@@ -97,10 +97,13 @@ export class VolumeReports {
     const nodes = new Set<string>()
     let concernsAll = false
     for (const { table, id, before, after } of changes) {
-      if (table === "nodes" && isLost(after))
+      if (table === "nodes" && isRemovedOrDown(after))
         for (const [name, survey] of this.#surveys) this.#stopWaiting(name, survey, id)
       // The orders for other copies depend on whether the home is up.
-      if (table === "nodes" && (isLost(before) !== isLost(after) || hasClone(before) !== hasClone(after)))
+      if (
+        table === "nodes" &&
+        (isRemovedOrDown(before) !== isRemovedOrDown(after) || hasClone(before) !== hasClone(after))
+      )
         for (const nodeId of this.#store.find("volumes", "node", id).flatMap(nodesOfVolume)) nodes.add(nodeId)
       // A home's orders name the services that mount its volume.
       if (table === "services" && before?.Spec !== after?.Spec) {

@@ -37,7 +37,7 @@ vi.mock(import("../../../../scheduler/orchestrator/restart-policy.ts"), async (l
 
 vi.mock(import("../../../../scheduler/orchestrator/nodes.ts"), async (load) => {
   const module = await load()
-  return { ...module, isLost: withBug("tasks of lost nodes are left", module.isLost, () => false) }
+  return { ...module, mustGiveUpTasks: withBug("tasks of lost nodes are left", module.mustGiveUpTasks, () => false) }
 })
 
 vi.mock(import("../../../../scheduler/orchestrator/update/config.ts"), async (load) => {
