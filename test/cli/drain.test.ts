@@ -16,11 +16,12 @@ const startFirst = { UpdateConfig: { Parallelism: 1, Order: "start-first" } } as
 const pinned = { TaskTemplate: { ContainerSpec: { Image }, Placement: { Constraints: ["node.hostname==worker1"] } } }
 const withData = { ContainerSpec: { Image, Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } } as const
 
-/** Services that all run on worker1, and a free manager. */
-async function started(services: Record<string, Partial<ServiceSpec>>) {
-  const cluster = new Cluster({ seed: "drain", managers: 1, workers: 1 })
+/** Services that all run on worker1, and a free manager. Further workers are paused. */
+async function started(services: Record<string, Partial<ServiceSpec>>, workers = 1) {
+  const cluster = new Cluster({ seed: "drain", managers: 1, workers })
   served = await serve({ gateway: { request: (request) => Effect.suspend(() => fromAnswer(cluster.ask(request))) } })
   cluster.pause("manager1")
+  for (let worker = 2; worker <= workers; worker++) cluster.pause(`worker${worker}`)
   for (const [Name, spec] of Object.entries(services))
     cluster.createService({ Name, TaskTemplate: { ContainerSpec: { Image } }, ...spec })
   cluster.runUntil(() => Object.keys(services).every((name) => cluster.running(name).length > 0))
@@ -85,6 +86,22 @@ describe("drydock node drain", () => {
     expect(refused.text).toContain(missing)
     const { code, text } = await drain("worker1", { answer: "y\n" })
     expect([code, text.split("\n").at(-2)]).toEqual([0, `Warning: ${missing}`])
+  })
+
+  it("warns with the node on which the task runs, if the plan named another", async () => {
+    const { cluster, drain } = await started({ db: { TaskTemplate: withData } }, 2)
+    let hasLeft = false
+    const { text } = await drain("--force worker1", {
+      whileWaiting() {
+        if (hasLeft) return
+        hasLeft = true
+        cluster.activate("worker2")
+        cluster.drain("manager1")
+      },
+    })
+    expect(cluster.running("db").map((task) => cluster.hostOf(task))).toEqual(["worker2"])
+    expect(text).toContain("\nmissing data: db.1 on manager1")
+    expect(text).toContain("Warning: missing data: db.1 on worker2: volume data is on worker1")
   })
 
   it("starts no task without its data in a script, unless it is forced", async () => {

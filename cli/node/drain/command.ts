@@ -9,7 +9,7 @@ import { nodeName } from "../../../core/model/node.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { mayBeLeft } from "../../../scheduler/data/moves.ts"
-import type { Plan } from "../../../scheduler/plan/plan.ts"
+import type { LeftBehind, Plan } from "../../../scheduler/plan/plan.ts"
 import { bool, duration } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
@@ -20,7 +20,7 @@ import { counted } from "../../watch/words.ts"
 import { inSequence } from "../in-sequence.ts"
 import { dataLeftOn, idleVolumesOn } from "../volumes-left.ts"
 import { beforeDrain, followDrain } from "./follow.ts"
-import type { Progress } from "./progress.ts"
+import type { DrainProgress, Progress } from "./progress.ts"
 
 const defaultTimeout_ms = minutes(30)
 
@@ -73,9 +73,21 @@ export const command = define({
     const result = await followDrain(cli, node, drain, timeout_ms || Number.POSITIVE_INFINITY)
     if (result.outcome !== "drained") throw new CliError(failure(node, result).map(shownLine).join("\n"))
     print(cli, [await success(cli, node, drain.replicas)])
-    for (const line of [...leftBehind, ...folders]) cli.err(`Warning: ${shownLine(line)}\n`)
+    const done = plan && asHappened(plan, drain)
+    const warnings = done ? [...leftBehindLines(done), ...idle, ...leftFolderLines(done)] : [...leftBehind, ...folders]
+    for (const line of warnings) cli.err(`Warning: ${shownLine(line)}\n`)
   },
 })
+
+/** Among equally good nodes the scheduler chooses at random, so a task may run on another node than the plan named. */
+function asHappened(plan: Plan, drain: DrainProgress): Plan {
+  const placed = <A extends Omit<LeftBehind, "Volume">>(one: A): A => ({
+    ...one,
+    Node: drain.nodeOf(one.Service, one.Slot) ?? one.Node,
+  })
+  const { LeftBehind = [], LeftFolders = [] } = plan
+  return { ...plan, LeftBehind: LeftBehind.map(placed), LeftFolders: LeftFolders.map(placed) }
+}
 
 /** Volumes stay behind. That is harmless only if no task uses them, or if each node is meant to have its own. */
 async function refusalInScript(cli: Cli, plan: Plan | undefined): Promise<string | undefined> {

@@ -35,11 +35,14 @@ interface Replica {
   said: string
   /** Since when it has been in the state that was said last. */
   since: Instant
+  /** The node on which it was last seen running. */
+  runsOn?: string | undefined
 }
 
 interface State {
   readonly text: string
   readonly kind: "running" | "starting" | "stuck" | "failed"
+  readonly runsOn?: string | undefined
 }
 
 /** How long a replacement must keep running, or stay without a node. The docker CLI verifies a service for as long. */
@@ -82,6 +85,11 @@ export class DrainProgress {
     return this.#replicas.length
   }
 
+  /** The name of the node on which the replica runs now. Undefined: it has not been seen running there. */
+  nodeOf(service: string, slot: number | undefined): string | undefined {
+    return this.#replicas.find(({ name }) => name === `${service}.${slot}`)?.runsOn
+  }
+
   see({ now, nodes, tasks, volumes = [] }: Observation): Progress {
     const node = nodes.find(({ ID }) => ID === this.#nodeId)
     if (node && node.Spec.Availability !== "drain") return { news: [], open: [], outcome: "cancelled" }
@@ -93,6 +101,7 @@ export class DrainProgress {
     const states = this.#replicas.map((replica) => {
       const slot = slots.get(`${replica.serviceId}#${replica.slot}`) ?? []
       const state = this.#stateOf(replica, slot, byId, moving.has(this.#specs.get(replica.serviceId)?.Name ?? ""))
+      replica.runsOn = state.runsOn
       if (state.text !== replica.said) {
         news.push(state.text)
         replica.said = state.text
@@ -130,11 +139,12 @@ export class DrainProgress {
     if (condition?.state === "completed") return { kind: "running", text: `${name} has completed` }
     const { state, next, failures = [] } = condition ?? {}
     for (const { ID } of failures) failed.add(ID)
-    const on = `on ${nodes.get(next?.NodeID ?? "")?.Description.Hostname ?? "another node"}`
+    const host = nodes.get(next?.NodeID ?? "")?.Description.Hostname
+    const on = `on ${host ?? "another node"}`
     const isHeld = slot.some(({ NodeID, DesiredState }) => NodeID === this.#nodeId && isToRun(DesiredState))
     if (failed.size >= failures_max && (state !== "running" || !isHeld))
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
-    if (state === "running") return { kind: "running", text: `${name} is running ${on}` }
+    if (state === "running") return { kind: "running", text: `${name} is running ${on}`, runsOn: host }
     if (next?.NodeID) return { kind: "starting", text: `${name} is starting ${on}` }
     // Without this, the command would seem to hang until the deadline.
     const meanwhile = isHeld ? `; the old task runs on for up to ${limits.drainHandover_ms / minutes(1)} minutes` : ""
