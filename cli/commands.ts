@@ -160,7 +160,7 @@ const stack: Group = {
       summary: "List the services in the stack",
       load: () => import("./stack/listings.ts").then(named("services")),
     },
-    wait: { summary: "Wait until a stack is well, without changing it", load: () => import("./stack/wait.ts") },
+    wait: { summary: "Wait until a stack has converged, without changing it", load: () => import("./stack/wait.ts") },
   },
 }
 

@@ -21,8 +21,9 @@ function exportLines(waits: ReadonlyArray<DataWait>): ReadonlyArray<string> {
 function adviceFor(waits: ReadonlyArray<DataWait>, isFolded: boolean): string {
   const folders = [...new Set(waits.flatMap((wait) => wait.folders))]
   const names = isFolded ? foldedList(folders) : folders.join(", ")
-  const exception = folders.length > 0 ? `, but ${names} on the node or with 'drydock compose cp'` : ""
-  return `Back up data with 'drydock volume export'${exception}. Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
+  const exception =
+    folders.length > 0 ? ` It cannot export ${names}: copy that on the node, or with 'drydock compose cp'.` : ""
+  return `Back up data with 'drydock volume export'.${exception} Only for a cache that may start empty on another node, add "${volumeLabel}: per-node" to its deploy.labels`
 }
 
 const list_columns_max = 100

@@ -23,7 +23,7 @@ export const command = define({
   examples: [
     ["drydock volume use shop_data worker1", "Use the copy on worker1 after the node with the data was lost"],
     ["drydock volume use --empty shop_data worker2", "Abandon the data, and start empty on worker2"],
-    ["drydock volume use /srv/db worker2", "Accept the host folder on worker2 as it is, even if it is empty"],
+    ["drydock volume use /srv/db worker2", "Accept the bind mount's folder on worker2 as it is, even if it is empty"],
   ],
   async run(cli, { flags, args: [name = "", reference = ""] }) {
     const volume = await findVolume(cli, name)

@@ -193,8 +193,10 @@ async function sayWhoUndoes({ engine, err }: Deployer, stack: string): Promise<v
   const history = await ifAnswered(api.listReleases(engine, stack))
   const last = history?.Releases.at(-1)
   if (history && !history.IsSupervised) {
-    const advice = `To undo the whole release: drydock stack rollback ${stack}`
+    const advice = `To roll back the whole release: drydock stack rollback ${stack}`
     err(linesOf([`A manager with Drydock 0.5.0 rolls back only the service that fails. ${advice}`]))
   } else if (last?.Action === "deploy" && last.Outcome?.State === "deploying")
-    err(linesOf([`If the release fails, the managers undo it. To see how it ends: drydock stack history ${stack}`]))
+    err(
+      linesOf([`If the release fails, the managers roll it back. To see how it ends: drydock stack history ${stack}`]),
+    )
 }

@@ -120,7 +120,8 @@ function describeJob(spec: ServiceSpec): string {
 function describeCreated(spec: ServiceSpec | undefined, isFolded: boolean): string {
   if (spec === undefined) return "is created"
   const { Image = "", Secrets = [] } = spec.TaskTemplate.ContainerSpec ?? {}
-  const volumes = usesOf(spec).flatMap(({ kind, volume }) => ((kind === "named" || kind === "driver") && volume) || [])
+  const mounted = usesOf(spec).flatMap(({ kind, volume }) => ((kind === "named" || kind === "driver") && volume) || [])
+  const volumes = [...new Set(mounted)]
   const mode = modeOf(spec)
   const named = (kind: string, names: ReadonlyArray<string>): ReadonlyArray<string> =>
     isFolded && names.length > repeats_max ? [`${names.length} ${kind}s`] : names.map((name) => `${kind} ${name}`)

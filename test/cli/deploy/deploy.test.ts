@@ -208,7 +208,7 @@ it("does not return to a detached release whose new service crashes", async () =
   shop.save({ app: version(1) })
   expect(await shop.deploys()).toContain("outside its mounts and volumes is lost")
   shop.save({ app: version(2), added: crashing })
-  expect(await shop.deploys(0, "--detach")).toContain("If the release fails, the managers undo it")
+  expect(await shop.deploys(0, "--detach")).toContain("If the release fails, the managers roll it back")
   shop.cluster.run("1m")
   shop.save({ app: crashing })
   await shop.deploys(4)

@@ -44,6 +44,18 @@ it("the label in that line lets the services fail over, and ends the line", asyn
   }
 })
 
+it("the advice to export data says that a bind mount has to be copied instead", async () => {
+  const shop = new Checkout({ workers: 2 })
+  shop.save({ web: { ...server, volumes: ["/srv/a:/a"] } })
+  expect(await shop.deploys()).toContain("'drydock volume export'. It cannot export /srv/a: copy that on the node")
+})
+
+it("a plan names a volume once, although the service mounts it twice", async () => {
+  const shop = new Checkout()
+  shop.save({ db: { ...db, volumes: ["rows:/rows", "rows:/again"] } }, { volumes })
+  expect(await shop.deploys(0, "--dry-run")).toMatch(/\+ db +[^,]+, volume shop_rows\n/)
+})
+
 it("a deploy says so if no node has pulled the image yet", async () => {
   const shop = new Checkout({ workers: 2 })
   shop.save({ cache })
