@@ -7,14 +7,12 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { onProblemLabel } from "../../core/model/node.ts"
-import { reporting } from "../../core/unexpected.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { quoteTaskLog } from "../api/logs.ts"
 import type { WantedLog } from "../diagnosis/evidence.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { EventLog } from "../engine/event-log.ts"
 import { clusterOf } from "../manager/controlapi/swarm.ts"
-import { ingressRoutes } from "../network/ingress/routes.ts"
 import { dataPathAddrLabel } from "../network/record.ts"
 import { framesHeader } from "../network/tunnel/frame-tunnel.ts"
 import { defaultPort } from "../node/addresses.ts"
@@ -36,7 +34,6 @@ import { HostClock } from "./driver/host-clock.ts"
 import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
-import { logHistory } from "./history-log.ts"
 import { systemAddress } from "./host-address.ts"
 import { keepDescription } from "./kept-description.ts"
 import type { Log } from "./log.ts"
@@ -44,9 +41,9 @@ import { loggedUrl } from "./logged-url.ts"
 import { gauge, Metrics, processSamples } from "./metrics.ts"
 import { serveMetrics } from "./metrics-server.ts"
 import { NetworkDoctor } from "./network-doctor.ts"
-import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { nodeProblems, type PeerFindings } from "./node-problems.ts"
+import { observersOf } from "./observers.ts"
 import { reportProblems } from "./on-problem.ts"
 import { credentialsOf } from "./platform/credentials.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
@@ -58,7 +55,6 @@ import { liveShipping } from "./shipping/host.ts"
 import { importRoutes } from "./shipping/import-route.ts"
 import { patchRoutes } from "./shipping/patch-routes.ts"
 import { storageProgram } from "./storage/thread.ts"
-import { StoreWatch } from "./store-watch.ts"
 import { routeStreams } from "./stream-routes.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { knownUnderlay } from "./underlay.ts"
@@ -95,8 +91,11 @@ export interface Daemon extends LiveNode {
 /**
  * Runs a node and its API until the scope ends. Its containers keep running.
  *
- * It opens the engine, starts the node, starts what watches the host, and serves the API last. The parts that are made
- * before the node reach it through `live`, which is undefined until then.
+ * The order of the four steps matters:
+ * - The engine is opened before the node starts, because the node runs its tasks there at once.
+ * - The API is served last, so that no request finds a part missing.
+ * - The parts that are made before the node reach it through `live`, which is undefined until then.
+ * - A call from a timer or the engine into the node is `guarded`: an exception there ends the daemon.
  */
 export const startDaemon: (
   options: DaemonOptions,
@@ -108,7 +107,6 @@ export const startDaemon: (
     const clock = new HostClock()
     const events = new EventLog()
     const eventLogger = new EventLogger(log)
-    const storeWatch = new StoreWatch(log)
     const nodeName = config.nodeName ?? hostname()
     let live: LiveNode | undefined
     const guarded = (act: () => void) => {
@@ -127,6 +125,8 @@ export const startDaemon: (
     const isManager = (id: string): boolean =>
       id === leader() || live?.node.identity?.managers.some(({ nodeId }) => nodeId === id) === true
     const ownStreams = () => ({ nodeId: live?.node.identity?.nodeId ?? "", links, leader })
+
+    // 1. Open the engine, and the networks and published ports that go with it.
     const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
     // Workers do not tell where they listen: where this node does, as a rule.
     const peerPort = () => parseHostPort(live?.node.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
@@ -186,6 +186,8 @@ export const startDaemon: (
       warn: (message) => log.warn("networks", { reason: message }),
     })
     yield* Effect.forkScoped(doctor.watch)
+
+    // 2. Start the node: its agent, and its manager if it has that role.
     const lacking = missingSqlite()
     if (lacking)
       log.warn("this host can be a worker, but not a manager", { reason: lacking.message, remedy: lacking.remedy })
@@ -226,38 +228,26 @@ export const startDaemon: (
         ingress.end()
         void runner.forward?.([])
       },
-      observeManagerStart: (raft) => eventLogger.managerStarts(raft),
-      observeManager: (output) => {
-        if (output.type === "applied") events.applied(clock.wall(), output.index, output.changes)
-        status.observe(output)
-        eventLogger.manager(output)
-        if (output.type !== "applied") return
-
-        const { manager, isLeader = false } = live?.node ?? {}
-        if (manager && isLeader) {
-          logNodeEvents(log, output.changes)
-          logHistory(log, manager.store, output.changes)
-        }
-        clusterMetrics.observe(output.changes, isLeader)
-        if (manager) storeWatch.observe(manager.store.bytes)
-        chunks.encryptRest().catch(reporting("cannot encrypt shipped images"))
-      },
-      observeMessage: (from, envelope) => status.hear(from, envelope),
-      observeAgent: (output) => {
-        const nodeId = live?.node.identity?.nodeId
-        const view = live?.node.agent?.view
-        if (output.type === "networks") runner.networks?.(output.changes, output.complete)
-        if (output.type === "attachments-refused") runner.refused?.(output.refused)
-        const isNews = output.type === "networks" || output.type === "unreachable"
-        if (isNews && nodeId !== undefined && view) ingress.set(nodeId, ingressRoutes(view))
+      ...observersOf({
+        node: () => live?.node,
+        clock,
+        log,
+        events,
+        eventLogger,
+        status,
+        clusterMetrics,
+        chunks,
+        runner,
+        ingress,
         // A node that has just joined notes its interface at once.
-        if (output.type === "session") fork(Effect.andThen(Effect.yieldNow, addresses.check))
-        eventLogger.agent(output)
-      },
+        onSession: () => fork(Effect.andThen(Effect.yieldNow, addresses.check)),
+      }),
       ...(runner.networksApplied && { networksApplied: runner.networksApplied }),
       failed: options.failed,
     })
     const { node, cpu } = live
+
+    // 3. Watch the host: its addresses, clock, processor and disk.
     yield* Effect.forkScoped(addresses.run)
     const stopWatching = clock.watch((event) => {
       eventLogger.clock(event)
@@ -280,6 +270,8 @@ export const startDaemon: (
     // Started together with the clock's timer, so that an idle process wakes once for both.
     const reportTimer = setInterval(report, 1_000)
     yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
+
+    // 4. Serve the metrics, the alerts and the API.
     const { metrics, scrape } = metricsOf(live, { engine, ingress, status, clusterMetrics })
     if (config.metrics) yield* serveMetrics(config.metrics, scrape)
     const gateway = daemonBackend({
