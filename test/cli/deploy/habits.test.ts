@@ -140,7 +140,7 @@ it("a backup can be restored with run -v once the volume's home is down", async 
 
 it("the deploy and an export name the host folder that no archive has, also after down", async () => {
   const shop = new Checkout({ workers: 0 })
-  expect(await withRow(shop, { volumes: ["/srv/data:/data", "data:/more"] })).toContain("but /srv/data on the node")
+  expect(await withRow(shop, { volumes: ["/srv/data:/data", "data:/more"] })).toContain("It cannot export /srv/data")
   await runs(shop, "compose down --yes")
   const [volume, anchor] = (await runs(shop, "volume ls --cluster -q")).split("\n")
   expect(await runs(shop, `volume export ${anchor}`)).toContain("lacks the files of /srv/data on manager1")
