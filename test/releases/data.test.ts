@@ -38,10 +38,18 @@ const releases = [
     site: "blog_site-db9ffc_200cba05",
     conf: "blog_app-conf-ab898b_ef86de7d",
   },
+  {
+    release: "0.10.0",
+    day: "2027-01-03",
+    home: "manager3",
+    themes: "themes-3c3e2c_8cccdf1a",
+    site: "blog_site-db9ffc_6fea95a4",
+    conf: "blog_app-conf-ab898b_3b8cb4c2",
+  },
 ]
 
 describe.each([
-  ...releases.map((release) => ({ ...release, home: "manager1" })),
+  ...releases.map((release) => ({ ...release, home: release.home ?? "manager1" })),
   { release: "0.9.0", day: "2027-01-02", themes: "themes-3c3e2c_80136b0e", home: "manager2" },
 ])("the data of $release:", ({ release, day, themes, home }) => {
   const kept = (name: string): string => join(process.cwd(), "test/releases", release, name)

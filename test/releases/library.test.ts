@@ -23,7 +23,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
@@ -39,7 +39,9 @@ it.each([
   ["0.8.0", "releases"],
   ["0.8.0", "routines"],
   ["0.9.0", "releases"],
+  ["0.10.0", "releases"],
   ["0.9.0", "routines"],
+  ["0.10.0", "routines"],
 ])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
   const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
   const setup = (cluster: Cluster): void => {
@@ -94,10 +96,13 @@ it.each(releases)(
   },
 )
 
-it("a Raft schedule that 0.9.0 printed without its defaults means the same as the whole one", () => {
-  const { schedule, whole } = JSON.parse(readFileSync("test/releases/0.9.0/chaos-raft-short.json", "utf8"))
-  const outcome = runSchedule(schedule, [invariants()])
-  expect(outcome.failure).toBeUndefined()
-  const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
-  expect(plain(outcome)).toEqual(plain(runSchedule(whole, [invariants()])))
-})
+it.each(["0.9.0", "0.10.0"])(
+  "a Raft schedule that %s printed without its defaults means the same as the whole one",
+  (release) => {
+    const { schedule, whole } = JSON.parse(readFileSync(`test/releases/${release}/chaos-raft-short.json`, "utf8"))
+    const outcome = runSchedule(schedule, [invariants()])
+    expect(outcome.failure).toBeUndefined()
+    const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+    expect(plain(outcome)).toEqual(plain(runSchedule(whole, [invariants()])))
+  },
+)

@@ -21,6 +21,7 @@ const releases = [
   { release: "0.7.0", day: "2027-01-01" },
   { release: "0.8.0", day: "2027-01-02" },
   { release: "0.9.0", day: "2027-01-02" },
+  { release: "0.10.0", day: "2027-01-03" },
 ]
 
 let folder = ""

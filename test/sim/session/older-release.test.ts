@@ -66,6 +66,7 @@ describe("a recording of another release", () => {
     ["0.7.0", "recording.jsonl", "7ee7971c983a"],
     ["0.8.0", "recording.jsonl", "febdd72705a4"],
     ["0.9.0", "recording.jsonl", "82e4304dc4fd"],
+    ["0.10.0", "recording.jsonl", "2d9e322ac493"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -76,7 +77,7 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0", "0.9.0"])(
+  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
     "of %s with requests to a published port ends with its rollback",
     async (release) => {
       const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
