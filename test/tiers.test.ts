@@ -1,42 +1,40 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { divide, filesOf, gateList, listTestFiles, quickList, tierOf, times } from "./tiers.ts"
-
-// In recorded CPU seconds. README.md says what they come to on the clock.
-const quickBudget_s = 90
-const gateBudget_s = 800
+import { divide, filesOf, gateList, isOptional, listTestFiles, quickFiles, ruleFolders, tierOf } from "./tiers.ts"
 
 const files = listTestFiles()
 const tiers = [...new Set(files.map((path) => tierOf(path)))]
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, number) => total + number, 0)
-const secondsOf = (paths: ReadonlyArray<string>): number => sum(paths.map((path) => times.get(path) ?? 0))
 
-// A run that records times has to pass before they are saved.
-describe.skipIf(process.env.DRYDOCK_TIMES)("the recorded times", () => {
-  it("are those of all test files", () => {
-    const unrecorded = files.filter((path) => !times.has(path))
-    const own = [...new Set(unrecorded.map((path) => tierOf(path)))].join()
-    expect(unrecorded, `run: npm test -- --record --tier ${own} ${unrecorded.join(" ")}`).toEqual([])
-    expect([...times].filter(([, seconds]) => !(seconds >= 0))).toEqual([])
-  })
+it.each([
+  ["test/raft/new.test.ts", "quick", false],
+  ["test/nodes/agent/volumes/new.test.ts", "quick", false],
+  ["test/cli/new.test.ts", "slow", false],
+  ["test/live/new.unit.test.ts", "slow", false],
+  ["test/raft/new.process.test.ts", "slow", true],
+  ["test/raft/new.chaos.test.ts", "slow", true],
+  ["test/sim/volumes/chaos.test.ts", "slow", true],
+  ["test/raft/planted-new.test.ts", "planted", true],
+  ["test/compose/new.docker.test.ts", "engines", true],
+])("%s is in the tier %s, and whether the gate may leave it out is %s", (path, tier, optional) => {
+  expect([tierOf(path), isOptional(path)]).toEqual([tier, optional])
+})
 
-  it("of the quick tests fit their budget", () => {
-    expect(secondsOf(filesOf(["quick"])), "remove a line from test/quick.txt").toBeLessThanOrEqual(quickBudget_s)
-  })
-
-  it("of the gate fit its budget", () => {
-    expect(secondsOf(filesOf(tiers, "gate")), "remove a line from test/gate.txt").toBeLessThanOrEqual(gateBudget_s)
-  })
+it("the gate runs every test that needs no process, engine or long chaos, and each once", () => {
+  const run = [...filesOf(["quick"]), ...filesOf(tiers, "gate")]
+  expect(run.filter((path) => !isOptional(path)).sort()).toEqual(files.filter((path) => !isOptional(path)))
 })
 
 describe("the lists of tests", () => {
-  it("name only files and folders that exist", () => {
-    expect(quickList.filter((path) => !files.includes(path))).toEqual([])
-    expect(gateList.filter((line) => !files.some((path) => path.startsWith(line)))).toEqual([])
+  const unused = (lines: ReadonlyArray<string>, paths: ReadonlyArray<string>) =>
+    lines.filter((line) => !paths.some((path) => path.startsWith(line)))
+
+  it("have no line without an effect", () => {
+    expect(unused([...ruleFolders, ...quickFiles], filesOf(["quick"]))).toEqual([])
+    expect(unused(gateList, files.filter(isOptional))).toEqual([])
   })
 
   it("name only tiers that their jobs run", () => {
-    expect(quickList.filter((path) => tierOf(path) !== "quick")).toEqual([])
     expect(new Set(filesOf(tiers, "gate").map((path) => tierOf(path)))).toEqual(new Set(["slow", "engines", "install"]))
   })
 })

@@ -1,24 +1,49 @@
-// Which test files run when. README.md describes the tiers, the gate and their budgets.
+// Which test files run when. README.md describes the tiers and the gate.
 import { readdirSync, readFileSync } from "node:fs"
 
 export type Tier = "quick" | "slow" | "engines" | "browser" | "planted" | "install"
 
-/** A file that takes more CPU time is slow, unless quick.txt names it. */
-const quickFile_s_max = 0.5
+/** `npm test` runs these folders, except for their tests with processes and their long chaos. */
+export const ruleFolders = [
+  "test/core/",
+  "test/raft/",
+  "test/scheduler/",
+  "test/compose/",
+  "test/nodes/agent/",
+  "test/nodes/manager/",
+  "test/sim/volumes/",
+]
+
+/** It also runs these files, which use no program of the host but sh and git. */
+export const quickFiles = [
+  // A journey for each use: a deploy, a cluster in a test, chaos in an election, the terminal
+  "test/cli/deploy/published.test.ts",
+  "test/sim/examples.test.ts",
+  "test/sim/chaos/cluster/headline.test.ts",
+  "test/cli/watch/app/frames.test.ts",
+  // What depends on the user and the machine: permissions, the set-up, the built library
+  "test/client/files/unpack.test.ts",
+  "test/client/credentials.test.ts",
+  "test/cli/code-cache.test.ts",
+  "test/cli/up/existing.test.ts",
+  "test/nodes/daemon/identity-file.test.ts",
+  "test/nodes/daemon/listen.test.ts",
+  "test/ensure.process.test.ts",
+  "test/sim/chaos/election/output.process.test.ts",
+]
 
 const linesOf = (path: string): Array<string> =>
   readFileSync(path, "utf8")
     .split(/\r?\n/)
     .filter((line) => line !== "" && !line.startsWith("#"))
 
-/** The recorded CPU seconds of each file. */
+/** The recorded CPU seconds of files. They only order a run and divide it into shares, so a file need not have any. */
 export const times: ReadonlyMap<string, number> = new Map(
   linesOf("test/times.tsv")
     .map((line) => line.split("\t"))
     .map(([path = "", seconds]) => [path, Number(seconds)]),
 )
 
-export const quickList = linesOf("test/quick.txt")
 export const gateList = linesOf("test/gate.txt")
 
 export const listTestFiles = (): Array<string> =>
@@ -29,21 +54,29 @@ export const listTestFiles = (): Array<string> =>
 
 export const usesHost = (path: string): boolean => path.endsWith(".process.test.ts")
 
+export const isLongChaos = (path: string): boolean => /[./]chaos\.test\.ts$/.test(path)
+
 /** The tier of a test file, by its path from the root. */
-export function tierOf(path: string, seconds = times.get(path) ?? 0): Tier {
+export function tierOf(path: string): Tier {
   if (path.startsWith("test/install/")) return "install"
   if (path.includes("/planted-")) return "planted"
   if (path.endsWith(".browser.test.ts")) return "browser"
   if (path.endsWith(".docker.test.ts") || path.startsWith("test/conformance/")) return "engines"
   if (/^test\/(live|parity)\//.test(path) && !usesHost(path) && !path.endsWith(".unit.test.ts")) return "engines"
-  if (quickList.includes(path)) return "quick"
-  // However cheap they are, they leave the budget to the rules of the orchestrator.
-  if (/^test\/sim\/(programs|docker)\//.test(path)) return "slow"
-  return usesHost(path) || seconds > quickFile_s_max ? "slow" : "quick"
+  if (quickFiles.includes(path)) return "quick"
+  if (usesHost(path) || isLongChaos(path)) return "slow"
+  return ruleFolders.some((folder) => path.startsWith(folder)) ? "quick" : "slow"
 }
 
-/** A line of gate.txt is a file or a folder. The gate runs the quick files anyway. */
-const isInGate = (path: string): boolean => tierOf(path) !== "quick" && gateList.some((line) => path.startsWith(line))
+/** Whether the gate runs a file only if gate.txt names it or its folder. */
+export function isOptional(path: string): boolean {
+  const tier = tierOf(path)
+  return tier === "slow" ? usesHost(path) || isLongChaos(path) : tier !== "quick"
+}
+
+/** Without the quick files, which another job of the gate runs. */
+const isInGate = (path: string): boolean =>
+  isOptional(path) ? gateList.some((line) => path.startsWith(line)) : tierOf(path) !== "quick"
 
 /** Times are recorded with a fifth of the seeds, and a share runs all. */
 function secondsWithAllSeeds(path: string): number {

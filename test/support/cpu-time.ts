@@ -1,7 +1,6 @@
 import { appendFileSync, readFileSync } from "node:fs"
 import { relative } from "node:path"
 import { afterAll, expect } from "vitest"
-import { tierOf } from "../tiers.ts"
 
 // For `npm test -- --record`. A worker runs one file at a time, so what it uses meanwhile is that file's.
 
@@ -31,7 +30,5 @@ if (log) {
   afterAll(() => {
     const seconds = (usedSeconds() - before).toFixed(1)
     appendFileSync(log, `${path}\t${seconds}\n`)
-    if (tierOf(path, Number(seconds)) === "slow" && tierOf(path) === "quick")
-      process.stderr.write(`${path} took ${seconds} s. It leaves npm test, unless you add it to test/quick.txt\n`)
   })
 }

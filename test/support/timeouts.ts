@@ -1,6 +1,6 @@
 import { relative } from "node:path"
 import { expect, vi } from "vitest"
-import { tierOf } from "../tiers.ts"
+import { isLongChaos, tierOf } from "../tiers.ts"
 import { hasAllSeeds } from "./runs.ts"
 
 const path = relative(".", expect.getState().testPath ?? "")
@@ -11,7 +11,7 @@ function chooseTimeout(): number {
   // Some planted bugs take over a thousand seeds to find.
   if (tier === "planted") return 1_500_000
   // A chaos test runs hundreds of clusters. One on engines has many steps, each with its own timeout (testbed/eventually.ts).
-  const isLong = /^test\/sim\/.*\bchaos\b/.test(path) || tier === "engines"
+  const isLong = /^test\/sim\/.*\bchaos\b/.test(path) || isLongChaos(path) || tier === "engines"
   const local_ms = isLong ? 600_000 : 120_000
   // CI runs jobs side by side, and random tests make more runs with all seeds.
   return process.env.CI === "true" || hasAllSeeds ? 3 * local_ms : local_ms
