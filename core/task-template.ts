@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { GoStruct, NotAString, TemplateError, type TemplateFunction } from "./go/template/functions.ts"
-import { compile } from "./go/template/template.ts"
+import { compile, type Template } from "./go/template/template.ts"
 import { typedFunctions } from "./go/template/typed-functions.ts"
 import type { Labels } from "./model/common.ts"
 import type { Platform } from "./model/node.ts"
@@ -29,7 +29,11 @@ export interface ExpansionOptions {
   readonly type?: string
   /** Additional template functions. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
+  /** An immutable object that has the text. While it exists, the text is parsed only once. */
+  readonly owner?: object
 }
+
+const parsed = new WeakMap<object, Result.Result<Template, string>>()
 
 /** Expands the templates in a text. Errors use Go's wording. */
 export function expand(
@@ -39,7 +43,9 @@ export function expand(
 ): Result.Result<string, string> {
   if (!text.includes("{{")) return Result.succeed(text)
   const functions = options.functions ? new Map([...swarmFunctions, ...options.functions]) : swarmFunctions
-  const template = compile(text, { name: "expansion", functions })
+  const { owner } = options
+  const template = (owner && parsed.get(owner)) ?? compile(text, { name: "expansion", functions })
+  if (owner) parsed.set(owner, template)
   if (Result.isFailure(template)) return Result.fail(template.failure)
   const Platform = struct(context.Node.Platform)
   const Service = struct(context.Service)
@@ -47,6 +53,7 @@ export function expand(
   const Task = struct(context.Task)
   return template.success.run(struct({ Service, Node, Task }), {
     type: options.type ?? "*template.Context",
+    functions,
     strict: true,
     isTyped: true,
     types: new Map<unknown, string>([

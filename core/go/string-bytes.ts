@@ -8,6 +8,13 @@ const escapeBase = 0xdc00
 export function decodeBytes(bytes: Buffer): string {
   const whole = bytes.toString("utf8")
   if (Buffer.from(whole).equals(bytes)) return whole
+  // ASCII needs no second look.
+  return bytes
+    .toString("latin1")
+    .replace(/[\x80-\xff]+/g, (run, at: number) => decodeRun(bytes.subarray(at, at + run.length)))
+}
+
+function decodeRun(bytes: Buffer): string {
   let text = ""
   for (let at = 0; at < bytes.length; ) {
     const first = bytes[at] ?? 0

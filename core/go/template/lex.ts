@@ -40,23 +40,22 @@ export function lex(source: string, name = ""): Result.Result<ReadonlyArray<Piec
     if (/^\s*\/\*/.test(body)) {
       const end = body.indexOf("*/", body.indexOf("/*") + 2)
       if (end < 0) return fail(body.length, "unclosed comment")
-      const close = closing.exec(body.slice(end + 2))
-      if (close === null) return fail(body.length, "comment ends before closing delimiter")
-      trimNext = close[1] !== undefined
-      rest = body.slice(end + 2 + close[0].length)
+      if (!matchesAt(closing, body, end + 2)) return fail(body.length, "comment ends before closing delimiter")
+      trimNext = body.endsWith("-}}", closing.lastIndex)
+      rest = body.slice(closing.lastIndex)
       continue
     }
     const action = lexAction(body)
-    if (Result.isFailure(action)) return fail(action.failure.left, action.failure.message)
-    pieces.push({ action: action.success.tokens })
-    trimNext = action.success.trimAfter
-    rest = action.success.rest
+    if ("message" in action) return fail(action.left, action.message)
+    pieces.push({ action: action.tokens })
+    trimNext = action.trimAfter
+    rest = action.rest
   }
   return Result.succeed(pieces)
 }
 
-/** The end of an action; the group is there if it trims the text after it. */
-const closing = /^(?:\s*(\s-)|\s*)\}\}/
+/** The end of an action. With a dash, it trims the text after it. */
+const closing = /(?:\s+-|\s*)\}\}/y
 
 interface LexError {
   readonly left: number
@@ -69,51 +68,55 @@ interface Action {
   readonly rest: string
 }
 
-type Maker = (text: string, attached: boolean) => TokenKind | undefined | "bad"
+type Maker = (text: string, left: number, attached: boolean) => Token | undefined | "bad"
 
+/** The first that matches holds. A config may have thousands of actions, so the most frequent come first. */
 const rules: ReadonlyArray<readonly [RegExp, Maker]> = [
-  [/^\s+/, () => undefined],
-  [/^"[^"\\\n]*(?:\\.[^"\\\n]*)*"/, (text) => stringToken(unquote(text))],
-  [/^`[^`]*`/, (text) => stringToken(text.slice(1, -1))],
-  [/^'(?:[^'\\\n]|\\.\w{0,8})'/u, (text) => numberToken(unquote(text)?.codePointAt(0))],
-  [/^[+-]?(?:0[xXoObB]\w+|(?:\d[\d_]*(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?\w*)/, (text) => numberToken(parseNumber(text))],
-  [/^\.[\p{L}_][\p{L}\p{N}_]*/u, (text, attached) => ({ kind: "field", text: text.slice(1), attached })],
-  [/^\$[\p{L}\p{N}_]*/u, (text) => ({ kind: "variable", text })],
-  [/^:=/, () => ({ kind: "punctuation", text: ":=" })],
-  [/^[()|,=.]/, (text) => ({ kind: "punctuation", text })],
-  [/^[\p{L}_][\p{L}\p{N}_]*/u, (text) => ({ kind: "word", text })],
+  [/\s+/y, () => undefined],
+  [/\.[\p{L}_][\p{L}\p{N}_]*/uy, (text, left, attached) => ({ kind: "field", text: text.slice(1), attached, left })],
+  [/[\p{L}_][\p{L}\p{N}_]*/uy, (text, left) => ({ kind: "word", text, left })],
+  [/"[^"\\\n]*(?:\\.[^"\\\n]*)*"/y, (text, left) => stringToken(unquote(text), left)],
+  [/\$[\p{L}\p{N}_]*/uy, (text, left) => ({ kind: "variable", text, left })],
+  [/`[^`]*`/y, (text, left) => stringToken(text.slice(1, -1), left)],
+  [/'(?:[^'\\\n]|\\.\w{0,8})'/uy, (text, left) => numberToken(unquote(text)?.codePointAt(0), left)],
+  [
+    /[+-]?(?:0[xXoObB]\w+|(?:\d[\d_]*(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?\w*)/y,
+    (text, left) => numberToken(parseNumber(text), left),
+  ],
+  [/:=|[()|,=.]/y, (text, left) => ({ kind: "punctuation", text, left })],
 ]
 
-function lexAction(body: string): Result.Result<Action, LexError> {
-  const tokens: Token[] = []
-  let rest = body
-  let attached = false
-  for (;;) {
-    const close = closing.exec(rest)
-    if (close !== null)
-      return Result.succeed({ tokens, trimAfter: close[1] !== undefined, rest: rest.slice(close[0].length) })
-    const left = rest.length
-    if (rest === "") return Result.fail({ left, message: "unclosed action" })
-    const found = rules
-      .map(([pattern, make]) => ({ match: pattern.exec(rest), make }))
-      .find(({ match }) => match !== null)
-    const word = found?.match?.[0]
-    if (found === undefined || word === undefined) {
-      const message = rest.startsWith('"')
-        ? "unterminated quoted string"
-        : `unexpected ${JSON.stringify(rest[0])} in command`
-      return Result.fail({ left, message })
-    }
-    const token = found.make(word, attached)
-    if (token === "bad") return Result.fail({ left, message: "invalid syntax" })
-    if (token !== undefined) tokens.push({ ...token, left })
-    attached = token !== undefined && !(token.kind === "punctuation" && token.text !== ")")
-    rest = rest.slice(word.length)
-  }
+/** Leaves the end of a match in the pattern's `lastIndex`. */
+function matchesAt(pattern: RegExp, text: string, at: number): boolean {
+  pattern.lastIndex = at
+  return pattern.test(text)
 }
 
-const stringToken = (text: string | undefined): TokenKind | "bad" =>
-  text === undefined ? "bad" : { kind: "string", text }
+function lexAction(body: string): Action | LexError {
+  const tokens: Token[] = []
+  let at = 0
+  let attached = false
+  while (!matchesAt(closing, body, at)) {
+    const left = body.length - at
+    if (left === 0) return { left, message: "unclosed action" }
+    const rule = rules.find((candidate) => matchesAt(candidate[0], body, at))
+    if (rule === undefined) {
+      const message =
+        body[at] === '"' ? "unterminated quoted string" : `unexpected ${JSON.stringify(body[at])} in command`
+      return { left, message }
+    }
+    const end = rule[0].lastIndex
+    const token = rule[1](body.slice(at, end), left, attached)
+    if (token === "bad") return { left, message: "invalid syntax" }
+    if (token !== undefined) tokens.push(token)
+    attached = token !== undefined && !(token.kind === "punctuation" && token.text !== ")")
+    at = end
+  }
+  return { tokens, trimAfter: body.endsWith("-}}", closing.lastIndex), rest: body.slice(closing.lastIndex) }
+}
 
-const numberToken = (value: number | undefined): TokenKind | "bad" =>
-  value === undefined ? "bad" : { kind: "number", value }
+const stringToken = (text: string | undefined, left: number): Token | "bad" =>
+  text === undefined ? "bad" : { kind: "string", text, left }
+
+const numberToken = (value: number | undefined, left: number): Token | "bad" =>
+  value === undefined ? "bad" : { kind: "number", value, left }

@@ -12,6 +12,7 @@ const shortEscapes: Readonly<Record<string, string>> = {
 
 /** The value of a Go string or character literal, given with its quotes. Undefined if it has an invalid escape. */
 export function unquote(literal: string): string | undefined {
+  if (!literal.includes("\\")) return literal.slice(1, -1)
   let isValid = true
   const text = literal
     .slice(1, -1)

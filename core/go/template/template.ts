@@ -283,18 +283,18 @@ class Run {
       if (value === undefined || value === null) return undefined
       throw new TemplateError(`can't evaluate field ${name} in type ${typeof value}`)
     }
-    const found = new Map(Object.entries(value))
-    if (this.#options.isTyped && !found.has(name) && !(value instanceof GoStruct))
+    const isThere = Object.prototype.propertyIsEnumerable.call(value, name)
+    if (this.#options.isTyped && !isThere && !(value instanceof GoStruct))
       throw new TemplateError(`map has no entry for key ${JSON.stringify(name)}`)
     const own = value === this.#root && this.#options.strict === true ? this.#options.type : undefined
     const type = own ?? this.#options.types?.get(value)
-    if (!found.has(name) && type !== undefined) {
+    if (!isThere && type !== undefined) {
       const isKey = this.#options.missing === "key"
       throw new TemplateError(
         isKey ? `map has no entry for key ${JSON.stringify(name)}` : `can't evaluate field ${name} in type ${type}`,
       )
     }
-    const field = found.get(name)
+    const field: unknown = isThere ? Reflect.get(value, name) : undefined
     return typeof field === "function" ? field(...args) : field
   }
 }

@@ -39,7 +39,7 @@ export function expandPayloads(
       const failure = `unable to get ${kind} from ${kind} store: failed to expand templated ${kind} ${file.id}`
       if (driver !== "golang") return Result.fail(`${failure}: unrecognized template type`)
       const text = decodeBytes(Buffer.from(file.spec.Data ?? "", "base64"))
-      const data = expand(text, context, { type: "*template.PayloadContext", functions })
+      const data = expand(text, context, { type: "*template.PayloadContext", functions, owner: file.spec })
       if (Result.isFailure(data)) return Result.fail(`${failure}: ${data.failure}`)
       changed.push({ ...file, spec: { ...file.spec, Data: encodeBytes(data.success).toString("base64") } })
     }
@@ -57,11 +57,28 @@ function payloadFunctions({ spec, secrets, configs }: Payloads): ReadonlyMap<str
     const reference = spec.Configs?.find(({ File }) => isTarget(File, target))
     return dataOf("config", target, configs, reference?.ConfigID)
   }
-  const env = (name: unknown) => {
-    const pair = spec.Env?.find((one) => one.startsWith(`${String(name)}=`))
-    return pair === undefined ? "" : pair.slice(pair.indexOf("=") + 1)
+  const variables = new Map<string, string>()
+  // Of two with one name, the first holds.
+  for (const pair of spec.Env?.toReversed() ?? []) {
+    const at = pair.indexOf("=")
+    if (at >= 0) variables.set(pair.slice(0, at), pair.slice(at + 1))
   }
-  return new Map([withArity("secret", 1, secret), withArity("config", 1, config), withArity("env", 1, env)])
+  const env = (name: unknown) => variables.get(String(name)) ?? ""
+  return new Map([
+    withArity("secret", 1, remembering(secret)),
+    withArity("config", 1, remembering(config)),
+    withArity("env", 1, env),
+  ])
+}
+
+/** A template may ask for the same file on each of its lines. */
+function remembering(read: (target: unknown) => string): (target: unknown) => string {
+  const known = new Map<unknown, string>()
+  return (target) => {
+    const data = known.get(target) ?? read(target)
+    known.set(target, data)
+    return data
+  }
 }
 
 const isTarget = (file: FileTarget | undefined, target: unknown): boolean => file?.Name === target

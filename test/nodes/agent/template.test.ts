@@ -112,3 +112,13 @@ describe("a config or secret with a template driver", () => {
     )
   })
 })
+
+test("a long config gives each task its own values, although it is parsed once", () => {
+  const lines = (line: string): string => Buffer.from(`é ${line}\n`.repeat(5_000), "latin1").toString("base64")
+  const spec = { Name: "long", Labels: {}, Data: lines('{{.Task.Slot}} {{ env "A" }}'), Templating: { Name: "golang" } }
+  for (const Slot of ["1", "2"]) {
+    const given = { spec: { Env: ["A", `A=a=${Slot}`, "A=later"] }, secrets: [], configs: [{ id: "c", spec }] }
+    const { configs } = Result.getOrThrow(expandPayloads(given, { ...context, Task: { ...context.Task, Slot } }))
+    expect(configs[0]?.spec.Data).toBe(lines(`${Slot} a=${Slot}`))
+  }
+})
