@@ -63,8 +63,8 @@ export class AddressSpace {
     this.#use(gateway)
   }
 
-  get isFull(): boolean {
-    return this.#free === 0
+  get free(): number {
+    return this.#free
   }
 
   /** Less than half is left. */

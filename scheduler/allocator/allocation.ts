@@ -14,7 +14,7 @@ import { endpointOf } from "../tasks.ts"
 import { formatSubnet, parseIpv4 } from "./address-space.ts"
 import { isOverlay, Networks } from "./networks.ts"
 import { PortPool } from "./port-pool.ts"
-import { isIngressPort, portKey, publishesThroughIngress } from "./ports.ts"
+import { isIngressPort, portCode, publishesThroughIngress } from "./ports.ts"
 
 type VirtualIps = NonNullable<Endpoint["VirtualIPs"]>
 
@@ -28,6 +28,11 @@ export class Allocation {
   readonly #endpoints = new Map<string, Endpoint>()
   /** By task, and by node. */
   readonly #attachments = new Map<string, ReadonlyArray<NetworkAttachment>>()
+  /**
+   * Networks in which a node has found no address, until a task or service frees one. No task gets their last address:
+   * it would be rejected in its turn, and pass the address on to the next, without end.
+   */
+  readonly #exhausted = new Set<string>()
   /** Grows whenever something is given to a network or service, or freed: what could not be given may then be tried again. */
   generation = 0
 
@@ -50,6 +55,7 @@ export class Allocation {
 
   releaseNetwork(id: string): void {
     this.networks.release(id)
+    this.#exhausted.delete(id)
     this.generation++
   }
 
@@ -58,11 +64,30 @@ export class Allocation {
     if (!current) return
     this.#endpoints.delete(id)
     this.#ports.release(id, current.Ports ?? [])
-    for (const { NetworkID, Addr } of current.VirtualIPs ?? []) this.#release(NetworkID, Addr)
+    for (const { NetworkID, Addr } of current.VirtualIPs ?? []) {
+      this.#release(NetworkID, Addr)
+      this.#exhausted.delete(NetworkID)
+    }
     this.generation++
   }
 
   releaseAttachments(id: string): void {
+    for (const { NetworkID } of this.#attachments.get(id) ?? []) this.#exhausted.delete(NetworkID)
+    this.#forget(id)
+  }
+
+  /** Frees the addresses of a task whose node has found none in this network. */
+  releaseRejected(taskId: string, networkId: string): void {
+    this.#exhausted.add(networkId)
+    this.#forget(taskId)
+  }
+
+  #isFullForTasks(networkId: string): boolean {
+    const free = this.networks.space(networkId)?.free
+    return free === 0 || (free === 1 && this.#exhausted.has(networkId))
+  }
+
+  #forget(id: string): void {
     this.#detach(this.#attachments.get(id) ?? [])
     this.#attachments.delete(id)
   }
@@ -100,8 +125,8 @@ export class Allocation {
 
   /** Frees the ports that a service's spec no longer names. */
   releaseFormerPorts({ ID, Spec }: Service): void {
-    const named = new Set(Spec.EndpointSpec?.Ports?.filter(isIngressPort).map(portKey))
-    const former = this.#endpoints.get(ID)?.Spec?.Ports?.filter((port) => !named.has(portKey(port)))
+    const named = new Set(Spec.EndpointSpec?.Ports?.filter(isIngressPort).map(portCode))
+    const former = this.#endpoints.get(ID)?.Spec?.Ports?.filter((port) => !named.has(portCode(port)))
     this.#ports.release(ID, former ?? [])
   }
 
@@ -113,7 +138,7 @@ export class Allocation {
     if (Result.isFailure(networks)) return undefined
     const attachments: Array<NetworkAttachment> = []
     for (const network of networks.success) {
-      const address = this.#take(network)
+      const address = this.#isFullForTasks(network.ID) ? undefined : this.#take(network)
       if (address === undefined) {
         for (const { NetworkID, Addresses } of attachments) this.#release(NetworkID, Addresses[0])
         return undefined
@@ -157,7 +182,7 @@ export class Allocation {
       const space = this.networks.space(ID)
       if (!space)
         return `network ${Spec.Name} has no subnet: the requested one overlaps another, or the address pool is exhausted`
-      if (space.isFull) return `network ${Spec.Name} has no free address in ${formatSubnet(space.subnet)}`
+      if (this.#isFullForTasks(ID)) return `network ${Spec.Name} has no free address in ${formatSubnet(space.subnet)}`
     }
     return "a published port of its service is in use, or no port is free"
   }

@@ -10,6 +10,11 @@ const isHostPort = (port: PortConfig): boolean => port.PublishMode === "host"
 /** Identity of a published port. tcp 80 and udp 80 are different ports. */
 export const portKey = (port: PortConfig): string => `${protocolOf(port)}/${port.PublishedPort ?? 0}`
 
+const protocolNumbers = { tcp: 0, udp: 1, sctp: 2 } as const
+
+/** The same as a number, which is far cheaper in a set of thousands. */
+export const portCode = (port: PortConfig): number => 3 * (port.PublishedPort ?? 0) + protocolNumbers[protocolOf(port)]
+
 /** Ports that a task publishes on its own node. */
 export const hostPortsOf = (spec: EndpointSpec | undefined): ReadonlyArray<string> =>
   (spec?.Ports ?? []).filter((port) => isHostPort(port) && (port.PublishedPort ?? 0) !== 0).map(portKey)
@@ -38,13 +43,13 @@ export function portConflictAmong(
 ): PortConflict | undefined {
   const published = (spec?.Ports ?? []).filter((port) => (port.PublishedPort ?? 0) !== 0)
   if (published.length === 0) return undefined
-  const ingress = new Set(published.filter(isIngressPort).map(portKey))
-  const host = new Set(published.filter(isHostPort).map(portKey))
+  const ingress = new Set(published.filter(isIngressPort).map(portCode))
+  const host = new Set(published.filter(isHostPort).map(portCode))
   for (const service of services) {
     if (service.ID === serviceId) continue
     for (const port of [...(service.Spec.EndpointSpec?.Ports ?? []), ...(service.Endpoint?.Ports ?? [])]) {
       if ((port.PublishedPort ?? 0) === 0) continue
-      const key = portKey(port)
+      const key = portCode(port)
       const as = isHostPort(port) ? "host" : "ingress"
       if (ingress.has(key) || (as === "ingress" && host.has(key))) {
         return { port: port.PublishedPort ?? 0, service, as }

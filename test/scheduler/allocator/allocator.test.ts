@@ -258,6 +258,27 @@ describe("addresses", () => {
     )
   })
 
+  it.each([[["a"]], [["a", "b"]]])("are waited for quietly when %j has too few for tasks and their nodes", (names) => {
+    const world = new World()
+    world.nodes(12)
+    for (const [at, name] of names.entries()) world.network(name, `10.9.${at}.0/28`)
+    const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: names.map((Target) => ({ Target })) }
+    const ids = ["web", "api"].map((name) => world.create(name, { ...replicas(10), TaskTemplate }))
+    const tasks = () => [...world.store.all("tasks")]
+    world.run(30_000)
+    const settled = tasks()
+    world.run(60_000)
+    expect(tasks()).toEqual(settled)
+    const reasons = tasks().flatMap(({ Status }) => (Status.State === "new" ? [Status.Err] : []))
+    expect(new Set(reasons)).toEqual(new Set(["network a has no free address in 10.9.0.0/28"]))
+
+    const [web = "", api = ""] = ids
+    world.remove(web)
+    world.scale(api, 6)
+    world.run(60_000)
+    expect(world.running(api)).toHaveLength(6)
+  })
+
   it("are waited for when a network that the task's version of the spec names is gone: nothing runs without it", () => {
     const world = new World()
     world.nodes(1)
