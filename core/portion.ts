@@ -12,6 +12,13 @@ export class WorkMeter {
 /** What a computation does with one item, beyond what it is charged for reading the store. */
 const item_units = 2
 
+const large_bytes = 2 ** 16
+
+/** Charges for work on objects of this size. A quarter of a megabyte ends a portion, and ordinary objects cost nothing. */
+export function* chargeFor(bytes: number): Work<void> {
+  if (bytes >= large_bytes) yield Math.ceil(((bytes / large_bytes) * limits.workPerPortion) / (4 * item_units))
+}
+
 /** For work on a store that has its own meter: yields what that has counted, or a portion would not see it. */
 export function* metered<A>(work: Work<A>, meter: WorkMeter): Work<A> {
   for (;;) {

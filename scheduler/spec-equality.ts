@@ -10,10 +10,9 @@ export function isEqualSpec(a: unknown, b: unknown): boolean {
     return a.length === b.length && a.every((item, i) => isEqualSpec(item, b[i]))
   }
   if (isObject(a) && isObject(b)) {
-    return (
-      Object.entries(a).every(([key, value]) => sameField(key, value, b[key])) &&
-      Object.entries(b).every(([key, value]) => key in a || sameField(key, undefined, value))
-    )
+    for (const key in a) if (a[key] !== b[key] && !sameField(key, a[key], b[key])) return false
+    for (const key in b) if (!(key in a) && !sameField(key, undefined, b[key])) return false
+    return true
   }
   return saysNothing(a) && saysNothing(b)
 }

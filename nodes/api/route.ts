@@ -5,6 +5,7 @@ import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, refuse, rpcError } from "../../core/errors.ts"
+import { piece_bytes } from "../../core/files/work.ts"
 import type { GoType, Read } from "../../core/go/json/types.ts"
 import { limits } from "../../core/limits.ts"
 import type { Filters } from "../manager/controlapi/request.ts"
@@ -73,7 +74,10 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
       Effect.gen(function* () {
         const text = yield* textOf(request)
         if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge)
-        return yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
+        const read = yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
+        // Validation takes as long again. Timers and links get their turn between the first and the second pause.
+        if (text.length > piece_bytes) yield* Effect.andThen(Effect.yieldNow, Effect.yieldNow)
+        return read
       }),
     client: () => clientOf(request),
     header: (name) => request.headers[name.toLowerCase()],

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto"
 import { limits } from "../../core/limits.ts"
 import { diskStates } from "../../core/model/node.ts"
-import type { PortStanding } from "../network/ingress/ingress.ts"
+import type { PortStanding } from "../network/ingress/open-port.ts"
 import { counter, gauge, type Sample } from "./metrics.ts"
 import type { LiveNode } from "./platform/node.ts"
 

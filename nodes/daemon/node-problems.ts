@@ -1,5 +1,5 @@
 import { type NodeProblem, nodeProblems_max } from "../../core/model/node.ts"
-import type { PortStanding } from "../network/ingress/ingress.ts"
+import type { PortStanding } from "../network/ingress/open-port.ts"
 
 /** The IDs of the nodes that the failure detector has excluded, and of those that are silent on some network. */
 export interface PeerFindings {

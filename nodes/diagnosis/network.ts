@@ -84,9 +84,11 @@ function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
 /** Those that publish the port, or are reached through the silent node. */
 function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArray<string> {
   if (Type === "port-taken") {
+    const [number, protocol] = Subject.split("/")
+    const port = Number(number)
     return [...reader.all("services")]
       .filter(({ Endpoint }) =>
-        Endpoint.Ports?.some(({ PublishedPort, Protocol = "tcp" }) => `${PublishedPort}/${Protocol}` === Subject),
+        Endpoint.Ports?.some(({ PublishedPort, Protocol = "tcp" }) => PublishedPort === port && Protocol === protocol),
       )
       .map(({ Spec }) => Spec.Name)
   }

@@ -2,6 +2,7 @@ import type { Work } from "../../core/files/work.ts"
 import { limits } from "../../core/limits.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isOnNode, isToRun, stateRank, type Task } from "../../core/model/task.ts"
+import { chargeFor } from "../../core/portion.ts"
 import type { Applied, Change, ChangeSet } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { sizeOf } from "../../core/store/size.ts"
@@ -28,7 +29,12 @@ export function* entriesOf(
   { changes_max, bytes_max }: EntryLimits = { changes_max: limits.changesPerEntry, bytes_max: limits.entryBytes },
 ): Work<ReadonlyArray<ChangeSet>> {
   if (changes.length === 0) return []
-  if (changes.length <= changes_max && sizeOf(changes) <= bytes_max) return [changes]
+  if (changes.length <= changes_max) {
+    const bytes = sizeOf(changes)
+    // The entry is encoded next, at once.
+    yield* chargeFor(bytes)
+    if (bytes <= bytes_max) return [changes]
+  }
   const last = changes.filter(comesLast).map((change) => [change])
   const rest: Array<Change> = []
   const expected: Array<ChangeSet> = []

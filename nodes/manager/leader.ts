@@ -4,7 +4,7 @@ import { type Answer, InvariantViolation, rpcError } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
-import { Portion } from "../../core/portion.ts"
+import { chargeFor, Portion } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
@@ -344,7 +344,9 @@ export class Leader {
       const result = refusal === undefined ? answer : Result.fail(refusal)
       this.#options.refusals.note(pending, result)
       this.#results.push({ pending, answer: result })
-      for (let i = before.steps; i < steps.length; i++) bytes += sizeOf(steps[i]?.after)
+      const written = steps.slice(before.steps).reduce((sum, { after }) => sum + sizeOf(after), 0)
+      bytes += written
+      yield* chargeFor(written)
       yield
     }
   }

@@ -89,7 +89,7 @@ export interface Endpoint {
   readonly isWithdrawn?: true
   /**
    * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster
-   * chose it. Leaders before 0.4.0 do not send them.
+   * chose it. Absent: the task has the ports of the service's record.
    */
   readonly ports?: ReadonlyArray<PublishedPort>
 }
@@ -129,7 +129,18 @@ export function isSameRecord(a: NetworkRecord | undefined, b: NetworkRecord | un
   if (a === b || a === undefined || b === undefined) return a === b
   // This is by far the most frequent change, and needs no encoding.
   if (a.kind === "endpoint" && b.kind === "endpoint" && a.isActive !== b.isActive) return false
-  return JSON.stringify(a) === JSON.stringify(b)
+  if (!("ports" in a || "ports" in b)) return JSON.stringify(a) === JSON.stringify(b)
+  // A list of ports may be long, and is cheaper to compare than to encode.
+  const rest = (record: NetworkRecord): string => JSON.stringify({ ...record, ports: undefined })
+  return "ports" in a && "ports" in b && rest(a) === rest(b) && arePortsEqual(a.ports, b.ports)
+}
+
+export function arePortsEqual(a: ReadonlyArray<PublishedPort> = [], b: ReadonlyArray<PublishedPort> = []): boolean {
+  const isInBoth = ({ protocol, publishedPort, targetPort }: PublishedPort, at: number): boolean => {
+    const other = b[at]
+    return other?.protocol === protocol && other.publishedPort === publishedPort && other.targetPort === targetPort
+  }
+  return a === b || (a.length === b.length && a.every(isInBoth))
 }
 
 export function keyOf(record: NetworkRecord): string {

@@ -1,5 +1,5 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
-import { isIngressPort, portKey, protocolOf } from "./ports.ts"
+import { isIngressPort, portCode, protocolOf } from "./ports.ts"
 
 /** The range of published ports that Swarm chooses itself. */
 const dynamicPorts = { first: 30_000, last: 32_767 } as const
@@ -8,7 +8,7 @@ const dynamicPorts = { first: 30_000, last: 32_767 } as const
  * Ports of the routing mesh, with the services that publish them. Source: swarmkit manager/allocator/portallocator.go.
  */
 export class PortPool {
-  readonly #owners = new Map<string, string>()
+  readonly #owners = new Map<number, string>()
   /** The next dynamic port to try, by protocol. */
   readonly #next = new Map<string, number>()
 
@@ -16,7 +16,7 @@ export class PortPool {
   claim(serviceId: string, ports: ReadonlyArray<PortConfig>): void {
     for (const port of ports) {
       if (!isIngressPort(port) || !port.PublishedPort) continue
-      this.#owners.set(portKey(port), serviceId)
+      this.#owners.set(portCode(port), serviceId)
       if (isDynamic(port) && port.PublishedPort >= this.#nextOf(port))
         this.#next.set(protocolOf(port), after(port.PublishedPort))
     }
@@ -31,18 +31,25 @@ export class PortPool {
     requested: ReadonlyArray<PortConfig>,
     current: ReadonlyArray<PortConfig>,
   ): ReadonlyArray<PortConfig> | undefined {
-    const explicit = requested.filter((port) => isIngressPort(port) && port.PublishedPort).map(portKey)
+    const explicit = requested.filter((port) => isIngressPort(port) && port.PublishedPort).map(portCode)
     if (explicit.some((key) => (this.#owners.get(key) ?? serviceId) !== serviceId)) return undefined
     this.release(serviceId, current)
     const taken = new Set(explicit)
+    const earlier = new Map<string, Array<PortConfig>>()
+    for (const port of current.filter((old) => isIngressPort(old) && isDynamic(old))) {
+      const same = earlier.get(purposeOf(port))
+      if (same) same.push(port)
+      else earlier.set(purposeOf(port), [port])
+    }
     const given: Array<PortConfig> = []
     for (const port of requested) {
-      const filled = isIngressPort(port) && !port.PublishedPort ? this.#fill(port, current, taken) : port
+      const filled =
+        isIngressPort(port) && !port.PublishedPort ? this.#fill(port, earlier.get(purposeOf(port)) ?? [], taken) : port
       if (!filled) {
         this.claim(serviceId, current)
         return undefined
       }
-      if (isIngressPort(filled)) taken.add(portKey(filled))
+      if (isIngressPort(filled)) taken.add(portCode(filled))
       given.push(filled)
     }
     this.claim(serviceId, given)
@@ -51,7 +58,7 @@ export class PortPool {
 
   release(serviceId: string, ports: ReadonlyArray<PortConfig>): void {
     for (const port of ports) {
-      if (isIngressPort(port) && this.#owners.get(portKey(port)) === serviceId) this.#owners.delete(portKey(port))
+      if (isIngressPort(port) && this.#owners.get(portCode(port)) === serviceId) this.#owners.delete(portCode(port))
     }
   }
 
@@ -59,13 +66,14 @@ export class PortPool {
     return this.#next.get(protocolOf(port)) ?? dynamicPorts.first
   }
 
-  #fill(port: PortConfig, current: ReadonlyArray<PortConfig>, taken: ReadonlySet<string>): PortConfig | undefined {
+  /** `earlier`: the dynamic ports that had the same purpose. Those that are tried are removed from it. */
+  #fill(port: PortConfig, earlier: Array<PortConfig>, taken: ReadonlySet<number>): PortConfig | undefined {
     const free = (candidate: PortConfig): boolean => {
-      const key = portKey(candidate)
+      const key = portCode(candidate)
       return !taken.has(key) && !this.#owners.has(key)
     }
-    const before = current.find((old) => isSamePort(old, port) && isDynamic(old) && free(old))
-    if (before?.PublishedPort) return { ...port, PublishedPort: before.PublishedPort }
+    for (let before = earlier.shift(); before; before = earlier.shift())
+      if (before.PublishedPort && free(before)) return { ...port, PublishedPort: before.PublishedPort }
     const count = dynamicPorts.last - dynamicPorts.first + 1
     for (let tries = 0; tries < count; tries++) {
       const filled = { ...port, PublishedPort: this.#nextOf(port) }
@@ -78,11 +86,7 @@ export class PortPool {
 
 const after = (port: number): number => (port === dynamicPorts.last ? dynamicPorts.first : port + 1)
 
-const isSamePort = (a: PortConfig, b: PortConfig): boolean =>
-  a.TargetPort === b.TargetPort &&
-  protocolOf(a) === protocolOf(b) &&
-  (a.Name ?? "") === (b.Name ?? "") &&
-  isIngressPort(a)
+const purposeOf = (port: PortConfig): string => `${port.TargetPort}/${protocolOf(port)} ${port.Name ?? ""}`
 
 const isDynamic = ({ PublishedPort = 0 }: PortConfig): boolean =>
   PublishedPort >= dynamicPorts.first && PublishedPort <= dynamicPorts.last

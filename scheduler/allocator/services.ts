@@ -1,7 +1,9 @@
 import { scan, type Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal } from "../../core/model/task.ts"
+import { chargeFor } from "../../core/portion.ts"
 import type { Applied } from "../../core/store/change.ts"
+import { sizeOf } from "../../core/store/size.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isEqualSpec } from "../spec-equality.ts"
@@ -113,6 +115,7 @@ export class ServiceAllocator implements ControlLoop {
       yield
       const id = service.ID
       const endpoint = this.#allocation.endpoint(tx, service)
+      yield* chargeFor(sizeOf(service.Spec.EndpointSpec))
       if (!endpoint) {
         this.#services.add(id)
         continue

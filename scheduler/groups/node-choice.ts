@@ -153,9 +153,10 @@ export class NodeChoice {
       tasks.reduce((total, { request }) => total + request[key], 0)
     const fits = (key: "nanoCpus" | "memoryBytes", free: number): boolean =>
       sum(own, key) === 0 || sum(own, key) <= free + sum(held, key) - sum(others, key)
-    const hasPort = (tasks: ReadonlyArray<{ readonly request: Request }>, port: string): boolean =>
-      tasks.some(({ request }) => request.hostPorts.includes(port))
-    const isFree = (port: string): boolean => (!info.hasHostPort(port) || hasPort(held, port)) && !hasPort(others, port)
+    const heldPorts = new Set(held.flatMap(({ request }) => request.hostPorts))
+    const promisedPorts = new Set(others.flatMap(({ request }) => request.hostPorts))
+    const isFree = (port: string): boolean =>
+      (!info.hasHostPort(port) || heldPorts.has(port)) && !promisedPorts.has(port)
 
     return (
       fits("nanoCpus", info.freeNanoCpus) &&

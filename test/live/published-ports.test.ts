@@ -103,4 +103,28 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
     ])
       expect(log).toContain(restored)
   })
+
+  it.each([
+    ["50-1049", 80],
+    ["20050-21049", 20_080],
+  ])("the kernel leads each port of the range %s to its own port of a task", async (range, port) => {
+    const ports = ["-p", `${range}:50-1049`]
+    await swarm(
+      "service",
+      "create",
+      "--detach",
+      "--no-resolve-image",
+      "--name",
+      `range${port}`,
+      ...ports,
+      ...quick,
+      ...listens,
+      ...mirror,
+    )
+    for (const host of [0, 1])
+      await eventually("the task sees its client", async () => {
+        expect(await ask(host, port)).toBe(fleet.outside.address)
+      })
+    await swarm("service", "rm", `range${port}`)
+  })
 })

@@ -84,9 +84,23 @@ export const isAddressOf = (address: HostAddress, port: PortConfig): boolean =>
   address.Protocol === (port.Protocol ?? "tcp") &&
   (address.PublishedPort ?? 0) === (port.PublishedPort ?? 0)
 
+const bindingOf = ({ PublishedPort = 0, TargetPort, Protocol = "tcp" }: HostAddress | PortConfig): string =>
+  `${PublishedPort}:${TargetPort}/${Protocol}`
+
+/** A range has an entry for each of its ports, and each port is looked up. */
+const hostIps = new WeakMap<TaskSpec, Map<string, ReadonlyArray<string>>>()
+
 /** The addresses at which a port in host mode is published; none means all. */
-export const hostIpsOf = (spec: TaskSpec, port: PortConfig): ReadonlyArray<string> =>
-  (containerKeysOf(spec).HostAddresses ?? []).filter((one) => isAddressOf(one, port)).map(({ HostIp }) => HostIp)
+export function hostIpsOf(spec: TaskSpec, port: PortConfig): ReadonlyArray<string> {
+  let byBinding = hostIps.get(spec)
+  if (byBinding === undefined) {
+    byBinding = new Map()
+    for (const address of containerKeysOf(spec).HostAddresses ?? [])
+      byBinding.set(bindingOf(address), [...(byBinding.get(bindingOf(address)) ?? []), address.HostIp])
+    hostIps.set(spec, byBinding)
+  }
+  return byBinding.size === 0 ? [] : (byBinding.get(bindingOf(port)) ?? [])
+}
 
 /** Namespaces of other containers are left out: a task must not reach into a container that happens to share its node. */
 function keysError(keys: ContainerKeys): string | undefined {

@@ -3,13 +3,14 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Scope from "effect/Scope"
+import { readOrEmpty } from "../../network/driver/connection-limits.ts"
 import type { TaskAddress } from "../../network/ingress/dial.ts"
 import type { PortHandover } from "../../network/ingress/handover.ts"
 import { type Ingress, makeIngress } from "../../network/ingress/ingress.ts"
 import { defaultIngressLimits } from "../../network/ingress/limits.ts"
-import type { IngressRoute } from "../../network/ingress/routes.ts"
+import { groupRoutes, type IngressRoute, type RouteGroup } from "../../network/ingress/routes.ts"
 import { TunnelServer } from "../../network/ingress/serve-tunnel.ts"
-import { isTunnelHeader } from "../../network/ingress/tunnel.ts"
+import { isTunnelHeader, type TunnelHeader } from "../../network/ingress/tunnel.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import type { Log } from "../log.ts"
 import { type NodeStreamOptions, openToNode, relayStream } from "./node-streams.ts"
@@ -47,26 +48,38 @@ export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<Liv
       tunnel: { open: (to, header) => openToNode({ nodeId, links, leader }, to, { ...header }) },
       host,
       forward,
+      limits: { rangePorts: spareDescriptors() },
       warn: (message) => log.warn("ingress", { reason: message }),
     })
-    let published = new Set<string>()
+    let published: ReadonlyArray<RouteGroup> = []
     return {
       ports: ingress.ports,
       handOver: ingress.handOver,
       set: (routes) => {
-        published = new Set(routes.flatMap(({ targets }) => targets.map(({ taskId, port }) => `${taskId} ${port}`)))
+        published = groupRoutes(routes)
         if (!opensNoPorts) ingress.set(routes)
       },
       take: (header, stream) => {
         const { to } = header
         // Nobody reaches by way of this node what the cluster does not publish.
-        const isPublished = isTunnelHeader(header) && published.has(`${header.taskId} ${header.port}`)
+        const isPublished = isTunnelHeader(header) && published.some((group) => leadsTo(group, header))
         if (!isPublished || typeof to !== "string") stream.destroy()
         else if (to === nodeId) server.take(header, stream)
         else relayStream(links, header, to, stream)
       },
     }
   })
+
+function leadsTo(group: RouteGroup, { taskId, port }: TunnelHeader): boolean {
+  const target = group[0].targets.find((candidate) => candidate.taskId === taskId)
+  return target !== undefined && group.some(({ shift = 0 }) => target.port + shift === port)
+}
+
+/** A quarter of the limit stays for links, storage, clients and the ports of other services. */
+function spareDescriptors(): number {
+  const limit = /^Max open files +(\d+)/m.exec(readOrEmpty("/proc/self/limits"))?.[1]
+  return limit === undefined ? Number.POSITIVE_INFINITY : Math.floor(0.75 * Number(limit))
+}
 
 /** The ingress of the node that this host is at present. A host that joins again is a new node. */
 export class NodeIngress {

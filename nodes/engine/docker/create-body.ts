@@ -137,7 +137,9 @@ function bindings(spec: TaskSpec, ports: ReadonlyArray<PortConfig>): Record<stri
   for (const port of ports) {
     const binding = port.PublishedPort ? { HostPort: String(port.PublishedPort) } : {}
     const bound = hostIpsOf(spec, port).map((HostIp) => ({ HostIp, ...binding }))
-    made[portKey(port)] = [...(made[portKey(port)] ?? []), ...(bound.length > 0 ? bound : [binding])]
+    const all = made[portKey(port)] ?? []
+    all.push(...(bound.length > 0 ? bound : [binding]))
+    made[portKey(port)] = all
   }
   return made
 }

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { type ApiError, rpcError } from "../../../core/errors.ts"
-import { containerKeysOf, containerLabel, isAddressOf } from "../../../core/model/carried/container-keys.ts"
+import { containerKeysOf, containerLabel, hostIpsOf } from "../../../core/model/carried/container-keys.ts"
 import { dependenciesOf, dependsOnLabel, isRunOnce, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { triggersLabel } from "../../../core/model/carried/triggers.ts"
@@ -51,11 +51,11 @@ function misplacedError({ Labels = {}, TaskTemplate }: ServiceSpec): string | un
 
 function conflictError(spec: ServiceSpec): string | undefined {
   if (isRunOnce(spec) && !isJobMode(modeOf(spec))) return `the label ${runOnceLabel} is only for jobs`
-  const { HostAddresses = [], NetworkMode } = containerKeysOf(spec.TaskTemplate)
+  const { NetworkMode } = containerKeysOf(spec.TaskTemplate)
   const ports = spec.EndpointSpec?.Ports ?? []
-  const open = HostAddresses.find((address) => ports.some((port) => isIngressPort(port) && isAddressOf(address, port)))
+  const open = ports.find((port) => isIngressPort(port) && hostIpsOf(spec.TaskTemplate, port).length > 0)
   if (open)
-    return `the label ${containerLabel.name} binds port ${open.TargetPort} to ${open.HostIp}, which needs mode=host`
+    return `the label ${containerLabel.name} binds port ${open.TargetPort} to ${hostIpsOf(spec.TaskTemplate, open)[0]}, which needs mode=host`
   const networks = [...(spec.TaskTemplate.Networks ?? []), ...(spec.Networks ?? [])]
   if (NetworkMode !== undefined && networks.length + ports.length > 0)
     return `the label ${containerLabel.name} sets the network mode ${NetworkMode}, which excludes networks and published ports`

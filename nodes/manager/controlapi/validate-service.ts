@@ -108,8 +108,8 @@ const sctpIngressPorts = (spec: ServiceSpec | undefined): ReadonlyArray<number> 
 
 /** The routing mesh does not forward SCTP. Earlier releases accepted such ports, and their services can still be updated. */
 export function sctpError(spec: ServiceSpec, before: ServiceSpec | undefined): ApiError | undefined {
-  const known = sctpIngressPorts(before)
-  const port = sctpIngressPorts(spec).find((one) => !known.includes(one))
+  const known = new Set(sctpIngressPorts(before))
+  const port = sctpIngressPorts(spec).find((one) => !known.has(one))
   if (port === undefined) return undefined
   return invalid(
     `EndpointSpec: unsupported port ${port}/sctp: SCTP is not supported in ingress mode. Publish it with mode=host`,

@@ -20,12 +20,12 @@ import {
   isSameRecord,
   keyOf,
   type NetworkRecord,
-  type PublishedPort,
   type RecordChanges,
   sourcePortsLabel,
   vxlanPort,
 } from "../../network/record.ts"
 import { taskName } from "../controlapi/render-task.ts"
+import { hasSamePorts, ingressPorts } from "./ingress-ports.ts"
 
 /** The changed records of each network, by network ID. */
 export function* changedRecords(
@@ -55,6 +55,15 @@ export function* changedRecords(
     }
     for (const [key, record] of before) of(record).drop.push(key)
   })
+  // An endpoint names its ports only while they differ from its service's.
+  for (const change of changes) {
+    if (change.table !== "services" || !change.before) continue
+    if (hasSamePorts(change.before.Endpoint.Spec, change.after?.Endpoint.Spec)) continue
+    yield* each(store.find("tasks", "service", change.id), (task) => {
+      for (const record of ofTask(store, task))
+        if (store.get("networks", record.networkId)?.Spec.Ingress) of(record).put.push(record)
+    })
+  }
   return changed
 }
 
@@ -158,13 +167,6 @@ function ofService(store: Reader, { ID, Spec, Endpoint }: Service): ReadonlyArra
   })
 }
 
-const ingressPorts = ({ Ports = [] }: Pick<Service["Endpoint"], "Ports">): ReadonlyArray<PublishedPort> =>
-  Ports.flatMap(({ PublishMode = "ingress", Protocol = "tcp", PublishedPort = 0, TargetPort }) =>
-    PublishMode !== "ingress" || Protocol === "sctp" || !TargetPort
-      ? []
-      : [{ protocol: Protocol, publishedPort: PublishedPort, targetPort: TargetPort }],
-  )
-
 const isServing = (task: Task): boolean =>
   task.Status.State === "running" && task.DesiredState === "running" && !isSpared(task)
 
@@ -192,12 +194,17 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
   const isActive = isServing(task)
   const name = taskName(store, task)
   const isOnHost = specOf(store, task)?.Networks?.some(({ Target }) => Target === "host") ?? false
-  const ports = ingressPorts(specRecordOf(store, task)?.EndpointSpec ?? {})
+  const own = specRecordOf(store, task)?.EndpointSpec
+  const service = store.get("services", ServiceID)
+  const ports = ingressPorts(own)
+  const differs = service !== undefined && !hasSamePorts(own, service.Endpoint.Spec)
   const isStarting = isReachedEarly(store, task)
   const forItsNetwork = (endpoint: Endpoint): Endpoint => {
     // Published ports lead only to healthy tasks.
     if (store.get("networks", endpoint.networkId)?.Spec.Ingress)
-      return ports.length > 0 ? { ...endpoint, ports, ...(isStarting && { isAwaited: true }) } : endpoint
+      return ports.length > 0
+        ? { ...endpoint, ...(differs && { ports }), ...(isStarting && { isAwaited: true }) }
+        : endpoint
     return isStarting ? { ...endpoint, isStarting } : endpoint
   }
   const endpoints = endpointsOf(NetworksAttachments, {

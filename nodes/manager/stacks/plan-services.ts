@@ -12,7 +12,7 @@ import { namedVolumesOf } from "../../../core/model/mounts.ts"
 import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { imageLabel, stackNameOf } from "../../../core/model/stack.ts"
-import { portConflictAmong, portConflictMessage, portKey } from "../../../scheduler/allocator/ports.ts"
+import { portCode, portConflictAmong, portConflictMessage } from "../../../scheduler/allocator/ports.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { changesStack, type PlanOptions, type Refusal, type WantedStack } from "../../protocol/release.ts"
@@ -153,6 +153,6 @@ export function* portRefusals(
 }
 
 function withOnlyDynamicPorts({ ID, Spec: { EndpointSpec, ...Spec }, Endpoint }: PresentService): PresentService {
-  const named = new Set(EndpointSpec?.Ports?.map(portKey))
-  return { ID, Spec, Endpoint: { Ports: (Endpoint?.Ports ?? []).filter((port) => !named.has(portKey(port))) } }
+  const named = new Set(EndpointSpec?.Ports?.map(portCode))
+  return { ID, Spec, Endpoint: { Ports: (Endpoint?.Ports ?? []).filter((port) => !named.has(portCode(port))) } }
 }

@@ -9,6 +9,7 @@ import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRulesIn, hostCommand } from "./commands.ts"
 import { parseStatistics, readOrEmpty } from "./connection-limits.ts"
+import { portSet } from "./port-ranges.ts"
 import type { HostFeatures } from "./support.ts"
 import { isStaleForVirtualIp, PublishedUdpPorts, parseUdpFlows, type UdpFlow } from "./udp-flows.ts"
 
@@ -43,17 +44,26 @@ export class FlowMover {
 
   /** The host's table of zones; "" if it needs none. */
   get hostRules(): string {
-    const zones = [...this.#portZones].map(([port, zone]) => [`udp dport ${port} fib daddr type local`, zone] as const)
+    const byZone = new Map<number, Array<number>>()
+    for (const [port, zone] of this.#portZones) {
+      const ports = byZone.get(zone)
+      if (ports) ports.push(port)
+      else byZone.set(zone, [port])
+    }
+    const zones = [...byZone].map(
+      ([zone, ports]) => [`udp dport { ${portSet(ports)} } fib daddr type local`, zone] as const,
+    )
     return zones.length === 0 ? "" : zoneRules(zones)
   }
 
   /** Takes the host's published ports. Returns what to do once the kernel forwards them. */
   setRoutes(routes: ReadonlyArray<IngressRoute>): Effect.Effect<void> {
     const changed = this.#ports.set(routes)
-    for (const port of changed) if (this.#usesZones) this.#portZones.set(port, newZone())
+    const zone = newZone()
+    for (const port of changed) if (this.#usesZones) this.#portZones.set(port, zone)
     for (const port of this.#portZones.keys()) if (!this.#ports.has(port)) this.#portZones.delete(port)
     if (changed.length === 0 || !this.#features.hasConntrack) return Effect.void
-    const clean = this.#cleanHost(changed)
+    const clean = this.#cleanHost(new Set(changed))
     return clean.pipe(Effect.andThen(Effect.sleep(again_ms)), Effect.andThen(clean))
   }
 
@@ -83,14 +93,14 @@ export class FlowMover {
     })
   }
 
-  #cleanHost(ports: ReadonlyArray<number>): Effect.Effect<void> {
+  #cleanHost(ports: ReadonlySet<number>): Effect.Effect<void> {
     return Effect.flatMap(listFlows(process.pid), (flows) => {
       const own = ownAddresses()
       const filters = flows.flatMap((flow) => {
         const { source, sourcePort, destination, port } = flow
-        if (own.has(destination) && ports.includes(port)) return this.#ports.isStale(flow) ? [toReceiver(flow)] : []
+        if (own.has(destination) && ports.has(port)) return this.#ports.isStale(flow) ? [toReceiver(flow)] : []
         // If the daemon's answer came first, the client's datagrams count as replies to it, and pass no rule.
-        const isAnswer = own.has(source) && ports.includes(sourcePort)
+        const isAnswer = own.has(source) && ports.has(sourcePort)
         const asked = { source: destination, sourcePort: port, destination: source, port: sourcePort, receiver: source }
         return isAnswer && this.#ports.isStale(asked) ? [`--orig-src ${source} --orig-port-src ${sourcePort}`] : []
       })

@@ -11,7 +11,8 @@ import { applyRules, type HostNetworkError, hostCommand } from "./commands.ts"
 import { dataPathOf, directPeers, mtuOf, type Nat } from "./data-path.ts"
 import { deviceName, vxlanDevice } from "./overlay.ts"
 import { forwardedMtu } from "./packet-sizes.ts"
-import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortRules } from "./published-ports.ts"
+import { rangesTable } from "./port-ranges.ts"
+import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortTables } from "./published-ports.ts"
 import { earlierConnectionRules, sourcePortRange, zoneRules, zonesTable } from "./source-ports.ts"
 import { tableName } from "./virtual-ips.ts"
 
@@ -110,7 +111,10 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
         rules: new Set(),
         routes: new Set(),
         passable: new Set(),
-        tables: new Map([[tableName, ""]]),
+        tables: new Map([
+          [tableName, ""],
+          [rangesTable, ""],
+        ]),
       }
     }
     const { network, node, address, subnet, nodes } = here
@@ -136,7 +140,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
       neighbours: new Set(endpoints.map((address) => `${address} lladdr ${macOf(address)} dev ${bridge}`)),
       settings: new Map([[reversePath, looseReversePath], ...(forwards ? [[forwarding, "1"] as const] : [])]),
       passable: new Set([bridge]),
-      tables: new Map([[tableName, publishedPortRules({ bridge, subnet, host, routes, sourcePorts, sizes })]]),
+      tables: publishedPortTables({ bridge, subnet, host, routes, sourcePorts, sizes }),
     }
   }
 

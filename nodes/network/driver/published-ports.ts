@@ -1,6 +1,7 @@
 import { macOf } from "../../../core/ip.ts"
-import type { IngressRoute, IngressTarget } from "../ingress/routes.ts"
+import { groupRoutes, type IngressRoute, isRange, type RouteGroup } from "../ingress/routes.ts"
 import { limitSegments } from "./packet-sizes.ts"
+import { PortSets, rangesTable } from "./port-ranges.ts"
 import { taskProbePort } from "./prober.ts"
 import { tableName } from "./virtual-ips.ts"
 
@@ -22,31 +23,90 @@ export interface PublishedPorts {
 export const ingressMark = 0xdd01
 
 /**
- * The nftables rules of a host: a new connection to a published port goes to one of the service's active endpoints, in turn, and keeps its source
+ * The nftables rules of a host, by table: a new connection to a published port goes to one of the service's active endpoints, in turn, and keeps its source
  * address. A port with an endpoint that is not on the ingress network is left to the daemon, which listens on it, and so are clients at 127.0.0.1.
  */
-export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts, sizes }: PublishedPorts): string {
+export function publishedPortTables(ports: PublishedPorts): ReadonlyMap<string, string> {
+  const groups = groupRoutes(ports.routes)
+  return new Map([
+    [tableName, mainRules(ports, groups)],
+    [rangesTable, rangeRules(ports.host, groups.filter(isRange))],
+  ])
+}
+
+/** Ports that share their rules. */
+interface Selection {
+  readonly route: IngressRoute
+  /** A number or a set. */
+  readonly ports: string
+  /** What follows the address in `dnat`, for a target with this port. */
+  readonly translation: (port: number) => string
+}
+
+const isForwarded = ({ targets }: IngressRoute): boolean =>
+  targets.length > 0 && targets.every(({ address }) => address !== undefined)
+
+function portRules(host: string, all: ReadonlyArray<Selection>) {
   const isEverywhere = host === "::" || host === "0.0.0.0"
   const isIpv4 = isEverywhere || !host.includes(":")
   const own = `ip daddr != 127.0.0.0/8 ${isEverywhere ? "fib daddr type local" : `ip daddr ${host}`}`
-  const isOwnPort = ({ protocol, publishedPort }: IngressRoute): string => `${own} ${protocol} dport ${publishedPort}`
-  const forwarded = routes.flatMap((route) => {
-    const { targets } = route
-    const addresses = targets.flatMap(({ address }) => address ?? [])
-    if (!isIpv4 || targets.length === 0 || addresses.length < targets.length) return []
-    return [{ isOwn: isOwnPort(route), targets }]
-  })
-  // A client retransmits a dropped packet, and by then there may be a task.
-  const opening = isIpv4 ? routes.filter(({ isOpening }) => isOpening) : []
-  const redirect = forwarded.flatMap(({ isOwn, targets }) => balancingRules(targets).map((rule) => `${isOwn} ${rule}`))
-  const mark = forwarded.map(({ isOwn }) => `${isOwn} meta mark set ${ingressMark}`)
+  const match = ({ route, ports }: Selection): string => `${own} ${route.protocol} dport ${ports}`
+  const forwarded = all.filter(({ route }) => isIpv4 && isForwarded(route))
+  const opening = all.filter(({ route }) => isIpv4 && route.isOpening)
+  return {
+    redirect: forwarded.flatMap((selection) => balancingRules(selection).map((rule) => `${match(selection)} ${rule}`)),
+    mark: forwarded.map((selection) => `${match(selection)} meta mark set ${ingressMark}`),
+    // A client retransmits a dropped packet, and by then there may be a task.
+    hold: opening.map((selection) => `iifname != lo ${match(selection)} ct state new drop`),
+  }
+}
+
+/** "" if no range needs a rule. */
+function rangeRules(host: string, ranges: ReadonlyArray<RouteGroup>): string {
+  const sets = new PortSets()
+  const selections = ranges
+    .filter(([route]) => route.isOpening || isForwarded(route))
+    .map(
+      (group): Selection => ({
+        route: group[0],
+        ports: sets.published(group),
+        translation: (port) => sets.translation(group, port),
+      }),
+    )
+  if (selections.length === 0) return ""
+  const { redirect, mark, hold } = portRules(host, selections)
+  const lines = [
+    ...sets.declarations,
+    ...chain("nat hook prerouting priority -101", redirect),
+    ...chain("nat hook output priority -101", redirect),
+    ...chain("route hook output priority -150", mark),
+    ...chain("filter hook prerouting priority -150", hold),
+  ]
+  return table(rangesTable, lines, "delete")
+}
+
+function mainRules(
+  { bridge, subnet, host, sourcePorts, sizes }: PublishedPorts,
+  groups: ReadonlyArray<RouteGroup>,
+): string {
+  const selections = groups
+    .filter((group) => !isRange(group))
+    .flat()
+    .map(
+      (route): Selection => ({
+        route,
+        ports: String(route.publishedPort),
+        translation: (port) => ` : ${port + (route.shift ?? 0)}`,
+      }),
+    )
+  const { redirect, mark, hold } = portRules(host, selections)
   // The failure detector's probes take the same route as published ports.
   const markProbes = `ip daddr ${subnet} meta l4proto { tcp, udp } th dport ${taskProbePort} meta mark set ${ingressMark}`
   // So does the error that a task's reply is too large for the way to its client.
   const markErrors = `ip daddr ${subnet} icmp type destination-unreachable ct status dnat ct direction original meta mark set ${ingressMark}`
   const divide = (protocol: string): string =>
     `oifname ${bridge} ct status dnat meta l4proto ${protocol} snat to :${sourcePorts}`
-  const fit = sizeRules(subnet, routes, sizes)
+  const fit = sizeRules(subnet, groups, sizes)
   return table(tableName, [
     ...chain("nat hook prerouting priority -101", redirect),
     ...chain("nat hook output priority -101", redirect),
@@ -61,10 +121,7 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts, 
       `icmp type destination-unreachable icmp code != frag-needed ct state related ct reply ip saddr ${subnet} drop`,
       ...fit,
     ]),
-    ...chain(
-      "filter hook prerouting priority -150",
-      opening.map((route) => `iifname != lo ${isOwnPort(route)} ct state new drop`),
-    ),
+    ...chain("filter hook prerouting priority -150", hold),
     ...chain("nat hook postrouting priority 110", sourcePorts === undefined ? [] : ["tcp", "udp"].map(divide)),
     // Nothing but published ports leads into the ingress network, and nothing out of it.
     ...chain("filter hook forward priority 0", [
@@ -80,10 +137,10 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts, 
 /** Makes the TCP packets of both directions fit their path (packet-sizes.ts). */
 function sizeRules(
   subnet: string,
-  routes: ReadonlyArray<IngressRoute>,
+  groups: ReadonlyArray<RouteGroup>,
   { vxlanNodes, vxlanMtu, mtu }: PublishedPorts["sizes"],
 ): ReadonlyArray<string> {
-  const targets = routes.flatMap((route) => route.targets).filter(({ nodeId }) => vxlanNodes.has(nodeId))
+  const targets = groups.flatMap(([route]) => route.targets).filter(({ nodeId }) => vxlanNodes.has(nodeId))
   const far = [...new Set(targets.flatMap(({ address }) => address ?? []))]
   const leadsTo = (tasks: string): string => `ct status dnat ct reply ip saddr ${tasks}`
   return [
@@ -93,14 +150,14 @@ function sizeRules(
 }
 
 /** One rule for each target port, which takes its share of the connections that the rules before it leave. */
-function balancingRules(targets: ReadonlyArray<IngressTarget>): ReadonlyArray<string> {
+function balancingRules({ route: { targets }, translation }: Selection): ReadonlyArray<string> {
   let left = targets.length
   return [...new Set(targets.map(({ port }) => port))].map((port) => {
     const own = targets.filter((target) => target.port === port)
     const share = own.length < left ? `numgen inc mod ${left} < ${own.length} ` : ""
     left -= own.length
     const addresses = own.map(({ address }, i) => `${i} : ${address}`).join(", ")
-    return `${share}dnat to numgen inc mod ${own.length} map { ${addresses} } : ${port}`
+    return `${share}dnat to numgen inc mod ${own.length} map { ${addresses} }${translation(port)}`
   })
 }
 
@@ -130,9 +187,9 @@ export function ingressContainerRules(address: string, local: string, nodes: Rea
   ])
 }
 
-/** Replaces the rules of a table. */
-const table = (name: string, lines: ReadonlyArray<string>): string =>
-  [`table ip ${name} {}`, `flush table ip ${name}`, `table ip ${name} {`, ...lines, "}"].join("\n")
+/** Replaces the rules of a table. Only `delete` removes its named sets too. */
+const table = (name: string, lines: ReadonlyArray<string>, clear: "flush" | "delete" = "flush"): string =>
+  [`table ip ${name} {}`, `${clear} table ip ${name}`, `table ip ${name} {`, ...lines, "}"].join("\n")
 
 /** A base chain, named after its type, hook and priority. */
 const chain = (place: string, rules: ReadonlyArray<string>): ReadonlyArray<string> => [

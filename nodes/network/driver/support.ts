@@ -3,7 +3,7 @@ import { accessSync, constants } from "node:fs"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 import { isolationRules } from "./isolation.ts"
-import { ingressContainerRules, publishedPortRules } from "./published-ports.ts"
+import { ingressContainerRules, publishedPortTables } from "./published-ports.ts"
 import { zoneRules } from "./source-ports.ts"
 
 const programs = ["ip", "bridge", "nft", "nsenter", "unshare"] as const
@@ -19,7 +19,7 @@ export function missingForOverlay(): { readonly missing: string; readonly fix: s
   const targets = [{ nodeId: "", taskId: "", port: 80, address: "10.0.0.2" }]
   const routes = [{ protocol: "tcp" as const, publishedPort: 80, targets }]
   const tried = tryRules([
-    publishedPortRules({ ...ports, routes }),
+    ...publishedPortTables({ ...ports, routes }).values(),
     ingressContainerRules("10.0.0.2", "10.0.1.2", ["10.0.0.3"]),
     isolationRules(["none"], "other"),
   ])

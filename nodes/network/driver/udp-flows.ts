@@ -1,5 +1,5 @@
 import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
-import type { IngressRoute } from "../ingress/routes.ts"
+import { groupRoutes, type IngressRoute } from "../ingress/routes.ts"
 import type { NetworkView } from "../view.ts"
 
 /*
@@ -48,6 +48,11 @@ interface PortState {
   readonly tasks: ReadonlyMap<string, string>
 }
 
+interface PortStep {
+  readonly state: PortState
+  readonly mayBeStale: boolean
+}
+
 /** The published UDP ports of a host, and the tasks that their flows may lead to. */
 export class PublishedUdpPorts {
   readonly #view: NetworkView
@@ -64,21 +69,33 @@ export class PublishedUdpPorts {
   /** Takes the routes of now. Returns the ports that may have stale flows because of that. */
   set(routes: ReadonlyArray<IngressRoute>): ReadonlyArray<number> {
     const before = this.#ports
-    const udp = routes.filter(({ protocol }) => protocol === "udp")
-    this.#ports = new Map(
-      udp.map(({ publishedPort, targets }) => {
-        const current = targets.flatMap(({ address, taskId }) => (address ? [[address, taskId] as const] : []))
-        const lasting = [...(before.get(publishedPort)?.tasks ?? [])].filter(([, taskId]) => this.#isAlive(taskId))
-        const isForwarded = current.length > 0 && current.length === targets.length
-        return [publishedPort, { isForwarded, tasks: new Map([...lasting, ...current]) }]
-      }),
-    )
-    return [...new Set([...before.keys(), ...this.#ports.keys()])].filter((port) => {
-      const earlier = before.get(port)
-      const now = this.#ports.get(port)
-      if (now?.isForwarded && !earlier?.isForwarded) return true
-      return [...(earlier?.tasks ?? [])].some(([address, taskId]) => now?.tasks.get(address) !== taskId)
+    const ports = new Map<number, PortState>()
+    const changed: Array<number> = []
+    for (const group of groupRoutes(routes).filter(([route]) => route.protocol === "udp")) {
+      // Ports with the same past and the same targets share their state.
+      const steps = new Map<PortState | undefined, PortStep>()
+      for (const { publishedPort, targets } of group) {
+        const earlier = before.get(publishedPort)
+        const step = steps.get(earlier) ?? this.#step(earlier, targets)
+        steps.set(earlier, step)
+        ports.set(publishedPort, step.state)
+        if (step.mayBeStale) changed.push(publishedPort)
+      }
+    }
+    before.forEach(({ tasks }, port) => {
+      if (tasks.size > 0 && !ports.has(port)) changed.push(port)
     })
+    this.#ports = ports
+    return changed
+  }
+
+  #step(earlier: PortState | undefined, targets: IngressRoute["targets"]): PortStep {
+    const former = [...(earlier?.tasks ?? [])]
+    const current = targets.flatMap(({ address, taskId }) => (address ? [[address, taskId] as const] : []))
+    const tasks = new Map([...former.filter(([, taskId]) => this.#isAlive(taskId)), ...current])
+    const isForwarded = current.length > 0 && current.length === targets.length
+    const hasLostTask = former.some(([address, taskId]) => tasks.get(address) !== taskId)
+    return { state: { isForwarded, tasks }, mayBeStale: hasLostTask || (isForwarded && !earlier?.isForwarded) }
   }
 
   /** Whether a flow to one of the host's addresses misses the tasks of its published port. */

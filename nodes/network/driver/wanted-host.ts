@@ -13,6 +13,7 @@ import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } fr
 import { isolationRules, isolationTable } from "./isolation.ts"
 import { bridgeName, deviceName, leftovers, overlayDevices } from "./overlay.ts"
 import { forwardsByPathMtu } from "./packet-sizes.ts"
+import { rangesTable } from "./port-ranges.ts"
 import { ingressMark } from "./published-ports.ts"
 import { standbyNetwork, standbyRouting, standbyRoutingTable } from "./standby-rules.ts"
 import { type LocalOverlay, probeTable, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
@@ -22,7 +23,7 @@ import { tableName } from "./virtual-ips.ts"
 export const hostPlaces: KernelOptions = {
   ingress: ingressBridge,
   routingTables: [ingressMark, underlayTable, probeTable, standbyRoutingTable],
-  tables: [tableName, tunnelTable, isolationTable, flowsTable],
+  tables: [tableName, tunnelTable, isolationTable, flowsTable, rangesTable],
   settings: [...ingressSettings, forwardsByPathMtu],
 }
 

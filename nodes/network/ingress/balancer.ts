@@ -1,11 +1,13 @@
-import type { IngressTarget } from "./routes.ts"
+import { type IngressTarget, shifted } from "./routes.ts"
 
 /** Takes the targets in turn. */
 export class Balancer {
   #targets: ReadonlyArray<IngressTarget> = []
+  #shift = 0
   #next = 0
 
-  set(targets: ReadonlyArray<IngressTarget>): void {
+  set(targets: ReadonlyArray<IngressTarget>, shift = 0): void {
+    this.#shift = shift
     this.#targets = targets
   }
 
@@ -19,6 +21,6 @@ export class Balancer {
     if (count === 0) return []
     const first = this.#next % count
     this.#next = first + 1
-    return [...this.#targets.slice(first), ...this.#targets.slice(0, first)]
+    return shifted([...this.#targets.slice(first), ...this.#targets.slice(0, first)], this.#shift)
   }
 }

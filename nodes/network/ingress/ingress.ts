@@ -1,15 +1,11 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { Balancer } from "./balancer.ts"
 import type { TaskAddress } from "./dial.ts"
 import type { PortHandover } from "./handover.ts"
 import { defaultIngressLimits, type IngressLimits } from "./limits.ts"
-import type { PublishedPort } from "./published-port.ts"
-import type { TaskDialer } from "./reach.ts"
-import type { IngressRoute } from "./routes.ts"
-import { TcpPort } from "./tcp-port.ts"
+import { type Hold, OpenPort, type PortOwner, type PortStanding } from "./open-port.ts"
+import { groupRoutes, type IngressRoute, isRange, noTargets, portId } from "./routes.ts"
 import type { Tunnel } from "./tunnel.ts"
-import { UdpPort } from "./udp-port.ts"
 
 export interface IngressOptions {
   readonly nodeId: string
@@ -36,33 +32,66 @@ export interface Ingress {
   readonly ports: () => ReadonlyArray<PortStanding>
 }
 
-export interface PortStanding {
-  readonly protocol: "tcp" | "udp"
-  readonly publishedPort: number
-  readonly listening: boolean
-  /** The last attempt to listen failed. */
-  readonly isTaken?: true
-  readonly connections: number
-}
-
 /** Every node listens on every published port, whether it has a task of the service or not. Closing the scope closes all. */
 export const makeIngress = (options: IngressOptions): Effect.Effect<Ingress, never, Scope.Scope> =>
   Effect.acquireRelease(
     Effect.sync(() => new Ports(options)),
-    (ports) => Effect.sync(() => ports.close([])),
+    (ports) => Effect.sync(() => ports.close()),
   )
+
+/** Sockets that are opened or closed in one turn of the event loop: about 10 ms. */
+const socketsPerTurn = 100
+
+/** Ports that are lost or regained within this time share one change of the kernel's rules. Warnings name only a few. */
+const gather_ms = 50
+const namedLosses_max = 5
+
+const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+
+/** Begins at once. Several calls take turns, so a short list never waits for a long one. */
+async function inTurns(ports: ReadonlyArray<OpenPort>, act: (port: OpenPort) => void): Promise<void> {
+  for (let at = 0; at < ports.length; at += socketsPerTurn) {
+    if (at > 0) await nextTurn()
+    ports.slice(at, at + socketsPerTurn).forEach(act)
+  }
+}
+
+const idOf = ({ protocol, publishedPort }: IngressRoute): number => portId(protocol, publishedPort)
 
 class Ports implements Ingress {
   readonly #options: IngressOptions
-  readonly #reach: TaskDialer
-  readonly #open = new Map<string, OpenPort>()
+  readonly #limits: IngressLimits
+  readonly #owner: PortOwner
+  #open = new Map<number, OpenPort>()
+  /** Ports that are no longer published, until it is their turn to close. */
+  readonly #closing = new Map<number, OpenPort>()
+  /** Ports that stay closed, because they would use up the daemon's file descriptors. */
+  #surplus = new Set<OpenPort>()
   #published: ReadonlyArray<IngressRoute> = []
-  #handovers: ReadonlyArray<PortHandover> = []
+  #handovers: ReadonlyMap<number, PortHandover> = new Map()
+  /** Of the ports that begin to wait in the current change. */
+  #hold: Hold | undefined
+  #losses: Array<string> = []
+  #gathering: NodeJS.Timeout | undefined
+  #retrying: NodeJS.Timeout | undefined
+  #isClosed = false
 
   constructor(options: IngressOptions) {
-    const { nodeId, addressOf, tunnel } = options
+    const { nodeId, addressOf, tunnel, warn, host = "::" } = options
     this.#options = options
-    this.#reach = { nodeId, addressOf, tunnel, limits: { ...defaultIngressLimits, ...options.limits } }
+    this.#limits = { ...defaultIngressLimits, ...options.limits }
+    this.#owner = {
+      reach: { nodeId, addressOf, tunnel, limits: this.#limits },
+      host,
+      warn,
+      hold: () => this.#hold ?? this.#beginHold(),
+      lost: (port, reason) => {
+        this.#losses.push(`published port ${port.name} cannot be opened: ${reason}`)
+        this.#reportSoon()
+        this.#retryLater()
+      },
+      regained: () => this.#reportSoon(),
+    }
   }
 
   readonly set = (routes: ReadonlyArray<IngressRoute>): void => {
@@ -72,188 +101,129 @@ class Ports implements Ingress {
 
   readonly handOver = async (handovers: ReadonlyArray<PortHandover>): Promise<void> => {
     // A port that has just become free is to be forwarded without a gap when its handover ends.
-    await Promise.all([...this.#open.values()].map((port) => port.retry()))
-    this.#handovers = handovers
+    await this.#retry()
+    this.#handovers = new Map(handovers.map((handover) => [portId(handover.protocol, handover.port), handover]))
     await this.#apply()
   }
 
-  #handoverOf({ protocol, publishedPort }: IngressRoute): PortHandover | undefined {
-    return this.#handovers.find((one) => one.protocol === protocol && one.port === publishedPort)
-  }
-
-  #apply(): Promise<void> | undefined {
-    const routes = this.#published.filter((route) => {
-      const handover = this.#handoverOf(route)
-      return handover === undefined || handover.listen
-    })
-    const wanted = new Map(routes.map((route) => [keyOf(route), route]))
-    this.close(routes)
-    const fresh: Array<OpenPort> = []
-    for (const [key, route] of wanted) {
-      const known = this.#open.get(key)
-      if (known !== undefined) known.set(route)
-      else fresh.push(new OpenPort(this.#reach, route, this.#options, this.#forward))
-    }
-    for (const port of fresh) this.#open.set(port.key, port)
-    // Set the kernel's rules before listening. A client that the daemon accepted first would lose its source address.
-    const forwarded = this.#forward()
-    for (const port of fresh) if (forwarded === undefined) port.open()
-    return forwarded?.then(() => {
-      for (const port of fresh) port.open()
-    })
-  }
-
-  /** Closes all ports except these. The kernel keeps forwarding. */
-  close(but: ReadonlyArray<IngressRoute>): void {
-    const kept = new Set(but.map(keyOf))
-    for (const [key, port] of this.#open) {
-      if (kept.has(key)) continue
-      port.close()
-      this.#open.delete(key)
-    }
-  }
-
-  readonly #forward = (): Promise<void> | undefined => {
-    const own = [...this.#open.values()].map(({ forwarded }) => forwarded).filter((route) => !this.#handoverOf(route))
-    const handedOver = this.#handovers.map(({ protocol, port, to }) => {
-      const route = this.#published.find((one) => one.protocol === protocol && one.publishedPort === to)
-      return { protocol, publishedPort: port, targets: route?.targets ?? [] }
-    })
-    return this.#options.forward?.([...own, ...handedOver])
-  }
-
   readonly ports = (): ReadonlyArray<PortStanding> => [...this.#open.values()].map((port) => port.standing)
-}
 
-/** How long the warning that a port is full is not repeated. */
-const fullWarning_ms = 600_000
-
-const keyOf = ({ protocol, publishedPort }: IngressRoute): string => `${publishedPort}/${protocol}`
-
-/** A published port. Listening is retried while another process holds it. */
-class OpenPort {
-  readonly #balancer = new Balancer()
-  readonly #reach: TaskDialer
-  readonly #options: IngressOptions
-  readonly #changed: () => void
-  #route: IngressRoute
-  #port: PublishedPort | undefined
-  #listening = false
-  #retry: NodeJS.Timeout | undefined
-  #warned = false
-  #isClosed = false
-  #fullAt = Number.NEGATIVE_INFINITY
-  /** Runs until the port has a task, or times out. */
-  #opening: NodeJS.Timeout | undefined
-
-  constructor(reach: TaskDialer, route: IngressRoute, options: IngressOptions, changed: () => void) {
-    this.#reach = { ...reach, full: () => this.#warnFull() }
-    this.#route = route
-    this.#options = options
-    this.#changed = changed
-    this.#holdClients()
-    this.set(route)
-  }
-
-  get key(): string {
-    return keyOf(this.#route)
-  }
-
-  set(route: IngressRoute): void {
-    const known = new Set(this.#route.awaited)
-    this.#route = route
-    this.#balancer.set(route.targets)
-
-    // A server that orders a certificate as it starts gets the challenge before its first health check.
-    const hasFailedToStart = known.size > 0 && route.awaited === undefined
-    if (route.targets.length > 0 || hasFailedToStart) this.#opened()
-    else if (route.awaited?.some((taskId) => !known.has(taskId))) this.#holdClients()
-  }
-
-  /** The route for the kernel. It has no targets while another process holds the port. */
-  get forwarded(): IngressRoute {
-    if (this.#warned) return { ...this.#route, targets: [] }
-    return this.#opening ? { ...this.#route, isOpening: true } : this.#route
-  }
-
-  get standing(): PortStanding {
-    const { protocol, publishedPort } = this.#route
-    return {
-      protocol,
-      publishedPort,
-      listening: this.#listening,
-      connections: this.#port?.count ?? 0,
-      ...(this.#warned && { isTaken: true }),
-    }
-  }
-
-  open(): void {
-    if (!this.#isClosed) this.#listen()
-  }
-
-  /** Retries at once if another process held the port. */
-  retry(): Promise<void> {
-    if (!this.#warned || this.#port !== undefined) return Promise.resolve()
-    clearTimeout(this.#retry)
-    this.#listen()
-    // Binding to an address takes no turn of the event loop.
-    return new Promise((resolve) => setImmediate(resolve))
-  }
-
+  /** The kernel keeps forwarding. */
   close(): void {
     this.#isClosed = true
-    this.#opened()
-    this.#stop()
+    clearTimeout(this.#gathering)
+    clearTimeout(this.#retrying)
+    void this.#keepOnly(new Map())
   }
 
-  #warnFull(): void {
-    if (performance.now() < this.#fullAt + fullWarning_ms) return
-    this.#fullAt = performance.now()
-    const limit = this.#reach.limits.connections
-    this.#options.warn(`published port ${this.key} refuses clients: the daemon forwards at most ${limit} at a time`)
-  }
-
-  #holdClients(): void {
-    clearTimeout(this.#opening)
-    this.#opening = setTimeout(() => {
-      this.#opening = undefined
-      this.#changed()
-    }, this.#reach.limits.opening_ms).unref()
-  }
-
-  #opened(): void {
-    clearTimeout(this.#opening)
-    this.#opening = undefined
-  }
-
-  #stop(): void {
-    clearTimeout(this.#retry)
-    this.#listening = false
-    this.#port?.close()
-    this.#port = undefined
-  }
-
-  #listen(): void {
-    const { protocol, publishedPort } = this.#route
-    const port = new (protocol === "tcp" ? TcpPort : UdpPort)(this.#reach, this.#balancer)
-    this.#port = port
-    const listening = (): void => {
-      this.#listening = true
-      if (!this.#warned) return
-      this.#warned = false
-      this.#changed()
+  async #apply(): Promise<void> {
+    if (this.#isClosed) return
+    const routes = this.#published.filter((route) => {
+      const handover = this.#handovers.get(idOf(route))
+      return handover === undefined || handover.listen
+    })
+    const wanted = new Map<number, OpenPort>()
+    const fresh: Array<OpenPort> = []
+    const ofRanges: Array<OpenPort> = []
+    for (const group of groupRoutes(routes).toSorted((a, b) => a.length - b.length)) {
+      for (const route of group) {
+        const known = this.#open.get(idOf(route))
+        const port = known ?? new OpenPort(this.#owner, route)
+        if (known) known.set(route)
+        else fresh.push(port)
+        if (isRange(group)) ofRanges.push(port)
+        wanted.set(idOf(route), port)
+      }
     }
-    const failed = (error: Error): void => {
-      if (this.#port !== port) return
-      this.#stop()
-      this.#retry = setTimeout(() => this.#listen(), this.#reach.limits.retry_ms)
-      this.#retry.unref()
-      // Warn only once, not on every retry.
-      if (this.#warned) return
-      this.#warned = true
-      this.#options.warn(`published port ${keyOf(this.#route)} cannot be opened: ${error.message}`)
-      this.#changed()
-    }
-    port.listen(this.#options.host ?? "::", publishedPort, listening, failed)
+    this.#hold = undefined
+    this.#surplus = this.#surplusOf(ofRanges)
+    void this.#keepOnly(wanted)
+
+    // Set the kernel's rules before listening. A client that the daemon accepted first would lose its source address.
+    await this.#forward()
+    await inTurns(fresh, this.#listen)
+  }
+
+  /** A port that has its place keeps it, so a new range takes nothing from an older one. */
+  #surplusOf(ports: ReadonlyArray<OpenPort>): Set<OpenPort> {
+    const excess = ports.length - this.#limits.rangePorts
+    if (excess <= 0) return new Set()
+    return new Set(ports.filter((port) => this.#surplus.has(port) || !this.#open.has(idOf(port.route))).slice(-excess))
+  }
+
+  #keepOnly(wanted: Map<number, OpenPort>): Promise<void> {
+    const removed = [...this.#open.values()].filter(({ route }) => !wanted.has(idOf(route)))
+    this.#open = wanted
+    for (const port of removed) this.#closing.set(idOf(port.route), this.#closing.get(idOf(port.route)) ?? port)
+    return inTurns(removed, ({ route }) => this.#release(idOf(route)))
+  }
+
+  #release(id: number): void {
+    this.#closing.get(id)?.close()
+    this.#closing.delete(id)
+  }
+
+  readonly #listen = (port: OpenPort): void => {
+    const id = idOf(port.route)
+    if (this.#open.get(id) !== port) return
+    this.#release(id)
+    if (this.#surplus.has(port)) port.fail("the daemon's limit of open files is too low for so many ports: raise it")
+    else port.listen()
+  }
+
+  get #taken(): ReadonlyArray<OpenPort> {
+    return [...this.#open.values()].filter(({ isTaken }) => isTaken)
+  }
+
+  async #retry(): Promise<void> {
+    const taken = this.#taken
+    if (taken.length === 0) return
+    await inTurns(taken, this.#listen)
+    // By then, each has been bound or has failed.
+    await nextTurn()
+  }
+
+  #retryLater(): void {
+    this.#retrying ??= setTimeout(async () => {
+      await this.#retry()
+      this.#retrying = undefined
+      if (this.#taken.length > 0) this.#retryLater()
+    }, this.#limits.retry_ms).unref()
+  }
+
+  #beginHold(): Hold {
+    const hold = { isOver: false }
+    this.#hold = hold
+    setTimeout(() => {
+      const isWaitedFor = [...this.#open.values()].some(({ forwarded }) => forwarded.isOpening)
+      hold.isOver = true
+      if (isWaitedFor) void this.#forward()
+    }, this.#limits.opening_ms).unref()
+    return hold
+  }
+
+  #reportSoon(): void {
+    this.#gathering ??= setTimeout(() => {
+      const losses = this.#losses
+      this.#losses = []
+      this.#gathering = undefined
+      for (const loss of losses.slice(0, namedLosses_max)) this.#options.warn(loss)
+      if (losses.length > namedLosses_max)
+        this.#options.warn(`in all, ${losses.length} published ports have just failed to open`)
+      void this.#forward()
+    }, gather_ms).unref()
+  }
+
+  #forward(): Promise<void> | undefined {
+    if (this.#isClosed) return undefined
+    const own = [...this.#open.values()].map(({ forwarded }) => forwarded)
+    if (this.#handovers.size === 0) return this.#options.forward?.(own)
+
+    const published = new Map(this.#published.map((route) => [idOf(route), route]))
+    const handedOver = [...this.#handovers.values()].map(({ protocol, port, to = 0 }) => {
+      const { targets = noTargets, shift = 0 } = published.get(portId(protocol, to)) ?? {}
+      return { protocol, publishedPort: port, targets, shift }
+    })
+    return this.#options.forward?.([...own.filter((route) => !this.#handovers.has(idOf(route))), ...handedOver])
   }
 }

@@ -14,6 +14,8 @@ export interface IngressLimits {
   readonly datagrams_bytes: number
   /** Pause before a port that something else on the host holds is tried again. */
   readonly retry_ms: number
+  /** Ports of ranges that are open at the same time. Each takes a file descriptor. */
+  readonly rangePorts: number
 }
 
 export const defaultIngressLimits: IngressLimits = {
@@ -24,4 +26,5 @@ export const defaultIngressLimits: IngressLimits = {
   flow_ms: 60_000,
   datagrams_bytes: 1 << 20,
   retry_ms: 2_000,
+  rangePorts: Number.POSITIVE_INFINITY,
 }

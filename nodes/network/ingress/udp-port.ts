@@ -24,14 +24,13 @@ export class UdpPort implements PublishedPort {
   readonly #reach: TaskDialer
   readonly #balancer: Balancer
   readonly #flows = new Map<string, Flow>()
-  readonly #timer: NodeJS.Timeout
+  /** Runs only while there are flows. */
+  #timer: NodeJS.Timeout | undefined
   #socket: Socket | undefined
 
   constructor(reach: TaskDialer, balancer: Balancer) {
     this.#reach = reach
     this.#balancer = balancer
-    this.#timer = setInterval(() => this.#expire(), Math.max(reach.limits.flow_ms / 4, 10))
-    this.#timer.unref()
   }
 
   get count(): number {
@@ -71,6 +70,7 @@ export class UdpPort implements PublishedPort {
       }
       flow = { client, early: [], bytes: 0, stream: undefined, target: undefined, last: 0 }
       this.#flows.set(key, flow)
+      this.#timer ??= setInterval(() => this.#expire(), Math.max(this.#reach.limits.flow_ms / 4, 10)).unref()
       void this.#open(key, flow)
     }
     flow.last = performance.now()
@@ -112,6 +112,9 @@ export class UdpPort implements PublishedPort {
   #expire(): void {
     const before = performance.now() - this.#reach.limits.flow_ms
     for (const [key, flow] of this.#flows) if (flow.last < before) this.#end(key)
+    if (this.#flows.size > 0) return
+    clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   #end(key: string): void {

@@ -1,5 +1,5 @@
 import type { Network } from "../../../core/model/network.ts"
-import { type IngressRoute, ingressRoutes } from "../../network/ingress/routes.ts"
+import { type IngressRoute, ingressRoutes, shifted } from "../../network/ingress/routes.ts"
 import type { NetworkRecord, RecordChanges } from "../../network/record.ts"
 import { NetworkView } from "../../network/view.ts"
 import type { AssignmentMessage } from "../../protocol/dispatcher.ts"
@@ -29,7 +29,10 @@ export class RoutesForAgent {
       this.#told = ""
     }
     if (networks) this.#view.apply(networks, complete)
-    const routes = ingressRoutes(this.#view)
+    const routes = ingressRoutes(this.#view).map(({ shift, ...route }) => ({
+      ...route,
+      targets: shifted(route.targets, shift),
+    }))
     const network = this.#view.networks.map((id) => this.#view.network(id)).find((one) => one?.Spec.Ingress)
     const text = JSON.stringify([routes, network])
     if (text === this.#told) return undefined

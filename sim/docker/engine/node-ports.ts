@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import { type IngressTarget, ingressRoutes } from "../../../nodes/network/ingress/routes.ts"
+import { type IngressTarget, ingressRoutes, shifted } from "../../../nodes/network/ingress/routes.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
 import { listedPorts } from "./container-ports.ts"
@@ -37,7 +37,7 @@ export function ownerOfPort(
 
   const routes = view ? ingressRoutes(view) : []
   const route = routes.find(({ protocol, publishedPort }) => protocol === "tcp" && publishedPort === port)
-  if (route) return { kind: "mesh", targets: route.targets }
+  if (route) return { kind: "mesh", targets: shifted(route.targets, route.shift) }
 
   // A placeholder may accept every port, so on the host's network only servers with sockets count.
   const container = containers

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { publishedPortRules } from "../../../../nodes/network/driver/published-ports.ts"
+import { publishedPortTables } from "../../../../nodes/network/driver/published-ports.ts"
 import type { IngressRoute } from "../../../../nodes/network/ingress/routes.ts"
 
 const target = (slot: number, address?: string) => ({
@@ -11,14 +11,16 @@ const target = (slot: number, address?: string) => ({
 
 /** The rules of a host that publishes on this address, and reaches n2 over VXLAN. */
 const rulesFor = (targets: IngressRoute["targets"], host = "::"): ReadonlyArray<string> =>
-  publishedPortRules({
+  publishedPortTables({
     bridge: "bridge",
     subnet: "10.0.0.0/24",
     host,
     sourcePorts: "1024-2047",
     sizes: { vxlanNodes: new Set(["n2"]), vxlanMtu: 1_230, mtu: 1_450 },
     routes: [{ protocol: "tcp", publishedPort: 5000, targets }],
-  }).split("\n")
+  })
+    .get("drydock")
+    ?.split("\n") ?? []
 
 const redirects = (...args: Parameters<typeof rulesFor>) => rulesFor(...args).filter((rule) => rule.includes("dnat to"))
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import type { PortConfig } from "../../../../core/model/endpoint.ts"
 import { networkRecords } from "../../../../nodes/manager/dispatcher/network-records.ts"
-import { ingressRoutes } from "../../../../nodes/network/ingress/routes.ts"
+import { ingressRoutes, shifted } from "../../../../nodes/network/ingress/routes.ts"
 import { NetworkView } from "../../../../nodes/network/view.ts"
 import { replicas, World } from "../../../scheduler/world.ts"
 
@@ -22,9 +22,11 @@ function halfUpdated(before: ReadonlyArray<PortConfig>, after: ReadonlyArray<Por
   world.run(60_000)
   const view = new NetworkView()
   view.apply({ leave: [], drop: [], put: networkRecords(world.store, "ingress") })
-  const routes = ingressRoutes(view).map(({ protocol, publishedPort, targets }) => [
+  const routes = ingressRoutes(view).map(({ protocol, publishedPort, targets, shift }) => [
     `${publishedPort}/${protocol}`,
-    targets.map((target) => target.port).sort((a, b) => a - b),
+    shifted(targets, shift)
+      .map((target) => target.port)
+      .sort((a, b) => a - b),
   ])
   return Object.fromEntries(routes)
 }
