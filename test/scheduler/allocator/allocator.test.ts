@@ -260,13 +260,15 @@ describe("addresses", () => {
 
   it.each([[["a"]], [["a", "b"]]])("are waited for quietly when %j has too few for tasks and their nodes", (names) => {
     const world = new World()
-    world.nodes(12)
+    world.nodes(40)
     for (const [at, name] of names.entries()) world.network(name, `10.9.${at}.0/28`)
     const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: names.map((Target) => ({ Target })) }
-    const ids = ["web", "api"].map((name) => world.create(name, { ...replicas(10), TaskTemplate }))
+    const ids = ["web", "api"].map((name) => world.create(name, { ...replicas(name === "web" ? 30 : 0), TaskTemplate }))
     const tasks = () => [...world.store.all("tasks")]
     world.run(30_000)
     const settled = tasks()
+    // Eleven addresses are left for tasks and nodes. Five tasks give theirs to a node, and one finds the last useless.
+    expect(settled.filter(({ Status }) => Status.State === "rejected")).toHaveLength(6)
     world.run(60_000)
     expect(tasks()).toEqual(settled)
     const reasons = tasks().flatMap(({ Status }) => (Status.State === "new" ? [Status.Err] : []))
