@@ -15,6 +15,9 @@ import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
 
 type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
+/** Writing so much after every step would keep the daemon from its heartbeats. So each such amount earns a pause of a second. */
+const large_bytes = 8 * 1024 * 1024
+
 const listsOf = ({ images, containers, volumes, networks, plugins = [] }: DurableEngine): Lists => [
   images,
   containers,
@@ -34,6 +37,7 @@ export class EngineFile {
   readonly #refused: (error: unknown) => void
   readonly #secrets = new SealedSecrets()
   #written: Lists | undefined
+  #pause: NodeJS.Timeout | undefined
   /** The IDs of the loaded containers whose secrets could not be read again. */
   withLostSecrets: ReadonlySet<string> = new Set()
 
@@ -76,6 +80,9 @@ export class EngineFile {
 
   /** Writes it if anything but the containers' output is another than before; `always`: if that alone is, too. */
   save(engine: SimulatedEngine, always = false): void {
+    if (this.#pause !== undefined && !always) return
+    clearTimeout(this.#pause)
+    this.#pause = undefined
     const durable = engine.durable()
     const lists = listsOf(durable)
     if (!always && this.#written?.every((list, at) => isSame(list, lists[at]))) return
@@ -102,12 +109,21 @@ export class EngineFile {
     try {
       this.#layers.add(layers)
       const sealed = this.#secrets.seal(containers)
-      writePrivateFile(this.#path, JSON.stringify({ ...kept, sealed }), { flush: false })
+      const text = JSON.stringify({ ...kept, sealed })
+      writePrivateFile(this.#path, text, { flush: false })
       this.#layers.keep(layers)
       this.#written = lists
+      if (text.length >= large_bytes && !always) this.#saveLater(engine, (1_000 * text.length) / large_bytes)
     } catch (error) {
       this.#refused(error)
     }
+  }
+
+  #saveLater(engine: SimulatedEngine, pause_ms: number): void {
+    this.#pause = setTimeout(() => {
+      this.#pause = undefined
+      this.save(engine)
+    }, pause_ms).unref()
   }
 }
 

@@ -1,13 +1,14 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterEach, beforeEach, expect, it } from "vitest"
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { Random } from "../../../core/random.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { EngineFile } from "../../../sim/docker/daemon/engine-file.ts"
 import { SimulatedRunner } from "../../../sim/docker/daemon/runner.ts"
 import type { EngineRequest } from "../../../sim/docker/engine/engine-request.ts"
+import { plainVolume } from "../../../sim/docker/engine/mounts.ts"
 import { SimulatedEngine } from "../../../sim/docker/engine/simulated-engine.ts"
 
 let folder = ""
@@ -52,6 +53,24 @@ it("keeps the files of images, each layer in a file that is written once and goe
   kept.save(engine)
   expect(layers()).toHaveLength(1)
   expect(before).toContain(layers()[0])
+})
+
+it("saves a large state only after a pause, or when the daemon stops", () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const archive = pack([["note", file("a".repeat(9e6))]]).toString("base64")
+  const engine = engineWith({ op: "create-volume", volume: plainVolume("data", 0), archive })
+  const kept = new EngineFile(join(folder, "engine.json"), refused)
+  const isSaved = (name: string) => readFileSync(join(folder, "engine.json")).includes(`${name}:latest`)
+  kept.save(engine)
+  engine.step(0, { type: "request", request: imported("one", "first") })
+  kept.save(engine)
+  expect(isSaved("one")).toBe(false)
+  vi.runOnlyPendingTimers()
+  expect(isSaved("one")).toBe(true)
+  engine.step(0, { type: "request", request: imported("two", "second") })
+  kept.save(engine, true)
+  expect(isSaved("two")).toBe(true)
 })
 
 it("says which layer is damaged, and what to do", () => {
