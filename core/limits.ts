@@ -90,19 +90,23 @@ export const limits = {
   uploadKept_ms: 3_600_000,
   /** What layers leave free on a manager's disk, or a quarter of a small disk: a full store's log, rows and two snapshots. */
   diskReserveBytes: 2 * 1024 ** 3,
-  /** Task statuses in one batch of an agent, and characters of their messages. */
+  /** A page of a node's assignments, as sizeOf() counts it. It is encoded in one step. A single spec or config may be larger. */
+  assignmentPageBytes: 1024 * 1024,
+  /** The network records of a message without pages, or its tasks for a node that knows no pages. Six times as much fits a link. */
+  unpagedBytes: 8 * 1024 * 1024,
+  /** Task statuses in one batch of an agent. */
   statusesPerBatch: 1_000,
-  statusTextPerBatch: 128 * 1024,
+  /** A batch of an agent's statuses, attachments or volume reports, as JSON: half of what a link takes. */
+  reportBatchBytes: 512 * 1024,
+  /** The host ports that a task's status lists. Further ones are published all the same. */
+  reportedPorts: 1_000,
   /** Network digests in a node's registration. For further networks, the node gets all records. */
   networkDigestsPerNode: 4_000,
-  /**
-   * Standalone containers on swarm networks per node and per message, and the names of each. A message has up to 0.8
-   * MB.
-   */
+  /** Standalone containers on swarm networks per node and per message, and the names of each. */
   attachmentsPerNode: 1_000,
   attachmentsPerBatch: 100,
   namesPerAttachment: 30,
-  /** Reports about volumes in one message of an agent. Each has less than 2 KB. */
+  /** Reports about volumes in one message of an agent. */
   volumeReportsPerBatch: 300,
   /** Recorded inputs of a simulated session, to go back in it: about 150,000 requests. */
   rememberedInputBytes: 32 * 1024 * 1024,

@@ -325,6 +325,19 @@ export const features = {
     shownBy: "nothing",
     what: "[problems](problems.md) for lasting outages, killed processes and a host's network, and scheduled runs that wait for their dependencies",
   },
+
+  "assignment-pages": {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "announcement",
+    what: "sending a config, secret or spec [once for all replicas](thresholds.md#messages-between-nodes) on a node",
+  },
+  "slow-links": {
+    since: "0.11.0",
+    on: "all nodes",
+    shownBy: "release",
+    what: "heartbeats that pass large messages on a [slow link](thresholds.md#messages-between-nodes)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -126,6 +126,10 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   Problems: own(listOf(NodeProblem)),
   /** Absent while its disk is well. */
   Disk: own(DiskReport),
+  /** What it cannot send to another node, and why. */
+  Unsent: own(text),
+  /** Its assignments are too large for its release. */
+  IsOverfilled: own(bool),
 })
 export interface NodeStatus extends TypeOf<typeof NodeStatus> {}
 export type NodeState = NodeStatus["State"]

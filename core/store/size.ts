@@ -17,6 +17,16 @@ export function sizeOf(value: unknown): number {
   return bytes
 }
 
+const sizes = new WeakMap<object, number>()
+
+/** As sizeOf(), for a value that never changes and is in many messages. It is counted once. */
+export function sizeOfShared(value: unknown): number {
+  if (typeof value !== "object" || value === null) return sizeOf(value)
+  const size = sizes.get(value) ?? sizeOf(value)
+  sizes.set(value, size)
+  return size
+}
+
 /** About how many bytes an object takes in a change set. */
 export const storedSizeOf = (object: object | undefined): number => (object ? sizeOf(object) + change_bytes : 0)
 

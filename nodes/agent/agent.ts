@@ -1,5 +1,5 @@
 import { newId } from "../../core/id.ts"
-import { earliest, type Instant, type Millis } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis, minutes } from "../../core/instant.ts"
 import { announcedFeatures } from "../../core/model/features.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
@@ -13,11 +13,13 @@ import type { Peer } from "../protocol/peer.ts"
 import { tasksDigest } from "../protocol/task-digest.ts"
 import { AttachmentReporter } from "./attachment-reporter.ts"
 import { ChangeDetector } from "./change-detector.ts"
-import { EngineAvailability } from "./engine-availability.ts"
+import { EngineAvailability, oneLine } from "./engine-availability.ts"
 import type { AgentInput, AgentOptions, AgentOutput } from "./io.ts"
 import { LeaveNotice } from "./leave-notice.ts"
 import { LogPublisher } from "./log-publisher.ts"
 import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
+import { PageReader } from "./page-reader.ts"
+import { sendable } from "./sendable.ts"
 import { Session } from "./session.ts"
 import { StatusReporter } from "./status-reporter.ts"
 import type { Replica } from "./succession.ts"
@@ -54,6 +56,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   #listAt: Instant | undefined
   #commands = 0
   #taken = 0
+  #pages = new PageReader()
+  /** The last message that was left out. What matters is repeated, so it is reported only for a while. */
+  #unsent: { readonly reason: string; readonly until: Instant } | undefined
   readonly #unapplied = new UnappliedChanges()
   #leaving: LeaveNotice | undefined
   /** This node's view of its networks. */
@@ -76,6 +81,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#logs = new LogPublisher({
       newLife: () => newId(options.random),
       command: (command) => this.#command(command, undefined),
+      hasEngine: () => this.#engine.error === undefined,
       containerOf: (taskId) => this.#tasks.controllers.get(taskId)?.containerForLogs,
     })
 
@@ -120,6 +126,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "attachments") this.#attachments.set(input.attachments)
     else if (input.type === "unreachable") this.#avoid(input.nodes)
     else if (input.type === "clone-refused") this.#connection.reportClone(input.clone)
+    else if (input.type === "unsent") this.#leftOut(input.reason)
     else if (input.type === "problems") this.#connection.problems = input.problems
     else if (input.type === "disk") this.#connection.disk = input.disk
     else if (input.type === "applied") this.#applied()
@@ -230,18 +237,27 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     for (const { to, message } of this.#connection.take()) this.#send(to, this.#completed(message))
     if (session === undefined) return
     const { id, manager } = session
-    this.#send(manager, this.#reports.take(this.#now, id))
+    this.#send(manager, this.#reports.take(this.#now, id, manager === this.nodeId))
     for (const message of this.#logs.take(this.#now)) this.#send(manager, message)
     // The first assignments list the attachments that the managers know. Without them, removals cannot be reported.
-    if (this.#taken > 0) this.#send(manager, this.#attachments.take(this.#now, id))
+    if (this.#taken > 0) this.#reportAttachments(manager, id)
     this.#send(manager, this.#tasks.drains.take(this.#now, id))
     this.#send(manager, this.#tasks.withdrawals.take(this.#now, id))
     this.#send(manager, this.#volumes?.take(this.#now, id))
   }
 
+  #reportAttachments(manager: string, session: string): void {
+    this.#send(manager, this.#attachments.take(this.#now, session, manager === this.nodeId))
+    const refused = this.#attachments.takeRefused()
+    if (refused.length > 0) this.#outputs.push({ type: "attachments-refused", refused })
+  }
+
   #completed(message: AgentMessage): AgentMessage {
     if (message.type === "register") return this.#registration(message)
-    return message.type === "heartbeat" ? { ...message, ...this.#volumes?.marksForHeartbeat() } : message
+    if (message.type !== "heartbeat") return message
+    if (this.#unsent && this.#unsent.until <= this.#now) this.#unsent = undefined
+    const unsent = this.#reports.unsent ?? this.#attachments.unsent ?? this.#unsent?.reason
+    return { ...message, ...this.#volumes?.marksForHeartbeat(), ...(unsent && { unsent: oneLine(unsent) }) }
   }
 
   /** Adds what this node has already, so that the leader need not send it again. */
@@ -261,7 +277,13 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   #send(to: string, message: AgentMessage | undefined): void {
-    if (message !== undefined) this.#outputs.push({ type: "send", to, message })
+    if (message === undefined) return
+    const messages = to === this.nodeId ? [message] : sendable(message, this.#leftOut)
+    for (const message of messages) this.#outputs.push({ type: "send", to, message })
+  }
+
+  readonly #leftOut = (reason: string): void => {
+    this.#unsent = { reason, until: this.#now + minutes(2) }
   }
 
   #receive(from: Peer, message: DispatchMessage): void {
@@ -274,7 +296,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (!this.#connection.hears(from.id, message)) return
     if (this.#connection.receive(this.#now, from.id, message)) {
       this.#taken = 0
+      this.#pages = new PageReader()
       this.#reports.restart()
+      this.#logs.restart(this.#now)
       this.#volumes?.checkDisk(this.#now)
     }
     const session = this.#connection.session
@@ -290,7 +314,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (message.type === "drained" && message.session === session?.id) this.#tasks.drained(message.tasks)
     if (message.type === "logs-end" || message.type === "log-ack") this.#logs.receive(this.#now, message)
     // Before the first assignments, a removed task cannot be distinguished from one that is not known yet.
-    if (message.type === "logs" && this.#taken > 0) this.#logs.receive(this.#now, message)
+    if (message.type === "logs") this.#logs.receive(this.#now, this.#taken > 0 ? message : { ...message, tasks: [] })
   }
 
   #follow(from: string, redirect: ManagerRedirect): void {
@@ -299,9 +323,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   /** Applies the next assignment message in sequence, or a newer complete one. Always acknowledges the last applied. */
-  #take(manager: string, message: AssignmentMessage): void {
-    const isNext = message.complete ? message.sequence > this.#taken : message.sequence === this.#taken + 1
-    if (isNext) {
+  #take(manager: string, received: AssignmentMessage): void {
+    const isNext = received.complete ? received.sequence > this.#taken : received.sequence === this.#taken + 1
+    const message = isNext ? this.#pages.read(received) : undefined
+    if (message) {
       this.#taken = message.sequence
       if (message.complete) this.#tasks.replaceAll(message)
       for (const taskId of message.remove) this.#tasks.remove(taskId)
@@ -318,12 +343,19 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       for (const assignment of message.assign) this.#tasks.assign(assignment, complete)
       if (complete || message.volumes) this.#tasks.reviewEnded()
     }
-    this.#confirm(manager, message.session)
+    this.#confirm(manager, received.session)
   }
 
   #confirm(to: string, session: string): void {
     const sequence = this.#taken
-    this.#send(to, { type: "assigned", session, sequence, ...this.#unapplied.confirmation(session) })
+    const pages = this.#pages.count
+    this.#send(to, {
+      type: "assigned",
+      session,
+      sequence,
+      ...(pages > 0 && { pages }),
+      ...this.#unapplied.confirmation(session),
+    })
   }
 
   #avoid(nodes: ReadonlyArray<string>): void {

@@ -1,6 +1,8 @@
+import { batchesOf, jsonBytes } from "../../core/batches.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
-import type { AgentMessage, AttachmentRequest } from "../protocol/dispatcher.ts"
+import type { AgentMessage, AttachmentRequest, RefusedAttachment } from "../protocol/dispatcher.ts"
+import { attachmentRefusal } from "./sendable.ts"
 import type { AgentTiming } from "./timing.ts"
 
 interface Batch {
@@ -24,6 +26,9 @@ export class AttachmentReporter {
   #isDirty = false
   #batch: Batch | undefined
   #number = 0
+  readonly #refused: Array<RefusedAttachment> = []
+  /** Why a container cannot be reported. It keeps the address that it has. */
+  unsent: string | undefined
 
   constructor(timing: AgentTiming) {
     this.#timing = timing
@@ -50,10 +55,10 @@ export class AttachmentReporter {
     for (const id of batch.drop) this.#told.delete(id)
   }
 
-  /** Returns the message that is due now, if any. */
-  take(now: Instant, session: string): AgentMessage | undefined {
+  /** Returns the message that is due now, if any. `isLocal`: this node leads, so no link limits it. */
+  take(now: Instant, session: string, isLocal = false): AgentMessage | undefined {
     const isNew = this.#batch === undefined
-    this.#batch ??= this.#newBatch(now)
+    this.#batch ??= this.#newBatch(now, isLocal)
     const batch = this.#batch
     if (batch === undefined || (!isNew && now < batch.resendAt)) return undefined
     if (!isNew) batch.timeout = Math.min(batch.timeout * 2, this.#timing.resendMax)
@@ -65,11 +70,27 @@ export class AttachmentReporter {
     return this.#batch?.resendAt
   }
 
-  #newBatch(now: Instant): Batch | undefined {
+  /** The requests that no manager on another host would accept. */
+  takeRefused(): ReadonlyArray<RefusedAttachment> {
+    return this.#refused.splice(0)
+  }
+
+  #isSendable(request: AttachmentRequest): boolean {
+    const message = attachmentRefusal(request)
+    if (message === undefined) return true
+    this.#refused.push({ id: request.id, status: 400, message })
+    this.unsent = `container ${request.names[0]?.slice(0, 64)}: ${message}`
+    return false
+  }
+
+  #newBatch(now: Instant, isLocal: boolean): Batch | undefined {
     const wanted = this.#wanted
     if (wanted === undefined || !this.#isDirty) return undefined
-    const changed = [...wanted.values()].filter((request) => !isSame(this.#told.get(request.id), request))
-    const put = changed.slice(0, limits.attachmentsPerBatch)
+    this.unsent = undefined
+    const changed = [...wanted.values()].filter(
+      (request) => !isSame(this.#told.get(request.id), request) && (isLocal || this.#isSendable(request)),
+    )
+    const [put = []] = batchesOf(changed, limits.reportBatchBytes, jsonBytes, limits.attachmentsPerBatch)
     const drop = [...this.#told.keys()].filter((id) => !wanted.has(id)).slice(0, limits.attachmentsPerNode)
     this.#isDirty = put.length < changed.length
     if (put.length + drop.length === 0) return undefined

@@ -15,7 +15,7 @@ export class EngineAvailability {
 }
 
 /** Converts an error to the form that managers accept: short, and printable ASCII. */
-const oneLine = (text: string): string =>
+export const oneLine = (text: string): string =>
   text
     .replace(/[^\x20-\x7e]+/g, " ")
     .trim()

@@ -43,6 +43,8 @@ export type AgentInput =
   /** All that the host knows to be broken. */
   | { readonly type: "problems"; readonly problems: ReadonlyArray<NodeProblem> }
   | { readonly type: "disk"; readonly disk: DiskReport | undefined }
+  /** A link of this host has dropped a message that its peer would refuse. */
+  | { readonly type: "unsent"; readonly reason: string }
   | { readonly type: "clone-refused"; readonly clone: RefusedClone }
   /** The host has applied the oldest unconfirmed `networks` output. */
   | { readonly type: "applied" }

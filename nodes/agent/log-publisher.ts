@@ -1,3 +1,4 @@
+import { batchesOf, jsonBytes } from "../../core/batches.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
@@ -8,6 +9,8 @@ import { LogSource } from "./log-source.ts"
 /** A subscription expires if it is not renewed within this time. */
 const lease_ms: Millis = 10_000
 const resend_ms: Millis = 1_000
+/** Managers before 0.11.0 give up a node that has sent nothing for 10 s. */
+const resendMax_ms: Millis = 8_000
 
 interface Subscription {
   readonly id: string
@@ -17,6 +20,7 @@ interface Subscription {
   expires: Instant
   batch: LogBatch | undefined
   resendAt: Instant | undefined
+  resendAfter_ms: Millis
   /** The reader waits for a sign that the subscription lives. */
   owesBatch?: boolean
 }
@@ -27,6 +31,7 @@ export interface LogPublisherOptions {
   readonly newLife: () => string
   /** Sends a command to the engine, and returns its number. */
   readonly command: (command: EngineCommand) => number
+  readonly hasEngine: () => boolean
   /** The container of a task; "none" when it has ended without one; undefined while it may still get one. */
   readonly containerOf: (taskId: string) => string | "none" | undefined
 }
@@ -36,6 +41,7 @@ export class LogPublisher {
   readonly #around: LogPublisherOptions
   readonly #subscriptions = new Map<string, Subscription>()
   readonly #byCommand = new Map<number, LogSource>()
+  readonly #refusals: Array<LogBatchMessage> = []
   #batches = 0
   #life: string | undefined
 
@@ -48,6 +54,15 @@ export class LogPublisher {
     else if (order.type === "logs-end") this.#end(order.id)
     else if (order.ack.removed) this.#keep(now, order.id, order.ack.removed)
     else this.#acked(order.id, order.ack)
+  }
+
+  /** A new session begins. No leader could renew the subscriptions meanwhile, or pass their batches on. */
+  restart(now: Instant): void {
+    for (const subscription of this.#subscriptions.values()) {
+      subscription.expires = now + lease_ms
+      subscription.resendAt = undefined
+      subscription.resendAfter_ms = resend_ms
+    }
   }
 
   entries(command: number, entries: ReadonlyArray<LogEntry>): void {
@@ -72,7 +87,7 @@ export class LogPublisher {
 
   /** Returns the messages that are due now. */
   take(now: Instant): ReadonlyArray<LogBatchMessage> {
-    const messages: Array<LogBatchMessage> = []
+    const messages = this.#refusals.splice(0)
     if (this.#subscriptions.size === 0) return messages
     for (const subscription of [...this.#subscriptions.values()]) {
       if (now >= subscription.expires) {
@@ -96,10 +111,16 @@ export class LogPublisher {
     const { id, reader, tasks, options } = order
     let subscription = this.#subscriptions.get(id)
     if (subscription === undefined) {
-      if (this.#subscriptions.size >= limits.logReaders) return
+      if (this.#subscriptions.size >= limits.logReaders) {
+        this.#refuse(now, order)
+        return
+      }
       const fresh = { id, reader, options, sources: new Map<string, LogSource>(), expires: 0 }
-      subscription = { ...fresh, batch: undefined, resendAt: undefined }
+      subscription = { ...fresh, batch: undefined, resendAt: undefined, resendAfter_ms: resend_ms }
       this.#subscriptions.set(id, subscription)
+    } else if (!options.follow && tasks.length > 0 && this.#around.hasEngine()) {
+      // The engine may search a large log for minutes, and managers before 0.11.0 would take that for an outage.
+      subscription.owesBatch = true
     }
     subscription.expires = now + lease_ms
     subscription.reader = reader
@@ -108,6 +129,23 @@ export class LogPublisher {
         subscription.sources.set(taskId, new LogSource(taskId, subscription.options, read))
       }
     }
+  }
+
+  /** Says that lines are missing, because the reader would wait for ever. One that follows may wait for its turn. */
+  #refuse(now: Instant, { id, reader, tasks, options }: Extract<LogOrder, { readonly type: "logs" }>): void {
+    if (options.follow) return
+    const parts = tasks.flatMap(({ taskId, read }) => {
+      const source = new LogSource(taskId, options, read)
+      source.fail(now, `${limits.logReaders} clients are reading logs from this node already`)
+      return source.part(limits.logBatchBytes) ?? []
+    })
+    for (const some of batchesOf(parts, limits.logBatchBytes, jsonBytes))
+      this.#refusals.push({ type: "log-batch", id, reader, batch: this.#newBatch(some) })
+  }
+
+  #newBatch(parts: LogBatch["parts"]): LogBatch {
+    this.#life ??= this.#around.newLife()
+    return { batchId: `${this.#life}.${++this.#batches}`, parts }
   }
 
   /** Renews a subscription for tasks that the leader no longer knows. */
@@ -155,11 +193,11 @@ export class LogPublisher {
       }
       if (parts.length === 0 && !subscription.owesBatch) return undefined
       subscription.owesBatch = false
-
-      this.#life ??= this.#around.newLife()
-      subscription.batch = { batchId: `${this.#life}.${++this.#batches}`, parts }
+      subscription.batch = this.#newBatch(parts)
+      subscription.resendAfter_ms = resend_ms
     } else if (subscription.resendAt !== undefined && now < subscription.resendAt) return undefined
-    subscription.resendAt = now + resend_ms
+    subscription.resendAt = now + subscription.resendAfter_ms
+    subscription.resendAfter_ms = Math.min(2 * subscription.resendAfter_ms, resendMax_ms)
     return subscription.batch
   }
 

@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import type { EngineCommand } from "../engine/engine.ts"
 import type { LogOptions, LogPart, LogPosition } from "../protocol/log-broker.ts"
-import { type LogEntry, sizeOf } from "../protocol/log-entry.ts"
+import { type LogEntry, piecesOf, sizeOf } from "../protocol/log-entry.ts"
 
 /**
  * Skips all entries of a millisecond. With `tail`, it is unknown how many entries of the first millisecond were cut
@@ -38,8 +38,6 @@ export class LogSource {
   #toSkip: LogPosition | undefined
   /** The engine was asked for the tail of the log, and has not returned a line yet. */
   #atTail = false
-  /** The timestamp of the tail's first line. */
-  #inexactAt: Instant | undefined
   /** The engine has returned the whole log. */
   #exhausted = false
   /** The reader has confirmed the end of the log. */
@@ -72,7 +70,6 @@ export class LogSource {
     const from = this.#gathered
     this.isPaused = false
     this.#toSkip = from
-    this.#inexactAt = undefined
     this.#atTail = from === undefined && tail !== undefined
     if (from !== undefined) return { op: "logs", containerId, follow, since: from.at }
     return {
@@ -85,11 +82,10 @@ export class LogSource {
   }
 
   take(entries: ReadonlyArray<LogEntry>): void {
-    for (const entry of entries) {
+    for (const entry of entries.flatMap(piecesOf)) {
       if (this.#isRepeated(entry)) continue
-      if (this.#atTail) this.#inexactAt = entry.at
+      this.#gathered = this.#atTail ? { at: entry.at, skip: wholeMillisecond } : this.#after(this.#gathered, entry)
       this.#atTail = false
-      this.#gathered = this.#after(this.#gathered, entry)
       this.#last = entry
       this.#push({ entry, to: this.#gathered })
     }
@@ -114,7 +110,7 @@ export class LogSource {
     this.#told = false
   }
 
-  /** The next part, of about `bytesMax` bytes at most. An unconfirmed part is returned again. */
+  /** The next part, of `bytesMax` bytes at most. An unconfirmed part is returned again. */
   part(bytesMax: number): LogPart | undefined {
     if (this.#sent !== undefined) return this.#sent.part
     if (this.#told || (this.#queue.length === 0 && !this.#exhausted)) return undefined
@@ -123,9 +119,10 @@ export class LogSource {
     let bytes = 0
     for (const { entry } of this.#queue) {
       bytes += sizeOf(entry)
-      if (count > 0 && bytes > bytesMax) break
+      if (bytes > bytesMax) break
       count++
     }
+    if (count === 0 && this.#queue.length > 0) return undefined
 
     const queued = this.#queue.slice(0, count)
     const to = queued.at(-1)?.to ?? this.#read
@@ -167,7 +164,6 @@ export class LogSource {
   }
 
   #after(position: LogPosition | undefined, { at }: LogEntry): LogPosition {
-    if (at === this.#inexactAt) return { at, skip: wholeMillisecond }
     // The times of stdout and stderr are not in order.
     return position && at <= position.at ? { at: position.at, skip: position.skip + 1 } : { at, skip: 1 }
   }
@@ -190,7 +186,7 @@ export class LogSource {
   }
 
   #reportGap(at: Instant, reason: string): void {
-    const data = `drydock: lines are missing here: ${reason.replace(/[^ -~]/g, "?")}\n`
+    const data = `drydock: lines are missing here: ${reason.slice(0, 1_000).replace(/[^ -~]/g, "?")}\n`
     this.#push({ entry: { stream: "stderr", at, data }, to: this.#gathered, isGap: true })
   }
 

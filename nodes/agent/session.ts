@@ -10,6 +10,7 @@ import type {
   RefusedClone,
 } from "../protocol/dispatcher.ts"
 import type { AgentOptions } from "./io.ts"
+import { registrable } from "./sendable.ts"
 import type { AgentTiming } from "./timing.ts"
 
 type Phase =
@@ -75,6 +76,8 @@ export class Session {
   #timeout: Millis
   /** Why the node's engine is unreachable; undefined while it is reachable. */
   #engineError: string | undefined
+  /** Why the last registration lacked the engine's description. */
+  #descriptionError: string | undefined
   /** The engine error that was last sent to the leader. */
   #toldEngineError: string | undefined
   #outgoing: Array<Outgoing> = []
@@ -305,7 +308,9 @@ export class Session {
     this.#unanswered.set(manager, attempt)
     if (this.#phase.kind !== "registering" || this.#phase.attempt !== attempt) this.#askedAt = now
     this.#phase = { kind: "registering", manager, attempt, until: now + this.#vary(timeout) }
-    const description = this.#description
+    const isOwn = manager === this.#options.nodeId
+    const { description, error } = isOwn ? { description: this.#description } : registrable(this.#description)
+    this.#descriptionError = error
     const manages = managerAddr === undefined ? {} : { managerAddr }
     this.#send(manager, { type: "register", attempt, description, addr, ...manages, ...this.#engineState() })
   }
@@ -332,7 +337,8 @@ export class Session {
 
   #engineState(): { readonly engineError?: string } {
     this.#toldEngineError = this.#engineError
-    return this.#engineError === undefined ? {} : { engineError: this.#engineError }
+    const engineError = this.#engineError ?? this.#descriptionError
+    return engineError === undefined ? {} : { engineError }
   }
 
   #pause(now: Instant): void {

@@ -1,16 +1,19 @@
+import { batchesOf, jsonBytes } from "../../core/batches.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { statusText_max, type TaskStatus } from "../../core/model/task.ts"
 import { stateRank } from "../../core/model/task-state.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { AgentMessage, TaskReport } from "../protocol/dispatcher.ts"
+import { displayable, refusalOfMessage } from "./sendable.ts"
 import type { AgentTiming } from "./timing.ts"
 
 const manyTasks = 5
 
+type Statuses = Extract<AgentMessage, { readonly type: "statuses" }>
+
 interface Batch {
-  readonly number: number
-  readonly reports: ReadonlyArray<TaskReport>
+  readonly message: Statuses
   resendAt: Instant
   timeout: Millis
 }
@@ -22,6 +25,7 @@ interface Batch {
 export class StatusReporter {
   readonly #timing: AgentTiming
   readonly #news = new Map<string, TaskStatus>()
+  readonly #withheld = new Map<string, { readonly status: TaskStatus; readonly reason: string }>()
   #batch: Batch | undefined
   #number = 0
   /** When the last batch of this session was first sent. */
@@ -37,6 +41,7 @@ export class StatusReporter {
 
   put(taskId: string, status: TaskStatus, serviceId = ""): void {
     this.#news.set(taskId, fitting(status))
+    this.#withheld.delete(taskId)
     if (status.State === "preparing" || status.State === "starting") this.#starting.set(taskId, serviceId)
     else this.#starting.delete(taskId)
     this.#mayWait &&= stateRank(status.State) <= stateRank("running") && this.#startsManyTasks(serviceId)
@@ -50,11 +55,18 @@ export class StatusReporter {
 
   /** Whether a status of the task is not confirmed yet. */
   has(taskId: string): boolean {
-    return this.#news.has(taskId)
+    return this.#news.has(taskId) || this.#withheld.has(taskId)
+  }
+
+  /** Why a status cannot be sent. */
+  get unsent(): string | undefined {
+    const [first] = this.#withheld.values()
+    return first?.reason
   }
 
   forget(taskId: string): void {
     this.#news.delete(taskId)
+    this.#withheld.delete(taskId)
     this.#starting.delete(taskId)
   }
 
@@ -62,18 +74,20 @@ export class StatusReporter {
   restart(): void {
     this.#batch = undefined
     this.#sentAt = undefined
+    for (const [taskId, { status }] of this.#withheld) this.#news.set(taskId, status)
+    this.#withheld.clear()
   }
 
   confirmed(batch: number): void {
-    const sent = this.#batch
-    if (sent === undefined || sent.number !== batch) return
+    const sent = this.#batch?.message
+    if (sent === undefined || sent.batch !== batch) return
     this.#batch = undefined
-    for (const { taskId, status } of sent.reports) if (this.#news.get(taskId) === status) this.#news.delete(taskId)
+    for (const { taskId, status } of sent.statuses) if (this.#news.get(taskId) === status) this.#news.delete(taskId)
   }
 
-  /** Returns the message that is due now, if any. */
-  take(now: Instant, session: string): AgentMessage | undefined {
-    const batch = this.#batch ?? this.#newBatch(now)
+  /** Returns the message that is due now, if any. `isLocal`: this node leads, so no link limits it. */
+  take(now: Instant, session: string, isLocal = false): AgentMessage | undefined {
+    const batch = this.#batch ?? this.#newBatch(now, session, isLocal)
     if (batch === undefined) return undefined
     if (batch === this.#batch) {
       if (now < batch.resendAt) return undefined
@@ -81,7 +95,7 @@ export class StatusReporter {
     }
     batch.resendAt = now + batch.timeout
     this.#batch = batch
-    return { type: "statuses", session, batch: batch.number, statuses: batch.reports }
+    return batch.message
   }
 
   nextWake(): Instant | undefined {
@@ -96,20 +110,34 @@ export class StatusReporter {
     return this.#sentAt + (this.#mayWait ? gatherWhileStarting : gather)
   }
 
-  #newBatch(now: Instant): Batch | undefined {
+  #newBatch(now: Instant, session: string, isLocal: boolean): Batch | undefined {
     if (this.#news.size === 0 || now < this.#nextAt) return undefined
     this.#sentAt = now
-    const reports: Array<TaskReport> = []
-    let room: number = limits.statusTextPerBatch
-    for (const [taskId, status] of this.#news) {
-      if (reports.length === limits.statusesPerBatch || room <= 0) break
-      for (const text of [status.Err, status.Message, status.Failure?.Detail, status.Gap]) room -= text?.length ?? 0
-      if (status.Check) room -= JSON.stringify([status.Check, status.CheckTrend]).length
-      if (status.Volumes) room -= JSON.stringify(status.Volumes).length
-      reports.push({ taskId, status })
+    const all = Array.from(this.#news, ([taskId, status]) => ({ taskId, status })).slice(0, limits.statusesPerBatch)
+    let message: Statuses = { type: "statuses", session, batch: ++this.#number, statuses: all }
+    if (!isLocal && refusalOfMessage(message) !== undefined) {
+      const [statuses = []] = batchesOf(this.#acceptedIn(message), limits.reportBatchBytes, jsonBytes)
+      message = { ...message, statuses }
     }
-    if (reports.length === this.#news.size) this.#mayWait = true
-    return { number: ++this.#number, reports, resendAt: now, timeout: this.#timing.resend }
+    if (message.statuses.length === this.#news.size) this.#mayWait = true
+    return { message, resendAt: now, timeout: this.#timing.resend }
+  }
+
+  /** Cuts the statuses that a manager would refuse, and withholds those for which that is not enough. */
+  *#acceptedIn(message: Statuses): Generator<TaskReport> {
+    for (const report of message.statuses) {
+      const { taskId } = report
+      const refusalOf = (status: TaskStatus) => refusalOfMessage({ ...message, statuses: [{ taskId, status }] })
+      const status = refusalOf(report.status) ? displayable(report.status) : report.status
+      const reason = refusalOf(status)
+      if (reason === undefined) {
+        this.#news.set(taskId, status)
+        yield { taskId, status }
+      } else {
+        this.#news.delete(taskId)
+        this.#withheld.set(taskId, { status, reason: `task ${taskId}: ${reason}` })
+      }
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 import { each, type Work } from "../../core/files/work.ts"
+import { releaseFor } from "../../core/model/features.ts"
 import {
   type DiskReport,
   describeDisk,
@@ -9,6 +10,7 @@ import {
 } from "../../core/model/node.ts"
 import { describeLackOfCpu } from "../../scheduler/condition/node-problems.ts"
 import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records.ts"
+import { undescribed } from "../protocol/dispatcher.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { quorumOf } from "../protocol/quorum.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
@@ -40,6 +42,9 @@ export function* nodeProblems(
     if (isUnreachable(facts, node) || isOutOfAction(facts, node.ID))
       problems.push(lostNode(facts, node, byNode.get(node.ID) ?? []))
     else if (lacksCpu(node)) problems.push(cpuProblem(node))
+    if (node.Status.State !== "ready") return
+    if (node.Status.IsOverfilled) problems.push(overfilledProblem(node))
+    if (node.Status.Unsent) problems.push(unsentProblem(node, node.Status.Unsent))
   })
   return [...problems, ...silentManagers(facts)]
 }
@@ -81,6 +86,20 @@ const cpuProblem = (node: Node): Problem => ({
   Level: "warning",
   Cause: describeLackOfCpu(node),
   Advice: `find what keeps ${nodeName(node)} busy or swapping (top names it), and limit or move that. A virtual machine may be throttled`,
+})
+
+const overfilledProblem = (node: Node): Problem => ({
+  ...about("node", ofNode(node), "overfilled"),
+  Cause: `${nodeName(node)} cannot be sent its tasks: with their configs, secrets and specs, they are too large for its release`,
+  Advice: `upgrade ${nodeName(node)} to ${releaseFor("assignment-pages")} or newer, or run fewer replicas of the largest service there`,
+})
+
+const unsentProblem = (node: Node, reason: string): Problem => ({
+  ...about("node", ofNode(node), "unsent"),
+  Level: "warning",
+  Cause: `${nodeName(node)} cannot send a report, because it exceeds a limit`,
+  Evidence: [reason],
+  Advice: "shorten or remove what the report is about. The node's other work continues",
 })
 
 function diskOf({ managers, hosts }: ClusterFacts, { ID, Status }: Node): DiskReport | undefined {
@@ -155,6 +174,11 @@ function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"
 
   if (isStopped(node.Status))
     return { Cause: `the daemon of ${name} was shut down`, Advice: `start the daemon on ${name}` }
+  if (Message?.includes(undescribed))
+    return {
+      Cause: `${name} gets no tasks: ${Message.slice(Message.indexOf(undescribed))}`,
+      Advice: `shorten that in the daemon.json of ${name}, and restart Docker and the daemon there`,
+    }
   if (State === "disconnected")
     return { Cause: `${name} gets no tasks: ${Message ?? "it is disconnected"}`, Advice: `restart Docker on ${name}` }
   if (hasOnlyLostEngine(node.Status) && !isUnreachable(facts, node))

@@ -86,6 +86,6 @@ export class Inbox {
     const { state, logs } = this.#options
     const dispatcher = state.leader?.dispatcher
     if (message.type === "members" || message.type === "batch") state.emit(logs.receive(state.now, message))
-    else if (dispatcher) state.emit(replyToReader({ store: state.store, dispatcher }, from.id, message))
+    else if (dispatcher) state.emit(replyToReader({ store: state.store, dispatcher, now: state.now }, from.id, message))
   }
 }

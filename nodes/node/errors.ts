@@ -89,3 +89,5 @@ export const noRootKey = apiError(
   501,
   "a new swarm needs the key of its root certificate: rotate to an external CA's root after the swarm is created",
 )
+
+export const undescribable = (reason: string): ApiError => apiError(400, `this engine cannot join a swarm: ${reason}`)

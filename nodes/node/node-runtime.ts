@@ -244,6 +244,11 @@ export class NodeRuntime {
     this.#agent?.input({ type: "clone-refused", clone: { nodeId, address } })
   }
 
+  /** A link has dropped a message that its peer would refuse. */
+  unsendable(reason: string): void {
+    this.#agent?.input({ type: "unsent", reason })
+  }
+
   refusedAsClone(): void {
     if (this.#hasSession || this.#agent === undefined) return
     this.refusals.note(this.#platform.now())

@@ -4,6 +4,7 @@ import type { Millis } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Agent } from "../agent/agent.ts"
+import { descriptionRefusal } from "../agent/sendable.ts"
 import { onlyCopyError } from "../manager/controlapi/images.ts"
 import type { SwarmUpdate } from "../manager/controlapi/request.ts"
 import { initialSpec, nameError, needsRootRotation, specError } from "../manager/controlapi/swarm-update.ts"
@@ -261,7 +262,9 @@ export class SwarmNode {
     if (request.remoteAddrs.length === 0) return words.noRemote
     if (request.remoteAddrs.includes("")) return words.emptyRemote
     if (request.token === "") return words.noToken
-    return parseToken(request.token) === undefined ? words.malformedToken : undefined
+    if (parseToken(request.token) === undefined) return words.malformedToken
+    const refusal = descriptionRefusal(this.#platform.describe())
+    return refusal === undefined ? undefined : words.undescribable(refusal)
   }
 
   /** POST /swarm/unlock. */

@@ -10,6 +10,7 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import type { RecordChanges } from "../network/record.ts"
+import type { AssignmentPage } from "./assignment-pages.ts"
 import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
 
 /*
@@ -19,6 +20,9 @@ import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
 
 /** Characters of what a node says of its engine, at most. */
 export const engineError_max = 256
+
+/** How that begins if the engine answers, but its description exceeds a limit. */
+export const undescribed = "its labels, plugins or resources exceed a limit"
 
 /** Where a manager is reached. */
 export interface ManagerAddress {
@@ -74,11 +78,20 @@ export type AgentMessage =
       /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
       readonly marks?: ReadonlyArray<MarkedVolume>
       readonly clone?: RefusedClone
+      /** What the node cannot send, and why. Managers before 0.11.0 ignore it. */
+      readonly unsent?: string
       /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
       readonly stopping?: boolean
     }
   /** Confirms assignment messages up to this number. `applied`: how far the host's networks are as they say; absent: as far. */
-  | { readonly type: "assigned"; readonly session: string; readonly sequence: number; readonly applied?: number }
+  | {
+      readonly type: "assigned"
+      readonly session: string
+      readonly sequence: number
+      readonly applied?: number
+      /** How many pages of the next message have arrived. */
+      readonly pages?: number
+    }
   /** These tasks are to end, and wait until no node sends them new connections. */
   | {
       readonly type: "draining"
@@ -120,6 +133,8 @@ export interface AttachmentRequest {
   readonly network: string
   /** The container's name first, then its aliases. */
   readonly names: ReadonlyArray<string>
+  /** How many more the engine will give it, such as its short ID. Only the node itself reads this. */
+  readonly laterNames?: number
   /** The IPv4 address that it is to have; absent: any. */
   readonly address?: string
 }
@@ -192,6 +207,8 @@ export interface AssignmentMessage {
   readonly restoredAt?: number
   /** All of the node's orders for volumes. Absent: as before, or in a complete message none. */
   readonly volumes?: ReadonlyArray<VolumeOrder>
+  /** Only for a node that has announced "assignment-pages". */
+  readonly page?: AssignmentPage
 }
 
 /** A task with everything that its node needs to run it. */

@@ -71,6 +71,8 @@ export interface LogMember {
   readonly hostname: string
   /** Whether its node has a session with the leader. */
   readonly reachable: boolean
+  /** Its node sends heartbeats, or still has time to find a new leader. Leaders before 0.11.0 do not say. */
+  readonly isAwaited?: boolean
 }
 
 /** `batchId` is unique in the cluster, for ever. */

@@ -14,3 +14,15 @@ export interface LogEntry {
 export const logEntry_bytes = 128
 
 export const sizeOf = ({ data }: LogEntry): number => data.length + logEntry_bytes
+
+/** Half a batch. Docker cuts lines after 16 KiB, unless a log driver asks for more. */
+const piece_bytes = 64 * 1024
+
+/** The entry, or pieces of it that fit into a batch. */
+export function piecesOf(entry: LogEntry): ReadonlyArray<LogEntry> {
+  if (entry.data.length <= piece_bytes) return [entry]
+  const pieces: Array<LogEntry> = []
+  for (let at = 0; at < entry.data.length; at += piece_bytes)
+    pieces.push({ ...entry, data: entry.data.slice(at, at + piece_bytes) })
+  return pieces
+}

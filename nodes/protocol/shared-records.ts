@@ -1,3 +1,4 @@
+import { sizeOfShared } from "../../core/store/size.ts"
 import { joined, type NetworkRecord, noChanges, type RecordChanges } from "../network/record.ts"
 
 /*
@@ -11,6 +12,9 @@ const parts = new WeakMap<Records, ReadonlyArray<Records>>()
 
 /** The shared arrays of which a message's records consist. */
 export const partsOf = (records: Records): ReadonlyArray<Records> => parts.get(records) ?? [records]
+
+export const sizeOfRecords = (records: Records): number =>
+  partsOf(records).reduce((sum, part) => sum + sizeOfShared(part), 0)
 
 /** More records than this are encoded in several parts, because that takes too long for one step. */
 const part_records = 500

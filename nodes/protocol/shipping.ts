@@ -11,8 +11,9 @@ export interface Fetch {
   readonly review?: ReadonlyArray<string>
 }
 
-/** Images in one request for a review. */
+/** Images in one request for a review, and the bytes of their names. A link takes 16 KiB. */
 export const reviewed_max = 100
+export const reviewed_bytes = 15 * 1024
 
 /** An image that is in neither list stays for now. */
 export interface ImageReview {

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
-import { type ImageReview, reviewed_max } from "../protocol/shipping.ts"
+import { batchesOf, jsonBytes } from "../../core/batches.ts"
+import { type ImageReview, reviewed_bytes, reviewed_max } from "../protocol/shipping.ts"
 import { Fetcher, type Sources } from "./fetcher.ts"
 import type { ShippingContext } from "./host.ts"
 import { attempt, call, type Routine, Routines } from "./routine.ts"
@@ -93,8 +94,8 @@ export class ImageSweeper {
 
   *#review(images: ReadonlyArray<string>): Routine<ReadonlyArray<ImageReview>> {
     const parts: Array<ImageReview> = []
-    for (let at = 0; at < images.length; at += reviewed_max) {
-      const request = { image: `review ${this.#context.now()} ${at}`, review: images.slice(at, at + reviewed_max) }
+    for (const review of batchesOf(images, reviewed_bytes, jsonBytes, reviewed_max)) {
+      const request = { image: `review ${this.#context.now()} ${parts.length}`, review }
       const { content } = yield* this.fetcher.fetch(request, this.#sources)
       parts.push(JSON.parse(Buffer.from(content).toString()))
     }

@@ -43,6 +43,8 @@ export const wireLimits = {
 
   /** Largest WebSocket message. Larger envelopes are sent in parts, between which urgent frames pass. */
   frame_bytes: 64 * 1024,
+  /** Smallest part, except for the last. It takes 33 ms at 2 Mbit/s. */
+  part_bytes_min: 8 * 1024,
   /** Largest envelope from a manager, inflated. Log entries have up to 64 MiB. */
   managerEnvelope_bytes: 72 * 1024 * 1024,
   /**
@@ -95,13 +97,20 @@ export const wireLimits = {
   intakePerTurn_ms: 10,
   /** If they wait this long, missing heartbeats are the receiver's fault. */
   intakeBehind_ms: 1_000,
-  /** Queues by lane. Raft repeats lost messages; others may be large. */
-  raftQueue_messages: 4_096,
-  raftQueue_bytes: 80 * 1024 * 1024,
-  bulkQueue_messages: 4_096,
-  bulkQueue_bytes: 80 * 1024 * 1024,
-  /** A node asks for a few chunks at a time. More than these are repetitions on a slow link. */
-  imageQueue_bytes: 8 * 1024 * 1024,
+  /** The queue of each class of envelopes. Senders repeat what does not fit. */
+  queue_messages: 4_096,
+  queue_bytes: 80 * 1024 * 1024,
+  /** A batch for each of a node's log readers, and a few chunks of images. */
+  contentQueue_bytes: 32 * 1024 * 1024,
+  /** Longest time after an envelope's arrival in which its repetitions are left out. A request times out after 20 s. */
+  repetitionDelay_ms_max: 15_000,
+  /** Bytes on their way to a peer. The least is about TCP's initial window, and the most carries 1 Gbit/s over 130 ms. */
+  sendWindow_bytes_min: 16 * 1024,
+  sendWindow_bytes_max: 16 * 1024 * 1024,
+  /** The window shrinks if those bytes delay a heartbeat by more than this, a sixth of the shortest election timeout. */
+  sendDelay_ms: 100,
+  /** After so long a pause, the window starts small again, as TCP's does. */
+  sendWindowKept_ms: 1_000,
   /** Messages that wait while a link is dialled. */
   dialQueue_messages: 64,
   /** Bytes in the socket's buffer. More would only delay urgent frames. */

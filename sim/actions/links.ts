@@ -2,7 +2,7 @@ import type { Millis } from "../../core/instant.ts"
 import type { Input, NetworkFaults } from "../cluster/input.ts"
 import type { MessageFault } from "../network/message-faults.ts"
 import { type ClusterRows, draw, type HostReference, nth, type OnHost, type Planned } from "./cluster-row.ts"
-import { flag, host, millis, oneOf, optional, share } from "./fields.ts"
+import { flag, host, millis, number, oneOf, optional, share } from "./fields.ts"
 import { messageRow, messageTypes } from "./messages.ts"
 import type { NoArguments } from "./row.ts"
 
@@ -17,7 +17,12 @@ export interface LinkActions {
   /** Ends an `isolate`. */
   rejoin: OnHost
   messages: MessageFault
-  link: OnLink & { readonly latency_ms?: Millis; readonly loss?: number; readonly oneWay?: boolean }
+  link: OnLink & {
+    readonly latency_ms?: Millis
+    readonly loss?: number
+    readonly bandwidth?: number
+    readonly oneWay?: boolean
+  }
   "heal-link": OnLink
   heal: NoArguments
   network: NetworkFaults
@@ -69,8 +74,15 @@ export const linkRows: ClusterRows<LinkActions> = {
     },
   },
   link: {
-    fields: { host, other: host, latency_ms: optional(millis), loss: optional(share), oneWay: optional(flag) },
-    needsOneOf: ["latency_ms", "loss"],
+    fields: {
+      host,
+      other: host,
+      latency_ms: optional(millis),
+      loss: optional(share),
+      bandwidth: optional(number("bits per second, at least 1000", 1_000)),
+      oneWay: optional(flag),
+    },
+    needsOneOf: ["latency_ms", "loss", "bandwidth"],
     kind: "link",
     samples: { latency_ms: latencies, loss: losses },
     apply: ({ host, other, ...conditions }) => between({ type: "link", a: host, b: other, ...conditions }),

@@ -50,7 +50,7 @@ import { Simulation, type TaskView } from "./simulation.ts"
 import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
 import { type SavedRecording, TestLog } from "./test-log.ts"
 import { UnmatchedImages } from "./unmatched-images.ts"
-import { warnOfGuesses, warnOfLeftData, warnOfUnjudgedChecks } from "./warnings.ts"
+import { warnOfGuesses, warnOfLeftData, warnOfUnjudgedChecks, warnOnce } from "./warnings.ts"
 
 /** An API level that has every field of the model. */
 const everyField = "99"
@@ -79,6 +79,7 @@ export class Cluster extends Simulation {
     this.#strict = own.strict
     this.#unmatchedImages = new UnmatchedImages(own.images)
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
+    this.world.wire.refused = warnOnce
     this.world.observe(({ manager }, output) => {
       if (output.type !== "applied") return
       for (const { table, after } of output.changes) {
@@ -346,19 +347,21 @@ export class Cluster extends Simulation {
    * reach pulls, volume copies, tools, or the backend calls of built-in sample applications.
    */
   setLink(a: HostName, b: HostName, options: LinkOptions): void {
-    checkOptionNames("setLink", options, ["latency", "loss", "oneWay"])
-    const { latency, loss, oneWay = false } = options
-    if (latency === undefined && loss === undefined) throw new TypeError("setLink takes a latency or a loss")
+    checkOptionNames("setLink", options, ["latency", "loss", "bandwidth", "oneWay"])
+    const { latency, loss, bandwidth, oneWay = false } = options
+    if ((latency ?? loss ?? bandwidth) === undefined)
+      throw new TypeError("setLink takes a latency or a loss, or a bandwidth")
     this.act({
       do: "link",
       ...this.#link(a, b),
       oneWay,
       ...(latency !== undefined && { latency_ms: toMillis("latency", latency) }),
       ...(loss !== undefined && { loss: checkedShare("loss", loss) }),
+      ...(bandwidth !== undefined && { bandwidth }),
     })
   }
 
-  /** Ends the cut, the latency and the loss of one link, in both directions. Other links stay as they are. */
+  /** Ends the cut, the latency, the loss and the bandwidth of one link, in both directions. Other links stay as they are. */
   healLink(a: HostName, b: HostName): void {
     this.act({ do: "heal-link", ...this.#link(a, b) })
   }

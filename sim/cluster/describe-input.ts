@@ -46,7 +46,8 @@ export function describeDisturbance(input: Disturbance): string {
     case "link": {
       const latency = input.latency_ms !== undefined && `latency ${duration(input.latency_ms)}`
       const loss = input.loss !== undefined && `${Math.round(input.loss * 100)} % loss`
-      return `${describeLink(input)}: ${[latency, loss].filter(Boolean).join(", ")}`
+      const bandwidth = input.bandwidth !== undefined && `${input.bandwidth / 1e6} Mbit/s`
+      return `${describeLink(input)}: ${[latency, loss, bandwidth].filter(Boolean).join(", ")}`
     }
     case "heal-link":
       return `${describeLink(input)} healed`

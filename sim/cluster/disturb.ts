@@ -45,9 +45,9 @@ export function disturb(world: World, input: Disturbance, hostNamed: (name: stri
       hostNamed(input.host).transferLeadership()
       break
     case "link": {
-      const { a, b, latency_ms, loss } = input
+      const { a, b, latency_ms, loss, bandwidth } = input
       const latency = latency_ms === undefined ? {} : { latency_ms_min: latency_ms, latency_ms_max: latency_ms }
-      const conditions = { ...latency, ...(loss !== undefined && { loss }) }
+      const conditions = { ...latency, ...(loss !== undefined && { loss }), ...(bandwidth && { bandwidth }) }
       world.network.setLink(hostNamed(a).name, hostNamed(b).name, conditions)
       if (!input.oneWay) world.network.setLink(hostNamed(b).name, hostNamed(a).name, conditions)
       break

@@ -40,7 +40,7 @@ import { simulatedShipping } from "./host-shipping.ts"
 import { HostVolumes } from "./host-volumes.ts"
 import { IdentityDisk } from "./identity-disk.ts"
 import type { Packet } from "./packet.ts"
-import { SimulatedPlatform } from "./platform.ts"
+import { SimulatedPlatform, type WireObserver } from "./platform.ts"
 
 export interface HostOptions {
   readonly name: string
@@ -63,6 +63,7 @@ export interface HostEnvironment {
   readonly network: Network<Packet>
   /** The name of the host with this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  readonly wire: WireObserver
   readonly dialling: Map<string, SimulatedPlatform>
   readonly observe: (host: Host, output: ManagerOutput) => void
   readonly observeRaft: ((host: Host, ...seen: Parameters<RaftObserver>) => void) | undefined
@@ -305,7 +306,7 @@ export class Host {
   }
 
   #platform(random: Random, engine: EngineProcess): SimulatedPlatform {
-    const { queue, network, endpointAt, dialling, trace } = this.#world
+    const { queue, network, endpointAt, dialling, wire, trace } = this.#world
     const { name, addr, size, raftLimits, raftTiming } = this.#options
     // Only the hosts of a cluster that imitates Docker's swarm do not adopt tasks.
     const ofSwarm = this.#options.adoptsTasks === false && {
@@ -321,6 +322,7 @@ export class Host {
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
       dialling,
+      wire,
       cloneAddress: (nodeId, endpoint, linked) => this.#cloneAddress(nodeId, endpoint, linked),
       describe: () => describeHost(name, { ...size, ...ofSwarm }, engine.engine.plugins()),
       engine: (number, command) => engine.command(number, command),

@@ -70,6 +70,7 @@ export type Disturbance =
       readonly b: string
       readonly oneWay?: boolean
       readonly latency_ms?: number
+      readonly bandwidth?: number
       readonly loss?: number
     }
   | { readonly type: "heal-link"; readonly a: string; readonly b: string }

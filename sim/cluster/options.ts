@@ -33,6 +33,8 @@ export interface LinkOptions {
   readonly latency?: Duration
   /** The share of messages that are lost, from 0 to below 1. */
   readonly loss?: number
+  /** Bits per second, at least 1,000. It slows only the messages between daemons. A good link has no limit. */
+  readonly bandwidth?: number
   /** Only from the first host to the second. */
   readonly oneWay?: boolean
 }

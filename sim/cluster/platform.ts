@@ -22,13 +22,23 @@ import { parseToken } from "../../nodes/node/requests.ts"
 import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
 import type { Envelope } from "../../nodes/protocol/envelope.ts"
 import type { Peer } from "../../nodes/protocol/peer.ts"
+import { refusalOf } from "../../nodes/transport/codec/refusal.ts"
 import type { Limits, Timing } from "../../raft/index.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 import type { HostConditions } from "./host-conditions.ts"
 import type { CertificateCall, Packet } from "./packet.ts"
+import { SlowLink } from "./slow-link.ts"
 import { digestInToken, rootOfKeys, testCertificate, testRoot, testSecrets } from "./test-ca.ts"
+
+/** What the links between daemons report. It has no effect on a run. */
+export interface WireObserver {
+  /** A real node would refuse an envelope. The simulated one takes it. */
+  refused: (text: string) => void
+  /** Sent over links that have a bandwidth. */
+  bytes: number
+}
 
 export interface SimulatedPlatformOptions {
   /** Its name in the network. */
@@ -36,6 +46,7 @@ export interface SimulatedPlatformOptions {
   readonly address: string
   readonly queue: EventQueue
   readonly network: Network<Packet>
+  readonly wire: WireObserver
   readonly conditions: HostConditions
   readonly random: Random
   readonly secrets: Random
@@ -88,6 +99,7 @@ export class SimulatedPlatform implements Platform {
   readonly #secrets: Random
   /** The endpoint of each node that was heard of. */
   readonly #book = new Map<string, string>()
+  readonly #slowLinks = new Map<string, SlowLink>()
   readonly #asked = new Map<number, (outcome: CertificateOutcome) => void>()
   #asks = 0
   #self: Identity | undefined
@@ -215,7 +227,27 @@ export class SimulatedPlatform implements Platform {
     const endpoint = to === from?.id ? this.#options.endpoint : (this.#book.get(to) ?? this.#linkFrom(to))
     if (from === undefined || endpoint === undefined) return
     if (to !== from.id && this.#isExpired) return
-    this.#options.network.send(this.#options.endpoint, endpoint, { kind: "envelope", from, to, envelope })
+    const { network, endpoint: own, wire } = this.#options
+    const refusal = to === from.id ? undefined : refusalOf(envelope)
+    if (refusal !== undefined) wire.refused(`a real ${endpoint} would refuse what ${own} has sent: ${refusal}`)
+
+    const deliver = (): void => {
+      if (!this.#ended) network.send(own, endpoint, { kind: "envelope", from, to, envelope })
+    }
+    const slowLink = this.#slowLinkTo(endpoint)
+    if (slowLink) wire.bytes += slowLink.send(envelope, deliver)
+    else deliver()
+  }
+
+  /** Undefined if the link has no bandwidth, and nothing waits from the time when it had one. */
+  #slowLinkTo(endpoint: string): SlowLink | undefined {
+    const { network, endpoint: own, queue } = this.#options
+    const bandwidth = (): number | undefined => network.linkConditions(own, endpoint).bandwidth
+    const known = this.#slowLinks.get(endpoint)
+    if (bandwidth() === undefined && !known?.isBusy) return undefined
+    const link = known ?? new SlowLink(queue, bandwidth)
+    this.#slowLinks.set(endpoint, link)
+    return link
   }
 
   /** The endpoint of a node that has sent nothing to this manager yet, but keeps a link to it in reserve. */

@@ -66,6 +66,7 @@ export class World {
   readonly queue: EventQueue
   readonly quietTime: QuietTime
   readonly network: Network<Packet>
+  readonly wire: HostEnvironment["wire"] = { refused: () => {}, bytes: 0 }
   readonly clients: OutsideClients
   readonly trace: Trace | undefined
   readonly rules: HostEnvironment["rules"]
@@ -124,6 +125,7 @@ export class World {
       network: this.network,
       trace: this.trace,
       endpointAt: (ip) => this.#byAddr.get(ip)?.name,
+      wire: this.wire,
       dialling: new Map(),
       hosts: () => this.#hosts,
       observe: (host, output) => {

@@ -16,6 +16,8 @@ export interface Conditions {
    * behind it.
    */
   readonly reorder: boolean
+  /** Bits per second, for the messages between a cluster's daemons. Absent: their size takes no time. */
+  readonly bandwidth?: number
 }
 
 /** A local network in good health. */

@@ -8,7 +8,7 @@ import type { Links } from "../../node/platform.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import { compressRecords } from "../../transport/codec/assignments.ts"
-import { silentReason } from "../../transport/link/link.ts"
+import { malformedReason, silentReason } from "../../transport/link/link.ts"
 import { cloneReason, type IsManager, type RemovedPeer, type StreamHeader } from "../../transport/links/links.ts"
 import { type LiveLinks, makeLinks } from "../../transport/links/live-links.ts"
 import type { LinksMetrics } from "../../transport/links/metrics.ts"
@@ -29,6 +29,7 @@ export interface NodeLinksOptions {
   readonly down: (nodeId: string, timedOut: boolean) => void
   readonly cloneRefused: (nodeId: string, address: string) => void
   readonly refusedAsClone: () => void
+  readonly unsendable: (reason: string) => void
   readonly behind: (waited_ms: number) => void
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
   /** Whether a node was removed from the swarm, as far as this one knows. */
@@ -223,7 +224,8 @@ export class NodeLinks implements Links {
           log.debug("link up", { node: id, role })
         },
         down: ({ id }, reason) => {
-          log.debug("link down", { node: id, reason })
+          if (reason === malformedReason) log.warn("link down", { node: id, reason })
+          else log.debug("link down", { node: id, reason })
           down(id, reason === silentReason)
           if (reason !== cloneReason) return
           log.error("refused by a node", { node: id, reason })
@@ -235,6 +237,10 @@ export class NodeLinks implements Links {
         },
         behind,
         stream,
+        unsendable: ({ id }, reason) => {
+          this.#tellOnce("cannot send a message to a node", id, { reason })
+          this.#options.unsendable(reason)
+        },
         unreached: (id, reason) => this.#tellOnce("no link to a node", id, { reason }),
         untold: ({ id }, release, reason) =>
           this.#tellOnce("a node's release is too old for a message: upgrade it", id, {

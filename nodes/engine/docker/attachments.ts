@@ -369,7 +369,10 @@ function needsAddress({ State, HostConfig }: ContainerInspect, endpoint: Contain
   return !hasExited(State.Status) || restarts || endpoint.DriverOpts?.[addressOption] === undefined
 }
 
-function dnsNames({ Id, Name, Config }: ContainerInspect, { Aliases }: ContainerEndpoint): ReadonlyArray<string> {
+export function dnsNames(
+  { Id, Name, Config }: ContainerInspect,
+  { Aliases }: ContainerEndpoint,
+): ReadonlyArray<string> {
   const names = [Name.replace(/^\//, ""), ...(Aliases ?? []), Id.slice(0, 12), Config.Hostname ?? ""]
   return [...new Set(names)].filter((name) => name !== "")
 }

@@ -2,10 +2,17 @@ import type { LogEntry } from "../../protocol/log-entry.ts"
 
 const headerSize = 8
 
+/** The engine logs a longer line in parts. Each begins with the time of the first, and only the last has a line end. */
+const part_bytes = 16 * 1024
+
+/** What the driver json-file returns for each byte that is not UTF-8, as when a part ends inside a character. */
+const replacement = Buffer.from("\ufffd")
+
 /** Takes the engine's log stream apart: frames of [stream, 0, 0, 0, length] and a line, or with a terminal lines alone, each after its time. */
 export class LogLines {
   readonly #tty: boolean
   #rest: Buffer = Buffer.alloc(0)
+  #last: Pick<LogEntry, "at" | "time"> = { at: 0 }
   /** Why the engine could not read on. It sends that in a frame of its own. */
   error: string | undefined
 
@@ -23,7 +30,7 @@ export class LogLines {
   end(): ReadonlyArray<LogEntry> {
     const rest = this.#rest
     this.#rest = Buffer.alloc(0)
-    return this.#tty && rest.length > 0 ? [entry("stdout", rest)] : []
+    return this.#tty && rest.length > 0 ? [this.#entry("stdout", rest)] : []
   }
 
   #frames(): ReadonlyArray<LogEntry> {
@@ -34,7 +41,7 @@ export class LogLines {
       if (this.#rest.length < end) break
       const line = this.#rest.subarray(at + headerSize, end)
       if (this.#rest[at] === 3) this.error = line.toString().trim()
-      else entries.push(entry(this.#rest[at] === 2 ? "stderr" : "stdout", line))
+      else entries.push(this.#entry(this.#rest[at] === 2 ? "stderr" : "stdout", line))
       at = end
     }
     this.#rest = this.#rest.subarray(at)
@@ -43,19 +50,41 @@ export class LogLines {
 
   #lines(): ReadonlyArray<LogEntry> {
     const entries: Array<LogEntry> = []
-    for (let end = this.#rest.indexOf(10); end >= 0; end = this.#rest.indexOf(10)) {
-      entries.push(entry("stdout", this.#rest.subarray(0, end + 1)))
-      this.#rest = this.#rest.subarray(end + 1)
+    for (let end = endOfPart(this.#rest); end !== undefined; end = endOfPart(this.#rest)) {
+      entries.push(this.#entry("stdout", this.#rest.subarray(0, end)))
+      this.#rest = this.#rest.subarray(end)
     }
     return entries
   }
+
+  /** A terminal's text without a time continues the last entry. */
+  #entry(stream: LogEntry["stream"], line: Buffer): LogEntry {
+    const prefix = timePrefix(line)
+    const time = prefix.trimEnd()
+    if (time !== "") this.#last = { at: Math.max(0, Date.parse(time) || 0), time }
+    else if (!this.#tty) this.#last = { at: 0 }
+    return { stream, ...this.#last, data: line.toString("latin1", prefix.length) }
+  }
 }
 
-/** "2026-11-25T10:00:00.123456789Z text": the time is RFC 3339 with nanoseconds. */
-function entry(stream: LogEntry["stream"], line: Buffer): LogEntry {
-  const space = line.indexOf(32)
-  const time = line.toString("latin1", 0, Math.max(space, 0))
-  const at = Date.parse(time)
-  if (Number.isNaN(at)) return { stream, at: 0, data: line.toString("latin1") }
-  return { stream, at, time, data: line.toString("latin1", space + 1) }
+/** "2026-11-25T10:00:00.123456789Z ", or "" if the line does not begin with a time. */
+const timePrefix = (line: Buffer): string =>
+  /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d) /.exec(line.toString("latin1", 0, 36))?.[0] ?? ""
+
+/** Where the first line or part of a terminal's log ends. Undefined if it is not whole yet. */
+function endOfPart(text: Buffer): number | undefined {
+  const lineEnd = text.indexOf(10) + 1 || Number.POSITIVE_INFINITY
+  if (lineEnd <= part_bytes) return lineEnd
+  const prefix = timePrefix(text)
+  const usual = prefix.length + part_bytes
+  const mayHaveGrown =
+    text.subarray(0, usual).includes(replacement.subarray(0, 2)) || text[usual - 1] === replacement[0]
+  if (prefix === "" || !mayHaveGrown)
+    return text.length >= Math.min(lineEnd, usual) ? Math.min(lineEnd, usual) : undefined
+
+  const next = text.indexOf(prefix, usual, "latin1")
+  const longest = prefix.length + replacement.length * part_bytes
+  const end = Math.min(lineEnd, next < 0 ? Number.POSITIVE_INFINITY : next)
+  if (end <= longest) return end
+  return text.length >= longest + prefix.length ? longest : undefined
 }

@@ -1,9 +1,11 @@
 import { isCheck } from "../../../core/model/check.ts"
+import type { PortConfig } from "../../../core/model/endpoint.ts"
 import { withNewestLogin } from "../../../core/model/logins.ts"
 import type { Network } from "../../../core/model/network.ts"
 import { isOfProject, rotateLogsLabel } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
+import { isTerminal, type SpecRecord, stateRank, type Task } from "../../../core/model/task.ts"
+import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { newDataFolders } from "../../../scheduler/data/folders.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
@@ -34,10 +36,9 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     return network === undefined || network.Spec.Ingress ? [] : [network]
   })
   const service = store.get("services", task.ServiceID)
-  const spec = withInherited(isEnding(task) ? record.Spec : withNewestLogin(record.Spec, service), task)
-  // Older clients put networks beside the task template.
-  const serviceNetworks = spec.Networks?.length ? undefined : service?.Spec.Networks
-  const ports = record.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? []
+  const shared = sharedPartsOf(record, service)
+  const { ports } = shared
+  const spec = withInherited(isEnding(task) ? shared.spec : shared.specWithLogin, task)
   const next = task.Prefetch && service && withNewestLogin(service.Spec.TaskTemplate, service).ContainerSpec
   // The service may have moved on to an image of another registry.
   const prefetchAuth = !isEnding(task) && next?.Image === task.Prefetch?.Image && next?.PullOptions?.RegistryAuth
@@ -52,7 +53,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     ...(hostname && { hostname }),
     ...(volumes && { volumes }),
     ...(prefetchAuth && { prefetchAuth }),
-    spec: serviceNetworks?.length ? { ...spec, Networks: serviceNetworks } : spec,
+    spec,
     serviceName: record.ServiceName,
     ...(record.ServiceLabels && { serviceLabels: record.ServiceLabels }),
     ...(service?.Spec.Labels?.[rotateLogsLabel] === "true" && { rotatesLog: true }),
@@ -62,6 +63,28 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     ...(configs.length === 0 ? {} : { configs }),
     ...(networks.length === 0 ? {} : { networks }),
   }
+}
+
+interface SharedParts {
+  readonly service: Service | undefined
+  readonly spec: TaskSpec
+  readonly specWithLogin: TaskSpec
+  readonly ports: ReadonlyArray<PortConfig>
+}
+
+const sharedParts = new WeakMap<SpecRecord, SharedParts>()
+
+/** The same objects for all tasks of a version, so that a node gets them once. */
+function sharedPartsOf(record: SpecRecord, service: Service | undefined): SharedParts {
+  const known = sharedParts.get(record)
+  if (known !== undefined && known.service === service) return known
+  // Older clients put networks beside the task template.
+  const Networks = record.Spec.Networks?.length ? undefined : service?.Spec.Networks
+  const spec = Networks?.length ? { ...record.Spec, Networks } : record.Spec
+  const ports = known?.ports ?? record.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? []
+  const parts = { service, spec, specWithLogin: withNewestLogin(spec, service), ports }
+  sharedParts.set(record, parts)
+  return parts
 }
 
 /** All assignments of a node. Undefined if the node has them already, by its digest. */

@@ -118,8 +118,16 @@ export class Dispatcher {
     return this.#sessions.all.has(nodeId)
   }
 
+  /** Whether the node has missed a heartbeat, or cannot be sent its tasks. */
   isOverdue(now: Instant, nodeId: string): boolean {
-    return this.#liveness.isOverdue(now, nodeId)
+    return this.#liveness.isOverdue(now, nodeId) || this.#sessions.get(nodeId)?.isOverfilled === true
+  }
+
+  /** Whether the node and its engine respond, or it still has time to find this leader. */
+  isWorthWaitingFor(now: Instant, nodeId: string): boolean {
+    const session = this.#sessions.get(nodeId)
+    if (session === undefined) return this.#liveness.isExpected(nodeId)
+    return session.engineError === undefined && !this.isOverdue(now, nodeId)
   }
 
   wasHeard(nodeId: string, since: Instant): boolean {
@@ -287,11 +295,11 @@ export class Dispatcher {
         this.#liveness.heartbeat(now, session.nodeId)
         this.#engines.heard(session, message.engineError)
         if (message.marks) this.#volumes.receiveMarks(session.nodeId, message.marks)
-        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message)
+        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message, session.isOverfilled)
         this.#sessions.acknowledgeHeartbeat(session.nodeId)
         break
       case "assigned":
-        this.#sessions.confirm(now, session, message.sequence, message.applied ?? message.sequence)
+        this.#sessions.confirm(now, session, message.sequence, message.applied ?? message.sequence, message.pages)
         break
       case "draining":
         if (message.withdraw) this.#incoming.withdrawals.set(session.nodeId, message.tasks)

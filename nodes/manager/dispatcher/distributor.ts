@@ -1,6 +1,7 @@
 import { each, itemsPerYield, type Work } from "../../../core/files/work.ts"
 import { newId } from "../../../core/id.ts"
 import type { Instant } from "../../../core/instant.ts"
+import { supports } from "../../../core/model/features.ts"
 import { type Node, roleOf } from "../../../core/model/node.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
@@ -134,8 +135,10 @@ export class Distributor {
     liveness.registered(now, peer.id)
     engines.registered(now, node, engineError)
     session.putVolumes(volumeOrders(store, peer.id))
-    const assignments = assignmentsOf(store, peer.id, tasks)
-    sessions.start(session, session.begin(now, assignments, networks, unchanged, restoredAtOf(store)))
+    const assign = assignmentsOf(store, peer.id, tasks)
+    const takesPages = supports(node, "assignment-pages")
+    session.begin({ assign, networks, unchanged, restoredAt: restoredAtOf(store), takesPages })
+    sessions.start(now, session)
     yield
   }
 

@@ -79,6 +79,10 @@ export class Liveness {
     this.#silence.set(nodeId, now + this.#vary(gracePeriodsUnknown * this.period))
   }
 
+  isExpected(nodeId: string): boolean {
+    return this.#unheard.has(nodeId)
+  }
+
   /** All expected nodes will register at once. If they exceed one cycle's limit, some have to queue. */
   expectCrowd(): void {
     if (this.#unheard.size > limits.registrationsPerCycle) this.#crowd = new Set(this.#unheard)

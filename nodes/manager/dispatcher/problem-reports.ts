@@ -5,7 +5,7 @@ import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 
 type Heartbeat = Extract<AgentMessage, { readonly type: "heartbeat" }>
-type Report = Pick<NodeStatus, "Problems" | "Disk">
+type Report = Pick<NodeStatus, "Problems" | "Disk" | "Unsent" | "IsOverfilled">
 
 /** A refused clone soon stops trying, so nothing says when it is gone. */
 const cloneReport_ms = minutes(10)
@@ -16,7 +16,8 @@ export class ProblemReports {
   readonly #clones = new Map<string, { readonly address: string; readonly until: Instant }>()
 
   /** A refused clone counts only from a manager, and is written with the next heartbeat of the cloned node. */
-  heard(now: Instant, node: Node | undefined, { problems: reported = [], clone: refused, disk }: Heartbeat): void {
+  heard(now: Instant, node: Node | undefined, heartbeat: Heartbeat, isOverfilled = false): void {
+    const { problems: reported = [], clone: refused, disk, unsent } = heartbeat
     if (node === undefined) return
     if (refused && node.ManagerStatus)
       this.#clones.set(refused.nodeId, { address: refused.address, until: now + cloneReport_ms })
@@ -24,9 +25,19 @@ export class ProblemReports {
     const clone = this.#clones.get(node.ID)
     const problems = clone ? [{ Type: "cloned", Subject: clone.address } as const, ...reported] : reported
 
-    const isKnown = isEqualSpec(node.Status.Problems ?? [], problems) && isSameDisk(node.Status.Disk, disk)
+    const isKnown =
+      isEqualSpec(node.Status.Problems ?? [], problems) &&
+      isSameDisk(node.Status.Disk, disk) &&
+      node.Status.Unsent === unsent &&
+      (node.Status.IsOverfilled ?? false) === isOverfilled
     if (isKnown) this.#news.delete(node.ID)
-    else this.#news.set(node.ID, { ...(problems.length > 0 && { Problems: problems }), ...(disk && { Disk: disk }) })
+    else
+      this.#news.set(node.ID, {
+        ...(problems.length > 0 && { Problems: problems }),
+        ...(disk && { Disk: disk }),
+        ...(unsent !== undefined && { Unsent: unsent }),
+        ...(isOverfilled && { IsOverfilled: true }),
+      })
   }
 
   get needsCycle(): boolean {
@@ -37,7 +48,7 @@ export class ProblemReports {
     for (const [id, report] of this.#news) {
       const node = tx.get("nodes", id)
       if (node === undefined) continue
-      const { Problems: _, Disk: __, ...Status } = node.Status
+      const { Problems: _, Disk: _disk, Unsent: _unsent, IsOverfilled: _overfilled, ...Status } = node.Status
       tx.update("nodes", { ...node, Status: { ...Status, ...report } })
     }
     this.#news.clear()

@@ -1,9 +1,14 @@
+import { batchesOf } from "../../../core/batches.ts"
 import type { Instant, Millis } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import { noChanges, type RecordChanges } from "../../network/record.ts"
 import type { Assignment, AssignmentMessage, DispatchMessage } from "../../protocol/dispatcher.ts"
 import { combineNetworks, joinShared } from "../../protocol/shared-records.ts"
+import { refusalOf } from "../../transport/codec/refusal.ts"
+import { wireLimits } from "../../transport/limits.ts"
 import type { ManagerOutput } from "../io.ts"
+import { PageWriter, sizeOfAssignment, sizeOfItem } from "./page-writer.ts"
 
 /** A message for a node's agent. */
 export interface Dispatch {
@@ -21,8 +26,12 @@ export const toAgent = ({ to, message }: Dispatch): ManagerOutput => ({
 export function sendingCost(message: DispatchMessage): number {
   if (message.type !== "assignments") return 20
   const { put = [], drop = [] } = message.networks ?? {}
-  return 30 + 16 * message.assign.length + Math.ceil((put.length + drop.length) / 10)
+  const sizes = message.page?.items.map(sizeOfItem) ?? message.assign.map(sizeOfAssignment)
+  const tasks = sizes.reduce((sum, bytes) => sum + Math.max(16, Math.floor(bytes / 512)), 0)
+  return 30 + tasks + Math.ceil((put.length + drop.length) / 10)
 }
+
+type Beginning = Pick<AssignmentMessage, "unchanged" | "keepsTasks" | "restoredAt">
 
 const resend_ms = 1_000
 const resendMax_ms = 8_000
@@ -30,6 +39,9 @@ const resendMax_ms = 8_000
 /**
  * The leader's session with one node. One assignment message is in flight until the node confirms it. Changes made in
  * the meantime are coalesced by task, and sent in the next message.
+ *
+ * A node before 0.11.0 knows no pages, and gets every config again with each task. Its changes are spread over several
+ * messages. The first message cannot be, because the node removes all tasks that it lacks.
  */
 export class Session {
   readonly id: string
@@ -38,14 +50,22 @@ export class Session {
   /** The engine error that the node last reported; undefined while its engine is reachable. */
   engineError: string | undefined
   /** Changes to send, by task ID; undefined: remove the task. */
-  #changes = new Map<string, Assignment | undefined>()
+  readonly #changes = new Map<string, Assignment | undefined>()
   /** The unsent changes of the node's networks, by network ID. */
   readonly #networks = new Map<string, Array<RecordChanges>>()
   #volumes: ReadonlyArray<VolumeOrder> = []
   /** Whether the node lacks the latest orders, and whether that is worth a message of its own. */
   #volumeNews: "urgent" | "can wait" | undefined
   #sequence = 0
-  #unconfirmed: AssignmentMessage | undefined
+  /** What only the first message says, until that is sent. */
+  #beginning: Beginning | undefined
+  #pages: PageWriter | undefined
+  /** The message in flight, or its page in flight and the further ones. */
+  #unconfirmed: ReadonlyArray<AssignmentMessage> = []
+  /** The next message is too large for a node without pages, and stays so until something changes. */
+  #isStuck = false
+  /** The tasks that are too large for such a node even alone. */
+  readonly #withheld = new Set<string>()
   /** The sequence of the last message whose network changes the node's host has applied. */
   applied = 0
   #resendAt: Instant | undefined
@@ -68,37 +88,51 @@ export class Session {
     return this.#resendAt
   }
 
-  /** Returns the first message, which has the complete state. `assign`: undefined if the node has its tasks already. */
-  begin(
-    now: Instant,
-    assign: ReadonlyArray<Assignment> | undefined,
-    networks: ReadonlyMap<string, RecordChanges>,
-    unchanged: ReadonlyArray<string>,
-    restoredAt?: number,
-  ): AssignmentMessage {
-    for (const [id, records] of networks) this.putNetwork(id, records)
-    return this.#send(now, {
-      complete: true,
-      assign: assign ?? [],
-      remove: [],
+  /** Whether the node lacks tasks, because they do not fit into a message that it understands. */
+  get isOverfilled(): boolean {
+    return this.#isStuck || this.#withheld.size > 0
+  }
+
+  /** Prepares the first message, which has the complete state. `assign`: undefined if the node has its tasks already. */
+  begin(state: {
+    readonly assign: ReadonlyArray<Assignment> | undefined
+    readonly networks: ReadonlyMap<string, RecordChanges>
+    readonly unchanged: ReadonlyArray<string>
+    readonly restoredAt: number | undefined
+    readonly takesPages: boolean
+  }): void {
+    const { assign, unchanged, restoredAt } = state
+    this.#pages = state.takesPages ? new PageWriter() : undefined
+    for (const [id, records] of state.networks) this.putNetwork(id, records)
+    for (const assignment of assign ?? []) this.#changes.set(assignment.task.ID, assignment)
+    this.#beginning = {
       ...(unchanged.length > 0 && { unchanged }),
       ...(assign === undefined && { keepsTasks: true }),
       ...(restoredAt !== undefined && { restoredAt }),
-    })
+    }
   }
 
   put(assignment: Assignment): void {
-    this.#changes.set(assignment.task.ID, assignment)
+    const { ID } = assignment.task
+    if (this.#pages || this.#beginning || fitsLink([assignment])) this.#change(ID, assignment)
+    else this.#withheld.add(ID)
   }
 
   remove(taskId: string): void {
-    this.#changes.set(taskId, undefined)
+    this.#change(taskId, undefined)
+  }
+
+  #change(taskId: string, assignment: Assignment | undefined): void {
+    this.#changes.set(taskId, assignment)
+    this.#withheld.delete(taskId)
+    this.#isStuck = false
   }
 
   putNetwork(networkId: string, changes: RecordChanges): void {
     const unsent = this.#networks.get(networkId)
     if (unsent) unsent.push(changes)
     else this.#networks.set(networkId, [changes])
+    if (changes.drop.length + changes.leave.length > 0) this.#isStuck = false
   }
 
   /**
@@ -119,53 +153,74 @@ export class Session {
     if (this.#volumeNews) this.#volumeNews = "urgent"
   }
 
-  confirmed(sequence: number): void {
-    if (this.#unconfirmed?.sequence !== sequence) return
-    this.#unconfirmed = undefined
+  /** The node has the messages up to `sequence`, and so many pages of the next. */
+  confirmed(sequence: number, pages = 0): void {
+    const [sent] = this.#unconfirmed
+    const hasPage = sent?.sequence === sequence + 1 && sent.page?.index === pages - 1
+    if (sent?.sequence !== sequence && !hasPage) return
+    this.#unconfirmed = this.#unconfirmed.slice(1)
     this.#resendAt = undefined
     this.#resendAfter_ms = resend_ms
   }
 
-  /** The next message, if there are changes and the last message was confirmed. */
+  /** The next page or message, if there is one and the last was confirmed. */
   take(now: Instant): AssignmentMessage | undefined {
+    if (this.#resendAt !== undefined) return undefined
+    if (this.#unconfirmed.length === 0) this.#unconfirmed = this.#takeChanges()
+    const [next] = this.#unconfirmed
+    if (next !== undefined) this.#resendAt = now + this.#resendAfter_ms
+    return next
+  }
+
+  /** The last page or message again, if it is not confirmed yet. */
+  resend(now: Instant): AssignmentMessage | undefined {
+    if (this.#resendAt === undefined) return undefined
+    this.#resendAfter_ms = Math.min(this.#resendAfter_ms * 2, resendMax_ms)
+    this.#resendAt = now + this.#resendAfter_ms
+    return this.#unconfirmed[0]
+  }
+
+  #takeChanges(): ReadonlyArray<AssignmentMessage> {
     const hasNews = this.#changes.size + this.#networks.size > 0 || this.#volumeNews === "urgent"
-    if (this.#unconfirmed !== undefined || !hasNews) return undefined
-    const assign: Array<Assignment> = []
+    if (this.#isStuck || !(hasNews || this.#beginning)) return []
+    const message = this.#nextMessage()
+    this.#isStuck = !this.#pages && !(fitsLink(message.assign) && !refusalOf({ kind: "dispatch", message }))
+    if (this.#isStuck) return []
+
+    this.#sequence = message.sequence
+    for (const { task } of message.assign) this.#changes.delete(task.ID)
+    for (const taskId of message.remove) this.#changes.delete(taskId)
+    this.#networks.clear()
+    this.#volumeNews = undefined
+    this.#beginning = undefined
+    return this.#pages?.pagesOf(message) ?? [message]
+  }
+
+  #nextMessage(): AssignmentMessage {
+    const complete = this.#beginning !== undefined
+    const all: Array<Assignment> = []
     const remove: Array<string> = []
     for (const [taskId, assignment] of this.#changes) {
       if (assignment === undefined) remove.push(taskId)
-      else assign.push(assignment)
+      else all.push(assignment)
     }
-    this.#changes = new Map()
-    return this.#send(now, { complete: false, assign, remove })
-  }
-
-  /** The last message again, if it is not confirmed yet. */
-  resend(now: Instant): AssignmentMessage | undefined {
-    if (this.#unconfirmed === undefined) return undefined
-    this.#resendAfter_ms = Math.min(this.#resendAfter_ms * 2, resendMax_ms)
-    this.#resendAt = now + this.#resendAfter_ms
-    return this.#unconfirmed
-  }
-
-  #send(
-    now: Instant,
-    content: Omit<AssignmentMessage, "type" | "session" | "sequence" | "networks">,
-  ): AssignmentMessage {
+    const [assign = []] = this.#pages || complete ? [all] : batchesOf(all, limits.unpagedBytes, sizeOfAssignment)
     const ofEach = Array.from(this.#networks.values(), joinShared).filter((changes) => changes !== undefined)
-    const networks = combineNetworks(ofEach) ?? (content.complete ? noChanges : undefined)
-    this.#networks.clear()
-    const message: AssignmentMessage = {
+    const networks = combineNetworks(ofEach) ?? (complete ? noChanges : undefined)
+    return {
       type: "assignments",
       session: this.id,
-      sequence: ++this.#sequence,
-      ...content,
+      sequence: this.#sequence + 1,
+      complete,
+      assign,
+      remove,
+      ...this.#beginning,
       ...(networks && { networks }),
       ...(this.#volumeNews && { volumes: this.#volumes }),
     }
-    this.#volumeNews = undefined
-    this.#unconfirmed = message
-    this.#resendAt = now + this.#resendAfter_ms
-    return message
   }
 }
+
+/** By an estimate, which spares the leader from encoding what is plainly too large. */
+const fitsLink = (assignments: ReadonlyArray<Assignment>): boolean =>
+  assignments.reduce((sum, one) => sum + sizeOfAssignment(one), 0) <= wireLimits.managerEnvelope_bytes

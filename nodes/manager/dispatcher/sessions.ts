@@ -3,7 +3,7 @@ import type { WorkMeter } from "../../../core/portion.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { Timers } from "../../../core/timers.ts"
 import type { NetworkRecord } from "../../network/record.ts"
-import type { AssignmentMessage, DispatchMessage } from "../../protocol/dispatcher.ts"
+import type { DispatchMessage } from "../../protocol/dispatcher.ts"
 import { managersIn } from "../member-directory.ts"
 import { desiredNodeOf } from "./desired-node.ts"
 import { Drains, sessionsAround } from "./drains.ts"
@@ -50,12 +50,11 @@ export class Sessions {
     return this.#sessions.get(nodeId)
   }
 
-  /** Replaces the node's earlier session. `first` has the complete state. */
-  start(session: Session, first: AssignmentMessage): void {
+  /** Replaces the node's earlier session. */
+  start(now: Instant, session: Session): void {
     this.#sessions.set(session.nodeId, session)
     this.sendSession(session)
-    this.send(session.nodeId, first)
-    this.#scheduleResend(session)
+    this.sendAssignments(now, session.nodeId)
   }
 
   end(nodeId: string): void {
@@ -69,8 +68,8 @@ export class Sessions {
   }
 
   /** The node has received its assignments up to `sequence`, and applied their networks up to `applied`. */
-  confirm(now: Instant, session: Session, sequence: number, applied: number): void {
-    session.confirmed(sequence)
+  confirm(now: Instant, session: Session, sequence: number, applied: number, pages?: number): void {
+    session.confirmed(sequence, pages)
     session.applied = Math.max(session.applied, applied)
     this.#drains.changed(session.nodeId, session)
     this.sendAssignments(now, session.nodeId)

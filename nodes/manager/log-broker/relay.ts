@@ -1,3 +1,4 @@
+import type { Instant } from "../../../core/instant.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import type { LogBatchMessage, LogMember, LogMessage, LogSelector } from "../../protocol/log-broker.ts"
@@ -15,7 +16,8 @@ export interface RelayedOrders {
 
 export interface RelayContext {
   readonly store: Reader
-  readonly dispatcher: Pick<Dispatcher, "hasSession">
+  readonly dispatcher: Pick<Dispatcher, "hasSession" | "isWorthWaitingFor">
+  readonly now: Instant
 }
 
 export function relay(context: RelayContext, reader: string, message: LogMessage): RelayedOrders {
@@ -34,13 +36,14 @@ export function relay(context: RelayContext, reader: string, message: LogMessage
 }
 
 function subscribe(
-  { store, dispatcher }: RelayContext,
+  { store, dispatcher, now }: RelayContext,
   reader: string,
   { id, selector, options, read }: Extract<LogMessage, { readonly type: "subscribe" }>,
 ): RelayedOrders {
   const members = membersOf(store, selector).map((member) => ({
     ...member,
     reachable: dispatcher.hasSession(member.nodeId),
+    isAwaited: dispatcher.isWorthWaitingFor(now, member.nodeId),
   }))
   const byNode = new Map<string, Array<LogMember>>()
   for (const member of members) {

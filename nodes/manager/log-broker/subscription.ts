@@ -17,10 +17,12 @@ const renew_ms: Millis = 2_000
 const retry_ms: Millis = 500
 /** How long a node may be without a session before the client is warned that its logs are missing. */
 const gap_ms: Millis = 3_000
-/** Without `follow`, or for a removed task: how long a node may be silent before its logs are reported as missing. */
+/** Without `follow`, or for a removed task: how long a node that is not awaited may be silent before its logs are reported as missing. */
 const silence_ms: Millis = 10_000
 /** How long to look for a leader that knows where the tasks are. */
 const leaderless_ms: Millis = 10_000
+/** Without `follow`: how long a read that has begun waits for the next leader. An election may take 20 s. */
+const election_ms: Millis = 30_000
 
 /** One log stream of a client, at the manager where the client reads. */
 export class LogSubscription {
@@ -36,7 +38,10 @@ export class LogSubscription {
   readonly #heard = new Map<string, Instant>()
   /** Acknowledgements that wait for the client, by ticket. */
   readonly #waiting = new Map<string, { readonly nodeId: string; readonly ack: LogAck }>()
-  readonly #began: Instant
+  /** Nodes that have sent lines of an unknown task: the batch, and whether the leader has listed the tasks since. */
+  readonly #early = new Map<string, { readonly batchId: string; isListed: boolean }>()
+  /** When a leader last said where the tasks are. Until then, when the read began. */
+  #answeredAt: Instant
   #members: ReadonlyMap<string, LogMember> | undefined
   /** Members that the leader no longer knows. They stay until their logs have ended. */
   #removed: ReadonlySet<LogMember> = new Set()
@@ -51,7 +56,7 @@ export class LogSubscription {
     this.id = id
     this.#selector = selector
     this.#options = options
-    this.#began = now
+    this.#answeredAt = now
     this.#renewAt = now
   }
 
@@ -78,7 +83,14 @@ export class LogSubscription {
     return next
   }
 
-  /** Its tasks or the leader have changed: subscribe again now. */
+  /** Nodes could send nothing during the election, so their silence counts only from the next leader's answer. */
+  leaderChanged(now: Instant): void {
+    this.#heard.clear()
+    this.#unreachable.clear()
+    this.renew(now)
+  }
+
+  /** Its tasks have changed: subscribe again now. */
   renew(now: Instant): void {
     this.#renewAt = now
   }
@@ -91,8 +103,12 @@ export class LogSubscription {
     if (this.#over) return
     this.#reportGaps(now)
     if (now < this.#renewAt) return
-    if (this.#members === undefined && now - this.#began >= leaderless_ms) {
+    if (this.#members === undefined && now - this.#answeredAt >= leaderless_ms) {
       this.#end("the swarm does not have a leader, so the tasks cannot be found")
+      return
+    }
+    if (!this.#options.follow && now - this.#answeredAt >= election_ms) {
+      this.#end("incomplete log stream: the swarm does not have a leader")
       return
     }
     this.#renewAt = now + (this.#members === undefined ? retry_ms : renew_ms)
@@ -114,19 +130,21 @@ export class LogSubscription {
     for (const member of removed) {
       current.set(member.taskId, member)
       // Until now, a node without new lines had no reason to send anything.
-      if (!this.#removed.has(member)) this.#heard.set(member.nodeId, now)
+      if (!this.#removed.has(member) || !this.#heard.has(member.nodeId)) this.#heard.set(member.nodeId, now)
     }
     this.#members = current
     this.#removed = new Set(removed)
     this.#gone = gone
+    this.#answeredAt = now
+    for (const early of this.#early.values()) early.isListed = true
 
-    for (const { nodeId, taskId, reachable } of members) {
+    for (const { nodeId, taskId, reachable, isAwaited } of members) {
       if (!this.#heard.has(nodeId)) this.#heard.set(nodeId, now)
       if (reachable) {
         this.#unreachable.delete(nodeId)
         // A node that is back sends what was missing.
         if (this.#options.follow) this.#missing.delete(taskId)
-      } else if (!this.#unreachable.has(nodeId)) this.#unreachable.set(nodeId, now)
+      } else if (!isAwaited && !this.#unreachable.has(nodeId)) this.#unreachable.set(nodeId, now)
     }
     this.#reportGaps(now)
   }
@@ -137,6 +155,7 @@ export class LogSubscription {
     const ticket = batch.batchId
     // A node has one batch in flight; another one before the client has taken it is a repetition.
     for (const before of this.#waiting.values()) if (before.nodeId === nodeId) return
+    if (this.#isEarly(nodeId, batch)) return
     const lines: Array<LogLines> = []
     const resume: Array<LogAck["resume"][number]> = []
     for (const { taskId, from, to, entries, done, hasGap } of batch.parts) {
@@ -149,6 +168,7 @@ export class LogSubscription {
         if (done) this.#done.add(taskId)
         if (hasGap) this.#hasGap = true
       } else if (!samePosition(to, position)) resume.push({ taskId, ...(position && { position }) })
+      else if (done) this.#done.add(taskId)
     }
     const ack = { nodeId, ack: { batchId: ticket, resume } }
     if (lines.length > 0) {
@@ -156,6 +176,15 @@ export class LogSubscription {
       this.#chunks.push({ type: "lines", ticket, parts: lines })
     } else this.#acknowledge(ack)
     this.#endWhenDone(now)
+  }
+
+  /** A batch can overtake the list of tasks. It then gets no acknowledgement, so that its node sends it again. */
+  #isEarly(nodeId: string, { batchId, parts }: LogBatch): boolean {
+    if (parts.every(({ taskId }) => this.#members?.has(taskId) || !this.#isOpen(taskId))) return false
+    const early = this.#early.get(nodeId)
+    if (early?.batchId === batchId) return !early.isListed
+    this.#early.set(nodeId, { batchId, isListed: false })
+    return true
   }
 
   taken(ticket: string): void {
@@ -186,7 +215,8 @@ export class LogSubscription {
       const since = this.#unreachable.get(nodeId)
       const absent = since !== undefined && now - since >= gap_ms
       const isRemoved = this.#removed.has(member)
-      const mute = (isRemoved || !this.#options.follow) && now - (this.#heard.get(nodeId) ?? now) >= silence_ms
+      const mustSend = isRemoved || !(this.#options.follow || member.isAwaited)
+      const mute = mustSend && this.#answeredAt - (this.#heard.get(nodeId) ?? now) >= silence_ms
       if (!absent && !mute) continue
 
       this.#hasGap ||= isRemoved

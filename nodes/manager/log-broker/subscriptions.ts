@@ -22,7 +22,7 @@ export class LogSubscriptions {
   setLeader(now: Instant, leader: string | undefined): void {
     if (leader === this.#leader) return
     this.#leader = leader
-    for (const subscription of this.#byNumber.values()) subscription.renew(now)
+    for (const subscription of this.#byNumber.values()) subscription.leaderChanged(now)
   }
 
   /** A client starts to read, has taken a chunk, or stops. */

@@ -1,5 +1,6 @@
-import * as Option from "effect/Option"
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import type * as SchemaIssue from "effect/SchemaIssue"
 import { limits } from "../../../core/limits.ts"
 import { diskStates, nodeProblems_max, nodeProblemTypes } from "../../../core/model/node.ts"
 import { markedVolumes_max } from "../../../core/model/volume-mark.ts"
@@ -75,6 +76,7 @@ const shapes: Shapes = {
     disk: Schema.optionalKey(ReportedDisk),
     marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
     clone: Schema.optionalKey(Schema.Struct({ nodeId: Id, address: Line(64) })),
+    unsent: Schema.optionalKey(Line(engineError_max)),
     stopping: Schema.optionalKey(Schema.Boolean),
   }),
   assigned: Schema.Struct({
@@ -82,6 +84,7 @@ const shapes: Shapes = {
     session: Id,
     sequence: Count,
     applied: Schema.optionalKey(Count),
+    pages: Schema.optionalKey(Count),
   }),
   draining: Schema.Struct({
     type: Schema.Literal("draining"),
@@ -118,10 +121,12 @@ const shapes: Shapes = {
   }),
 }
 
-const decoders: ReadonlyMap<string, (input: unknown) => Option.Option<AgentMessage>> = new Map(
+type Decoded = Result.Result<AgentMessage, Schema.SchemaError>
+
+const decoders: ReadonlyMap<string, (input: unknown) => Decoded> = new Map(
   Object.entries(shapes).map(([type, shape]: [string, Schema.Decoder<AgentMessage>]) => [
     type,
-    Schema.decodeUnknownOption(shape),
+    Schema.decodeUnknownResult(shape),
   ]),
 )
 
@@ -130,5 +135,26 @@ export function agentMessage(input: unknown): AgentMessage | undefined {
   if (typeof input !== "object" || input === null || !("type" in input) || typeof input.type !== "string")
     return undefined
   const decode = decoders.get(input.type)
-  return decode && Option.getOrUndefined(decode(input))
+  return decode && Result.getOrUndefined(decode(input))
+}
+
+/** An agent checks a message, and then its link does. */
+let lastValid: AgentMessage | undefined
+
+/** The path of the first field that a manager would refuse, such as "put.0.address". It never quotes the value. */
+export function invalidField(message: AgentMessage): string | undefined {
+  const decode = decoders.get(message.type)
+  if (decode === undefined) return "type"
+  if (message === lastValid || Result.isSuccess(decode(message))) {
+    lastValid = message
+    return undefined
+  }
+  // JSON leaves out the fields that are undefined.
+  const received = decode(JSON.parse(JSON.stringify(message)))
+  return Result.isSuccess(received) ? undefined : pathOf(received.failure.issue).join(".")
+}
+
+function pathOf(issue: SchemaIssue.Issue | undefined): ReadonlyArray<string> {
+  if (issue?._tag === "Pointer") return [...issue.path.map(String), ...pathOf(issue.issue)]
+  return issue && "issues" in issue ? pathOf(issue.issues[0]) : []
 }

@@ -6,11 +6,8 @@ import { crc32 } from "node:zlib"
  */
 const wireVersion = 1
 
-export const lanes = ["urgent", "log", "bulk", "images"] as const
-/**
- * Envelopes of one lane keep their order. `urgent`: Raft messages without entries; `log`: those with entries; `images`:
- * chunks of shipped images, which only nodes since 0.5.0 ask for; `bulk`: all others.
- */
+export const lanes = ["control", "log", "bulk", "content"] as const
+/** The receiver assembles one envelope at a time in each lane. Nodes before 0.5.0 lack the last one. */
 export type Lane = (typeof lanes)[number]
 
 export type Frame =

@@ -1,36 +1,14 @@
 import { wireLimits } from "../limits.ts"
 import { encodeFrame, type Frame, frame_overhead_bytes, type Lane } from "./frame.ts"
 
-const part_bytes = wireLimits.frame_bytes - frame_overhead_bytes
+export const part_bytes_max = wireLimits.frame_bytes - frame_overhead_bytes
 
-/** An envelope that is being sent, frame by frame. */
-export class OutgoingEnvelope {
-  readonly lane: Lane
-  readonly bytes: number
-  readonly #body: Uint8Array
-  #at = 0
-
-  constructor(lane: Lane, body: Uint8Array) {
-    this.lane = lane
-    this.bytes = body.length
-    this.#body = body
-  }
-
-  get done(): boolean {
-    return this.#at >= this.#body.length
-  }
-
-  next(): Uint8Array {
-    const body = this.#body
-    if (body.length <= part_bytes) {
-      this.#at = body.length
-      return encodeFrame({ type: "envelope", body })
-    }
-    const at = this.#at
-    this.#at = Math.min(at + part_bytes, body.length)
-    const part = body.subarray(at, this.#at)
-    return encodeFrame({ type: "part", lane: this.lane, first: at === 0, last: this.done, body: part })
-  }
+/** The frame with the bytes of an encoded envelope from `from` up to `to`. */
+export function encodePart(lane: Lane, body: Uint8Array, from: number, to: number): Uint8Array {
+  const first = from === 0
+  const last = to >= body.length
+  if (first && last) return encodeFrame({ type: "envelope", body })
+  return encodeFrame({ type: "part", lane, first, last, body: body.subarray(from, to) })
 }
 
 /** Assembles the parts of one lane's envelope, up to `bytes_max`. */
@@ -50,10 +28,11 @@ export class IncomingEnvelope {
   ): Uint8Array | "more" | undefined {
     if (part.first !== (this.#parts === undefined)) return undefined
     this.#parts ??= []
-    this.#parts.push(part.body)
+    // A small frame shares its memory with others, and would keep all of it.
+    this.#parts.push(part.body.length < part_bytes_max ? new Uint8Array(part.body) : part.body)
     this.#bytes += part.body.length
     // Many tiny parts would cost memory, too.
-    if (this.#bytes > bytes_max || (!part.last && part.body.length < part_bytes)) return undefined
+    if (this.#bytes > bytes_max || (!part.last && part.body.length < wireLimits.part_bytes_min)) return undefined
     if (!part.last) return "more"
     const whole = Buffer.concat(this.#parts, this.#bytes)
     this.#parts = undefined

@@ -1,6 +1,7 @@
 import * as Schema from "effect/Schema"
 import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import { type CheckResult, type CheckTrend, checkLines_max } from "../../../core/model/check.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
 import { detail_max, failureTypes } from "../../../core/model/history.ts"
@@ -136,7 +137,9 @@ export const ReportedStatus = Schema.Struct({
       ExitCode: Schema.optionalKey(Integer),
     }),
   ),
-  PortStatus: Schema.optionalKey(Schema.Struct({ Ports: Schema.optionalKey(list(ReportedPort, 1_000)) })),
+  PortStatus: Schema.optionalKey(
+    Schema.Struct({ Ports: Schema.optionalKey(list(ReportedPort, limits.reportedPorts)) }),
+  ),
   Failure: Schema.optionalKey(ReportedFailure),
   Gap: Schema.optionalKey(Text(detail_max)),
   Volumes: Schema.optionalKey(list(ReportedTaskVolume, taskVolumes_max)),

@@ -14,7 +14,7 @@ export interface FrameSocket {
   cork(): void
   uncork(): void
   /** Sends a ping. The peer answers by itself: `alive`. */
-  ping(): void
+  ping(number: number): void
   /** Stops reading, which slows the peer down. */
   pause(): void
   resume(): void
@@ -28,8 +28,8 @@ export interface FrameSocketEvents {
   readonly frame: (bytes: Uint8Array) => void
   /** The send buffer has room again. */
   readonly drained: () => void
-  /** A pong arrived. */
-  readonly alive: () => void
+  /** A pong arrived, with the number of its ping. */
+  readonly alive: (number?: number) => void
   /** A ping arrived, and was answered. */
   readonly pinged?: () => void
   /** The last event. */

@@ -4,6 +4,7 @@ import { encodeEnvelope, readEnvelope } from "../codec/envelope.ts"
 import { decodeFrame, type Frame, type Lane } from "../codec/frame.ts"
 import { maySend, rateCost } from "../codec/kinds.ts"
 import { IncomingEnvelope } from "../codec/parts.ts"
+import { refusalOf } from "../codec/refusal.ts"
 import type { Identity } from "../credentials.ts"
 import { wireLimits } from "../limits.ts"
 import type { StreamHeader } from "../links/links.ts"
@@ -12,13 +13,15 @@ import { type Dialect, dialectOf } from "../releases/dialect.ts"
 import type { Counters } from "./counters.ts"
 import type { FrameSocket } from "./frame-socket.ts"
 import type { Intake } from "./intake.ts"
-import { laneOf, Outbox } from "./outbox.ts"
 import type { TokenBucket } from "./rate-limiter.ts"
+import { Sender } from "./sender.ts"
 import type { StreamLimitError } from "./stream-quota.ts"
 import { Streams } from "./streams.ts"
 
 /** Why a link was closed after a timeout. Unlike a closed connection, that does not show that the peer has exited. */
 export const silentReason = "it stopped responding"
+
+export const malformedReason = "it sent an invalid frame"
 
 /** Ping interval, and silence after which the peer is considered dead. Milliseconds. */
 export interface LinkTiming {
@@ -35,6 +38,8 @@ export interface LinkOptions {
   readonly format?: number | undefined
   /** The peer's release cannot be told this. */
   readonly untold: (reason: string) => void
+  /** An envelope was dropped, because the peer would refuse it. */
+  readonly unsendable: (reason: string) => void
   /** Whether this end dialled. */
   readonly dialled: boolean
   /** Whether either end is a worker. */
@@ -65,21 +70,18 @@ export class Link {
   readonly #counters: Counters
   /** Undefined where the peer speaks as this release does. */
   readonly #dialect: Dialect | undefined
-  readonly #outbox: Outbox
+  readonly #sender: Sender
   readonly #streams: Streams
   readonly #incoming: { readonly [L in Lane]: IncomingEnvelope }
   readonly #pingTimer: NodeJS.Timeout
   #resumeTimer: NodeJS.Timeout | undefined
   #lastReceivedAt = performance.now()
   #lastCheckedAt = performance.now()
-  #pingedAt: number | undefined
-  #rtt: number | undefined
   #checksSincePing = 0
   /** Checks since the last frame in either direction. */
   #idleChecks = 0
   /** Envelopes that wait in the intake. */
   #deferred = 0
-  #flushScheduled = false
   readonly #probes = new Set<(responds: boolean) => void>()
   #closed: string | undefined
 
@@ -90,19 +92,20 @@ export class Link {
     this.#dialect = dialectOf(options.release, options.format)
     this.#counters = counters
     const incoming = () => new IncomingEnvelope(wireLimits.managerEnvelope_bytes)
-    this.#incoming = { urgent: incoming(), log: incoming(), bulk: incoming(), images: incoming() }
+    this.#incoming = { control: incoming(), log: incoming(), bulk: incoming(), content: incoming() }
     this.#streams = new Streams({
       odd: options.dialled,
       release: options.release,
-      ready: () => this.#scheduleFlush(),
+      ready: () => this.#sender.schedule(),
       opened: options.stream,
     })
-    this.#outbox = new Outbox(this.#streams)
+    const sent = (bytes: number): void => this.#frameSent(bytes)
+    this.#sender = new Sender({ socket, streams: this.#streams, release: options.release, sent })
     this.#pingTimer = setInterval(() => this.#checkAlive(), timing.ping_ms)
     socket.attach({
       frame: (bytes) => this.#receive(bytes),
-      drained: () => this.#flush(),
-      alive: () => this.#handlePong(),
+      drained: () => this.#sender.flush(),
+      alive: (number) => this.#handlePong(number),
       pinged: () => {
         this.#lastReceivedAt = performance.now()
       },
@@ -122,10 +125,11 @@ export class Link {
   }
 
   metrics(): LinkMetrics {
+    const { rtt_ms } = this.#sender.window
     return {
       peer: this.peer.id,
-      ...(this.#rtt === undefined ? {} : { rtt_ms: this.#rtt }),
-      queued_bytes: this.#outbox.bytes + this.#socket.buffered,
+      ...(rtt_ms === undefined ? {} : { rtt_ms }),
+      queued_bytes: this.#sender.outbox.bytes + this.#socket.buffered,
       streams: this.#streams.count,
     }
   }
@@ -146,17 +150,20 @@ export class Link {
       dropped.linkLost++
       return false
     }
-    const body = encodeEnvelope(envelope)
-    if (body.length > wireLimits.managerEnvelope_bytes) {
+    const { outbox } = this.#sender
+    if (outbox.repeats(envelope)) return true
+    const refusal = refusalOf(envelope)
+    if (refusal !== undefined) {
       dropped.tooLarge++
+      this.#options.unsendable(refusal)
       return false
     }
-    if (!this.#outbox.push(laneOf(envelope), body)) {
+    if (!outbox.push(envelope, encodeEnvelope(envelope))) {
       dropped.queueFull++
       return false
     }
     this.#counters.envelopesSent++
-    this.#scheduleFlush()
+    this.#sender.schedule()
     return true
   }
 
@@ -193,6 +200,7 @@ export class Link {
     this.#idleChecks = 0
     this.#counters.framesReceived++
     this.#counters.bytesReceived += bytes.length
+    this.#sender.received(bytes.length)
     const frame = decodeFrame(bytes)
     if (frame === undefined || !this.#handleFrame(frame)) this.#violated("malformed")
   }
@@ -266,45 +274,24 @@ export class Link {
     }, wait_ms)
   }
 
-  #scheduleFlush(): void {
-    if (this.#flushScheduled) return
-    this.#flushScheduled = true
-    queueMicrotask(() => {
-      this.#flushScheduled = false
-      this.#flush()
-    })
-  }
-
-  #flush(): void {
-    if (this.#closed !== undefined) return
-    this.#socket.cork()
-    while (this.#socket.buffered < wireLimits.buffered_bytes) {
-      const frame = this.#outbox.next()
-      if (frame === undefined) break
-      // The usual timeout applies again, from now on.
-      if (this.#isInReserve) this.#lastReceivedAt = performance.now()
-      this.#idleChecks = 0
-      this.#counters.framesSent++
-      this.#counters.bytesSent += frame.length
-      this.#socket.send(frame)
-    }
-    this.#socket.uncork()
+  #frameSent(bytes: number): void {
+    // The usual timeout applies again, from now on.
+    if (this.#isInReserve) this.#lastReceivedAt = performance.now()
+    this.#idleChecks = 0
+    this.#counters.framesSent++
+    this.#counters.bytesSent += bytes
   }
 
   #ping(): void {
-    if (this.#pingedAt !== undefined) return
-    this.#pingedAt = performance.now()
+    if (this.#sender.window.awaitsPong) return
     this.#checksSincePing = 0
-    this.#socket.ping()
+    this.#sender.window.ping()
   }
 
-  #handlePong(): void {
+  #handlePong(number: number | undefined): void {
     for (const end of this.#probes) end(true)
-    const now = performance.now()
-    this.#lastReceivedAt = now
-    if (this.#pingedAt === undefined) return
-    this.#rtt = now - this.#pingedAt
-    this.#pingedAt = undefined
+    this.#lastReceivedAt = performance.now()
+    this.#sender.pong(number)
   }
 
   /** A worker's link to a follower carries nothing until an election, and is checked less often. */
@@ -330,7 +317,7 @@ export class Link {
 
   #violated(what: "malformed" | "forbidden"): void {
     this.#counters.violations[what]++
-    this.#fail(what === "malformed" ? "it sent an invalid frame" : "it sent a message that its role does not allow")
+    this.#fail(what === "malformed" ? malformedReason : "it sent a message that its role does not allow")
   }
 
   #fail(reason: string): void {
@@ -344,7 +331,8 @@ export class Link {
     for (const end of this.#probes) end(false)
     clearInterval(this.#pingTimer)
     clearTimeout(this.#resumeTimer)
-    this.#counters.dropped.linkLost += this.#outbox.length
+    this.#sender.stop()
+    this.#counters.dropped.linkLost += this.#sender.outbox.length
     this.#streams.breakAll(`the link was lost: ${reason}`)
     this.#options.closed(reason)
   }

@@ -1,111 +1,150 @@
 import type { Envelope } from "../../protocol/envelope.ts"
-import type { Lane } from "../codec/frame.ts"
-import { OutgoingEnvelope } from "../codec/parts.ts"
 import { wireLimits } from "../limits.ts"
+import { classOf, repetitionKey, type TrafficClass } from "./traffic-classes.ts"
 
-/** Raft messages without entries are urgent: heartbeats must not wait behind a snapshot. */
-export function laneOf(envelope: Envelope): Lane {
-  if (envelope.kind === "fetched") return "images"
-  if (envelope.kind !== "raft") return "bulk"
-  switch (envelope.message.type) {
-    case "append":
-    case "snapshot":
-      return "log"
-    default:
-      return "urgent"
+/** The bytes of an envelope's body from `from` up to `to`. */
+export interface Piece<Body> {
+  readonly body: Body
+  readonly trafficClass: TrafficClass
+  readonly from: number
+  readonly to: number
+  /** Only the last piece of a large envelope has this. Call it when the piece has reached the peer. */
+  readonly arrived?: () => void
+}
+
+interface Waiting<Body> {
+  readonly body: Body
+  readonly key: string | undefined
+  readonly queuedAt: number
+  sent: number
+}
+
+const turns = ["control", "entries", "bulk", "streams", "content"] as const
+
+/**
+ * What waits to be sent on a real or a simulated link. The classes of envelopes and the streams take turns, piece by piece.
+ *
+ * Senders repeat a message until it is answered, and do not know how slow the link is. So a repetition is left out while
+ * its original waits. For a large one, that lasts until it has arrived, and then three times as long again, because
+ * the peer may have to pass it on to two followers over the same uplink before it can answer.
+ */
+export class Outbox<Body extends { readonly length: number }> {
+  readonly #now: () => number
+  readonly #classOf: typeof classOf
+  readonly #queues: Readonly<Record<TrafficClass, Queue<Body>>> = {
+    urgent: new Queue(wireLimits.queue_bytes),
+    control: new Queue(wireLimits.queue_bytes),
+    entries: new Queue(wireLimits.queue_bytes),
+    bulk: new Queue(wireLimits.queue_bytes),
+    content: new Queue(wireLimits.contentQueue_bytes),
   }
-}
-
-/** A source of frames. */
-export interface FrameSource {
-  next(): Uint8Array | undefined
-}
-
-/** Send queues of a link. The urgent lane comes first; the others and the streams take turns, frame by frame. */
-export class Outbox {
-  readonly #urgent = new LaneQueue("urgent", wireLimits.raftQueue_messages, wireLimits.raftQueue_bytes)
-  readonly #log = new LaneQueue("log", wireLimits.raftQueue_messages, wireLimits.raftQueue_bytes)
-  readonly #bulk = new LaneQueue("bulk", wireLimits.bulkQueue_messages, wireLimits.bulkQueue_bytes)
-  readonly #images = new LaneQueue("images", wireLimits.bulkQueue_messages, wireLimits.imageQueue_bytes)
-  readonly #turns: ReadonlyArray<FrameSource>
+  readonly #underWay = new Set<string>()
+  /** When envelopes that have arrived may be repeated, in the order of their arrival. */
+  readonly #repeatableAt = new Map<string, number>()
   #turn = 0
 
-  constructor(streams: FrameSource) {
-    this.#turns = [this.#log, this.#bulk, streams, this.#images]
+  constructor(now: () => number, classify: typeof classOf = classOf) {
+    this.#now = now
+    this.#classOf = classify
   }
 
   get bytes(): number {
-    return this.#urgent.bytes + this.#log.bytes + this.#bulk.bytes + this.#images.bytes
+    return Object.values(this.#queues).reduce((sum, queue) => sum + queue.bytes, 0)
   }
 
   get length(): number {
-    return this.#urgent.length + this.#log.length + this.#bulk.length + this.#images.length
+    return Object.values(this.#queues).reduce((sum, queue) => sum + queue.length, 0)
   }
 
-  /** Returns false if the queue is full. */
-  push(lane: Lane, body: Uint8Array): boolean {
-    return { urgent: this.#urgent, log: this.#log, bulk: this.#bulk, images: this.#images }[lane].push(body)
-  }
-
-  next(): Uint8Array | undefined {
-    const urgent = this.#urgent.next()
-    if (urgent !== undefined) return urgent
-    for (let tries = 0; tries < this.#turns.length; tries++) {
-      this.#turn = (this.#turn + 1) % this.#turns.length
-      const frame = this.#turns[this.#turn]?.next()
-      if (frame !== undefined) return frame
+  /** Whether the envelope is to be left out, because it repeats one that cannot have been answered yet. */
+  repeats(envelope: Envelope): boolean {
+    if (this.#underWay.size + this.#repeatableAt.size === 0) return false
+    const now = this.#now()
+    for (const [key, at] of this.#repeatableAt) {
+      if (at > now) break
+      this.#repeatableAt.delete(key)
     }
-    return undefined
-  }
-}
-
-/** Send queue of one lane, limited in number and bytes. A single envelope may be larger. */
-export class LaneQueue {
-  readonly #lane: Lane
-  readonly #messages_max: number
-  readonly #bytes_max: number
-  #waiting: OutgoingEnvelope[] = []
-  #head = 0
-  #bytes = 0
-
-  constructor(lane: Lane, messages_max: number, bytes_max: number) {
-    this.#lane = lane
-    this.#messages_max = messages_max
-    this.#bytes_max = bytes_max
+    const key = repetitionKey(envelope)
+    return key !== undefined && (this.#underWay.has(key) || (this.#repeatableAt.get(key) ?? now) > now)
   }
 
-  get bytes(): number {
-    return this.#bytes
-  }
-
-  get length(): number {
-    return this.#waiting.length - this.#head
-  }
-
-  /** Returns false if the queue is full. */
-  push(body: Uint8Array): boolean {
-    if (this.length > 0 && (this.length >= this.#messages_max || this.#bytes + body.length > this.#bytes_max))
-      return false
-    this.#waiting.push(new OutgoingEnvelope(this.#lane, body))
-    this.#bytes += body.length
+  /** Returns false if the envelope's queue is full. */
+  push(envelope: Envelope, body: Body): boolean {
+    const key = repetitionKey(envelope)
+    const queue = this.#queues[this.#classOf(envelope, body.length)]
+    if (!queue.push({ body, key, queuedAt: this.#now(), sent: 0 })) return false
+    if (key !== undefined) this.#underWay.add(key)
     return true
   }
 
-  /** The next frame of the first envelope. */
-  next(): Uint8Array | undefined {
-    const first = this.#waiting[this.#head]
-    if (first === undefined) return undefined
-    const frame = first.next()
-    if (first.done) this.#shift(first)
-    return frame
+  /** A whole urgent envelope. */
+  nextUrgent(): Piece<Body> | undefined {
+    return this.#take("urgent", Number.POSITIVE_INFINITY)
   }
 
-  #shift(first: OutgoingEnvelope): void {
-    this.#bytes -= first.bytes
-    this.#head++
-    if (this.#head === this.#waiting.length || this.#head > 1024) {
-      this.#waiting = this.#waiting.slice(this.#head)
-      this.#head = 0
+  /** A piece of the class whose turn it is, or what `streams` returns in their turn. */
+  next<Frame = never>(bytes_max: number, streams?: () => Frame | undefined): Piece<Body> | Frame | undefined {
+    for (let tries = 0; tries < turns.length; tries++) {
+      const turn = turns[this.#turn] ?? "streams"
+      this.#turn = (this.#turn + 1) % turns.length
+      const next = turn === "streams" ? streams?.() : this.#take(turn, bytes_max)
+      if (next !== undefined) return next
     }
+    this.#turn = 0
+    return undefined
+  }
+
+  #take(trafficClass: TrafficClass, bytes_max: number): Piece<Body> | undefined {
+    const queue = this.#queues[trafficClass]
+    const { first } = queue
+    if (first === undefined) return undefined
+    const { body, key, queuedAt, sent: from } = first
+    first.sent = Math.min(from + bytes_max, body.length)
+    const piece = { body, trafficClass, from, to: first.sent }
+    if (first.sent < body.length) return piece
+
+    queue.shift()
+    if (key === undefined) return piece
+    if (body.length > wireLimits.part_bytes_min) return { ...piece, arrived: () => this.#arrived(key, queuedAt) }
+    this.#underWay.delete(key)
+    return piece
+  }
+
+  #arrived(key: string, queuedAt: number): void {
+    const now = this.#now()
+    this.#underWay.delete(key)
+    this.#repeatableAt.delete(key)
+    this.#repeatableAt.set(key, now + Math.min(3 * (now - queuedAt), wireLimits.repetitionDelay_ms_max))
+  }
+}
+
+/** Limited in number and bytes. A single envelope may be larger. */
+class Queue<Body extends { readonly length: number }> {
+  readonly #bytes_max: number
+  readonly #waiting: Array<Waiting<Body>> = []
+  bytes = 0
+
+  constructor(bytes_max: number) {
+    this.#bytes_max = bytes_max
+  }
+
+  get length(): number {
+    return this.#waiting.length
+  }
+
+  get first(): Waiting<Body> | undefined {
+    return this.#waiting[0]
+  }
+
+  push(waiting: Waiting<Body>): boolean {
+    const bytes = this.bytes + waiting.body.length
+    if (this.length > 0 && (this.length >= wireLimits.queue_messages || bytes > this.#bytes_max)) return false
+    this.#waiting.push(waiting)
+    this.bytes = bytes
+    return true
+  }
+
+  shift(): void {
+    this.bytes -= this.#waiting.shift()?.body.length ?? 0
   }
 }

@@ -52,10 +52,10 @@ export class LinkStream extends Duplex {
   }
 
   /** The next data to send, as far as the window allows. */
-  chunk(): Uint8Array | undefined {
+  chunk(bytes_max: number): Uint8Array | undefined {
     const sending = this.#sending
     if (sending === undefined || this.#sendWindow === 0) return undefined
-    const length = Math.min(sending.rest.length, this.#sendWindow, wireLimits.streamChunk_bytes)
+    const length = Math.min(sending.rest.length, this.#sendWindow, wireLimits.streamChunk_bytes, bytes_max)
     const chunk = sending.rest.subarray(0, length)
     sending.rest = sending.rest.subarray(length)
     this.#sendWindow -= length
@@ -72,7 +72,7 @@ export class LinkStream extends Duplex {
     this.#receiveWindow -= bytes.length
     // A small frame shares its memory with others, and would keep all of it.
     const isOwn = bytes.length > bytes.buffer.byteLength / 2
-    if (bytes.length > 0) this.#received.push(isOwn ? bytes : Uint8Array.from(bytes))
+    if (bytes.length > 0) this.#received.push(isOwn ? bytes : new Uint8Array(bytes))
     this.#deliver()
     return true
   }

@@ -78,12 +78,16 @@ export class Streams {
     return stream
   }
 
-  next(): Uint8Array | undefined {
+  /** A frame that opens, widens or ends a stream. Send all of these before any data. */
+  nextControl(): Uint8Array | undefined {
     const control = this.#control.shift()
-    if (control !== undefined) return encodeFrame(control)
+    return control && encodeFrame(control)
+  }
+
+  nextData(bytes_max: number): Uint8Array | undefined {
     for (const stream of this.#sendable) {
       this.#sendable.delete(stream)
-      const body = stream.chunk()
+      const body = stream.chunk(bytes_max)
       if (stream.sendable) this.#sendable.add(stream)
       if (body !== undefined) return encodeFrame({ type: "data", stream: stream.id, body })
     }

@@ -283,6 +283,7 @@ export class LinkTable implements Links {
       release,
       format,
       untold: (reason) => handlers.untold?.(from, release, reason),
+      unsendable: (reason) => queueMicrotask(() => handlers.unsendable?.(from, reason)),
       dialled,
       counters: this.#counters,
       timing: this.#timing,

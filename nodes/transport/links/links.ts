@@ -59,6 +59,8 @@ export interface LinksHandlers {
   readonly cloned?: (id: string, address: string) => void
   /** A peer's release cannot be told something that it would have to know. */
   readonly untold?: (peer: Peer, release: string, reason: string) => void
+  /** An envelope was dropped, because the peer would refuse it. */
+  readonly unsendable?: (peer: Peer, reason: string) => void
   /** A peer opened a stream. Destroy it to refuse it. */
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
 }

@@ -11,6 +11,7 @@ export interface LinksMetrics {
     readonly noLink: number
     readonly queueFull: number
     readonly linkLost: number
+    /** The peer would refuse them, for their size or that of a field. */
     readonly tooLarge: number
   }
   /** Protocol violations by peers, after which their link was closed. */

@@ -21,6 +21,7 @@ const closeTimeout_ms = 1_000
 export class WebSocketFrames implements FrameSocket {
   readonly #ws: WebSocket
   readonly #socket: Socket
+  #unanswered: Buffer | undefined
   #closeTimeout: NodeJS.Timeout | undefined
 
   constructor(ws: WebSocket, socket: Socket) {
@@ -38,21 +39,32 @@ export class WebSocketFrames implements FrameSocket {
       events.frame(isBinary && Buffer.isBuffer(data) ? data : Buffer.alloc(0))
     })
     ws.on("ping", (data) => {
-      if (this.buffered < wireLimits.buffered_bytes) ws.pong(data)
+      this.#unanswered = data
+      this.#answerPing()
       events.pinged?.()
     })
-    ws.on("pong", () => events.alive())
+    ws.on("pong", (data) => events.alive(Number(data.toString())))
     ws.on("error", () => ws.terminate())
     ws.on("close", (_, reason) => {
       clearTimeout(this.#closeTimeout)
       events.closed(reason.length > 0 ? reason.toString() : "the connection was cut")
     })
-    this.#socket.on("drain", () => events.drained())
-    this.#drained = events.drained
+    this.#drained = () => {
+      this.#answerPing()
+      events.drained()
+    }
+    this.#socket.on("drain", this.#drained)
     ws.resume()
   }
 
   #drained: () => void = () => {}
+
+  /** While the buffer is full, only the last ping is kept (RFC 6455, section 5.5.3). */
+  #answerPing(): void {
+    if (this.#unanswered === undefined || this.buffered >= wireLimits.buffered_bytes) return
+    this.#ws.pong(this.#unanswered)
+    this.#unanswered = undefined
+  }
 
   send(frame: Uint8Array): void {
     if (this.#ws.readyState !== this.#ws.OPEN) return
@@ -77,8 +89,8 @@ export class WebSocketFrames implements FrameSocket {
     this.#socket.uncork()
   }
 
-  ping(): void {
-    if (this.#ws.readyState === this.#ws.OPEN) this.#ws.ping()
+  ping(number: number): void {
+    if (this.#ws.readyState === this.#ws.OPEN) this.#ws.ping(String(number))
   }
 
   pause(): void {

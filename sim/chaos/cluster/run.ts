@@ -73,6 +73,17 @@ const shortSteps: Check<ClusterRun> = {
   watch: ({ cluster }) => ({ event: () => describeLongStep(cluster.world) }),
 }
 
+const acceptedMessages: Check<ClusterRun> = {
+  name: "nodes accept every message",
+  watch({ cluster }) {
+    let first: string | undefined
+    cluster.world.wire.refused = (text) => {
+      first ??= text
+    }
+    return { event: () => first }
+  },
+}
+
 export interface RunOptions {
   readonly checkers?: ReadonlyArray<Checker>
   /** Further checks of a suite, and its own kinds of steps. */
@@ -116,7 +127,7 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
   }
   const schedule: ClusterSchedule = { ...rest, target: "cluster", steps }
   const elections_ms: Array<number> = []
-  const all = [settles, ...checks, timeElections(elections_ms), reportsOutage]
+  const all = [settles, acceptedMessages, ...checks, timeElections(elections_ms), reportsOutage]
   const { failure, run } = load
     ? runSchedule(schedule, [shortSteps, ...all], {
         log,

@@ -216,7 +216,7 @@ export const inputs: Decisions<Input, "type"> = {
   remove: onHost,
   create: { ...onHost, size: "text" },
   cut: { a: "text", b: "text", oneWay: "plain" },
-  link: { a: "text", b: "text", oneWay: "plain", latency_ms: "plain", loss: "plain" },
+  link: { a: "text", b: "text", oneWay: "plain", latency_ms: "plain", loss: "plain", bandwidth: "plain" },
   "heal-link": { a: "text", b: "text" },
   heal: {},
   rejoin: onHost,

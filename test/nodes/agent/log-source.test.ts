@@ -25,11 +25,11 @@ function sourceWith(...times: ReadonlyArray<number>): LogSource {
 test("a part is repeated until it is confirmed, and a second confirmation skips nothing", () => {
   const source = sourceWith(1, 2)
   source.end()
-  expect(source.part(1)).toMatchObject({ entries: [line(1)], done: false })
+  expect(source.part(200)).toMatchObject({ entries: [line(1)], done: false })
   expect(source.part(10_000)?.entries).toEqual([line(1)])
   source.confirm()
   source.confirm()
-  expect(source.part(1)).toMatchObject({ from: { at: 1 }, entries: [line(2)], done: true })
+  expect(source.part(200)).toMatchObject({ from: { at: 1 }, entries: [line(2)], done: true })
   source.confirm()
   expect([source.part(1), source.bytes, source.wantsEngine]).toEqual([undefined, 0, false])
 })

@@ -3,8 +3,7 @@ import { expect, it } from "vitest"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { fetchOutcomes } from "../../../nodes/protocol/shipping.ts"
 import { decodeEnvelope, encodeEnvelope } from "../../../nodes/transport/codec/envelope.ts"
-import { decodeFrame } from "../../../nodes/transport/codec/frame.ts"
-import { laneOf, Outbox } from "../../../nodes/transport/link/outbox.ts"
+import { Outbox } from "../../../nodes/transport/link/outbox.ts"
 
 const decoded = (envelope: Envelope) => decodeEnvelope(encodeEnvelope(envelope), 2 ** 21)
 
@@ -33,10 +32,10 @@ it("a request for a review has a limited number of names", () => {
   expect(decoded(asking(101))).toBeUndefined()
 })
 
-it("a heartbeat waits for at most one frame of the chunks before it", () => {
-  const outbox = new Outbox({ next: () => undefined })
+it("a heartbeat does not wait for the chunks before it", () => {
+  const outbox = new Outbox<Uint8Array>(() => 0)
   const chunk: Envelope = { kind: "fetched", answer: { key: "a", outcome: "found", data: Buffer.alloc(2 ** 20) } }
   const heartbeat: Envelope = { kind: "agent", message: { type: "heartbeat", session: "s" } }
-  for (const envelope of [chunk, chunk, heartbeat]) outbox.push(laneOf(envelope), encodeEnvelope(envelope))
-  expect([outbox.next(), outbox.next()].map((frame) => frame && decodeFrame(frame)?.type)).toContain("envelope")
+  for (const envelope of [chunk, chunk, heartbeat]) outbox.push(envelope, encodeEnvelope(envelope))
+  expect(outbox.nextUrgent()?.body).toEqual(encodeEnvelope(heartbeat))
 })

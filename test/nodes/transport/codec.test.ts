@@ -8,7 +8,7 @@ import { toRfc3339 } from "../../../core/instant.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { decodeEnvelope, encodeEnvelope } from "../../../nodes/transport/codec/envelope.ts"
 import { decodeFrame, encodeFrame, type Frame, lanes } from "../../../nodes/transport/codec/frame.ts"
-import { IncomingEnvelope, OutgoingEnvelope } from "../../../nodes/transport/codec/parts.ts"
+import { encodePart, IncomingEnvelope, part_bytes_max } from "../../../nodes/transport/codec/parts.ts"
 import { wireLimits } from "../../../nodes/transport/limits.ts"
 import { Backoff } from "../../../nodes/transport/links/dialer.ts"
 import { keepsNewLink, simultaneous_ms } from "../../../nodes/transport/links/peer-link.ts"
@@ -158,11 +158,10 @@ describe("Frames", () => {
 })
 
 describe("Large envelopes", () => {
-  const frames = (bytes: Uint8Array): Frame[] => {
-    const outgoing = new OutgoingEnvelope("bulk", bytes)
+  const frames = (bytes: Uint8Array, part_bytes: number): Frame[] => {
     const all: Frame[] = []
-    while (!outgoing.done) {
-      const encoded = outgoing.next()
+    for (let at = 0; at < bytes.length; at += part_bytes) {
+      const encoded = encodePart("bulk", bytes, at, at + part_bytes)
       expect(encoded.length).toBeLessThanOrEqual(wireLimits.frame_bytes)
       const decoded = decodeFrame(encoded)
       if (decoded) all.push(decoded)
@@ -174,7 +173,7 @@ describe("Large envelopes", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 300_000 }), fc.nat(255), (length, seed) => {
         const bytes = Uint8Array.from({ length }, (_, i) => (i * 13 + seed) & 255)
-        const parts = frames(bytes)
+        const parts = frames(bytes, seed % 2 === 0 ? part_bytes_max : wireLimits.part_bytes_min)
         if (parts.length === 1) {
           expect(parts[0]?.type).toBe("envelope")
           return

@@ -126,18 +126,41 @@ export function linksContract(name: string, begin: () => Promise<Setting>): void
       expect(a.seen.envelopes[0]?.from).toEqual({ id: "n1", role: "manager" })
     })
 
-    it("keep the order of a lane and change nothing, whatever the sizes", async () => {
+    it("keep the order of a class and change nothing, whatever the sizes", async () => {
       const [a, b] = await linked("manager", "manager")
       b.seen.envelopes.length = 0
       const sizes = [1, 1_000, 65_000, 65_536, 200_000, 3_000_000, 10, 70_000]
       const sent = sizes.flatMap((size, i): Envelope[] => {
         // One that deflates well, and one that does not.
         const session = i % 2 === 0 ? "x".repeat(size) : pattern(size).toString("base64")
-        return [{ kind: "dispatch", message: { type: "session-lost", session } }, report(i)]
+        return [
+          { kind: "dispatch", message: { type: "drained", session, tasks: [] } },
+          { kind: "agent", message: { type: "assigned", session: "s", sequence: i } },
+        ]
       })
       for (const envelope of sent) expect(a.links.send(b.id, envelope)).toBe(true)
       await eventually("all arrive", () => b.seen.envelopes.length === sent.length)
       expect(b.seen.envelopes.map(({ envelope }) => envelope)).toEqual(sent)
+    })
+
+    it("send a large message once, however often it is repeated on its way", async () => {
+      const [a, b] = await linked("manager", "manager")
+      b.seen.envelopes.length = 0
+      const spec = { Name: "list", Data: pattern(700_000).toString("base64") }
+      for (const id of ["1", "1", "1", "2"])
+        a.links.send(b.id, { kind: "forward", id, request: { op: "config.create", spec } })
+      const ids = () => b.seen.envelopes.map(({ envelope }) => envelope.kind === "forward" && envelope.id)
+      await eventually("the last arrives", () => ids().includes("2"))
+      expect(ids()).toEqual(["1", "2"])
+    })
+
+    it("drop what the peer would refuse, and stay up", async () => {
+      const [a, b] = await linked("manager", "manager")
+      b.seen.envelopes.length = 0
+      expect(a.links.send(b.id, { kind: "agent", message: { type: "heartbeat", session: "a\nb" } })).toBe(false)
+      a.links.send(b.id, report(1))
+      await eventually("the next arrives", () => b.seen.envelopes.length === 1)
+      expect(b.links.metrics().violations.malformed).toBe(0)
     })
 
     it("let heartbeats overtake what is large", async () => {

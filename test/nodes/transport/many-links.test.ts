@@ -154,6 +154,7 @@ describe("a worker's link that carries nothing", () => {
       rate: new TokenBucket(1, 1, 0),
       intake: new Intake(nothing),
       untold: nothing,
+      unsendable: () => {},
       envelope: nothing,
       stream: nothing,
       closed: () => {

@@ -104,9 +104,9 @@ class MemorySocket implements FrameSocket {
   cork(): void {}
   uncork(): void {}
 
-  ping(): void {
+  ping(number: number): void {
     if (this.cut) return
-    this.#other?.deliver(() => this.#other?.pong())
+    this.#other?.deliver(() => this.#other?.pong(number))
   }
 
   pause(): void {
@@ -137,12 +137,12 @@ class MemorySocket implements FrameSocket {
     if (!this.#isClosed) this.#events?.frame(frame)
   }
 
-  pong(): void {
-    if (!this.cut && !this.#isClosed) this.#other?.deliver(() => this.#other?.answered())
+  pong(number: number): void {
+    if (!this.cut && !this.#isClosed) this.#other?.deliver(() => this.#other?.answered(number))
   }
 
-  answered(): void {
-    if (!this.#isClosed) this.#events?.alive()
+  answered(number: number): void {
+    if (!this.#isClosed) this.#events?.alive(number)
   }
 
   end(reason: string): void {

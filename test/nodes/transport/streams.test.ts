@@ -13,7 +13,8 @@ function linked(release: string) {
   /** Delivers all that can be sent, and returns the bytes of data. */
   async function deliver(from: Streams, to: Streams): Promise<number> {
     let bytes = 0
-    for (let next = from.next(); next; next = from.next()) {
+    const take = () => from.nextControl() ?? from.nextData(Number.POSITIVE_INFINITY)
+    for (let next = take(); next; next = take()) {
       const frame = decodeFrame(next)
       expect(frame && "stream" in frame && to.receive(frame)).toBe(true)
       if (frame?.type === "data") bytes += frame.body.length

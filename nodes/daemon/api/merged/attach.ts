@@ -71,7 +71,7 @@ export const withEngineNames =
       }
       for (const name of new Set(wanted)) {
         const endpoint = named(objectAt(verb === undefined ? endpoints[name] : asked.EndpointConfig), endpointNames)
-        const place = verb === "disconnect" ? undefined : placeIn(endpoint, containerName)
+        const place = verb === "disconnect" ? undefined : placeIn(endpoint, containerName, asked.Hostname)
         const lease = yield* Effect.tapError(leaseOf(options, name, place), () => Effect.sync(release))
         if (lease === undefined) continue
         leases.set(name, lease)
@@ -90,13 +90,17 @@ export const withEngineNames =
   }
 
 /** What a container is to have on a network. */
-type Place = Pick<AttachmentRequest, "names" | "address">
+type Place = Pick<AttachmentRequest, "names" | "laterNames" | "address">
 
-function placeIn(endpoint: Json, containerName: string): Place {
+function placeIn(endpoint: Json, containerName: string, hostname?: unknown): Place {
   const { Aliases } = endpoint
   const { IPv4Address } = objectAt(endpoint, "IPAMConfig")
-  const names = [containerName, ...(Array.isArray(Aliases) ? Aliases.map(String) : [])].filter((name) => name !== "")
-  return { names, ...(typeof IPv4Address === "string" && IPv4Address !== "" && { address: IPv4Address }) }
+  const given = new Set([containerName, ...(Array.isArray(Aliases) ? Aliases.map(String) : [])])
+  const names = [...given].filter((name) => name !== "")
+  const hasOwnHostname = typeof hostname === "string" && hostname !== "" && !given.has(hostname)
+  // Its short ID, its name if the request has none, and its host name.
+  const laterNames = 1 + Number(containerName === "") + Number(hasOwnHostname)
+  return { names, laterNames, ...(typeof IPv4Address === "string" && IPv4Address !== "" && { address: IPv4Address }) }
 }
 
 /** An endpoint's settings, the cluster's first. */

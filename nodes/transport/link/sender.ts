@@ -1,0 +1,114 @@
+import { releaseSupports } from "../../../core/model/features.ts"
+import type { Lane } from "../codec/frame.ts"
+import { encodePart, part_bytes_max } from "../codec/parts.ts"
+import { wireLimits } from "../limits.ts"
+import type { FrameSocket } from "./frame-socket.ts"
+import { Outbox, type Piece } from "./outbox.ts"
+import { SendWindow } from "./send-window.ts"
+import type { Streams } from "./streams.ts"
+import { classOf, type TrafficClass } from "./traffic-classes.ts"
+
+export interface SenderOptions {
+  readonly socket: FrameSocket
+  readonly streams: Streams
+  /** The release that the peer runs. */
+  readonly release: string
+  readonly sent: (bytes: number) => void
+}
+
+/** Urgent envelopes have no parts, so they can share a lane. */
+const lanes: Readonly<Record<TrafficClass, Lane>> = {
+  urgent: "control",
+  control: "control",
+  entries: "log",
+  bulk: "bulk",
+  content: "content",
+}
+
+/** For a peer that lacks the lane of images. */
+const classWithoutContent: typeof classOf = (envelope, bytes) => {
+  const usual = classOf(envelope, bytes)
+  return usual === "content" ? "bulk" : usual
+}
+
+const now = (): number => performance.now()
+
+/** Writes a link's envelopes and streams to its socket, no faster than the peer receives them. */
+export class Sender {
+  readonly outbox: Outbox<Uint8Array>
+  readonly window: SendWindow
+  readonly #options: SenderOptions
+  readonly #isOlder: boolean
+  #receivedSincePong = 0
+  #isScheduled = false
+  #isStopped = false
+
+  constructor(options: SenderOptions) {
+    this.#options = options
+    this.#isOlder = !releaseSupports(options.release, "slow-links")
+    this.outbox = new Outbox(now, releaseSupports(options.release, "shipped-images") ? classOf : classWithoutContent)
+    this.window = new SendWindow(now, (number) => options.socket.ping(number))
+  }
+
+  /** Flushes later, so that frames are written together. */
+  schedule(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    queueMicrotask(() => {
+      this.#isScheduled = false
+      this.flush()
+    })
+  }
+
+  pong(number: number | undefined): void {
+    this.#receivedSincePong = 0
+    this.window.pong(number)
+    // Not before the pongs that have come with this one, or the window would never see that the link is empty.
+    setImmediate(() => this.flush())
+  }
+
+  /** An older peer answers no ping while its own socket is full, so its data counts as an answer. */
+  received(bytes: number): void {
+    this.#receivedSincePong += bytes
+    if (this.#isOlder && this.#receivedSincePong >= wireLimits.buffered_bytes / 2) this.pong(undefined)
+  }
+
+  flush(): void {
+    if (this.#isStopped) return
+    const { socket } = this.#options
+    socket.cork()
+    while (socket.buffered < wireLimits.buffered_bytes) if (!this.#sendUrgent() && !this.#sendInTurn()) break
+    socket.uncork()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  #sendUrgent(): boolean {
+    const piece = this.outbox.nextUrgent()
+    const frame = piece ? frameOf(piece) : this.#options.streams.nextControl()
+    if (frame) this.#write(frame)
+    return frame !== undefined
+  }
+
+  #sendInTurn(): boolean {
+    const room = this.window.room()
+    if (room === 0) return false
+    // An older peer refuses a part that does not fill its frame.
+    const part_bytes = this.#isOlder ? part_bytes_max : Math.min(room, part_bytes_max)
+    const next = this.outbox.next(part_bytes, () => this.#options.streams.nextData(room))
+    if (next === undefined) return false
+    const [frame, arrived] = next instanceof Uint8Array ? [next] : [frameOf(next), next.arrived]
+    this.window.send(frame.length, () => this.#write(frame), arrived)
+    return true
+  }
+
+  #write(frame: Uint8Array): void {
+    this.#options.sent(frame.length)
+    this.#options.socket.send(frame)
+  }
+}
+
+const frameOf = ({ trafficClass, body, from, to }: Piece<Uint8Array>): Uint8Array =>
+  encodePart(lanes[trafficClass], body, from, to)
