@@ -3,6 +3,7 @@ import { dependencySuite } from "./dependencies/run.ts"
 import { raftSuite } from "./raft/run.ts"
 import { shippingSuite } from "./shipping/run.ts"
 import { type PlanParts, selectParts, shrink } from "./shrink.ts"
+import { sizeSuite } from "./sizes/run.ts"
 import type { Account, ChaosPlan, ChaosSuite, Failure, Run } from "./suite.ts"
 import { volumeSuite } from "./volumes/run.ts"
 
@@ -15,6 +16,8 @@ export interface ChaosOptions {
   readonly volumes?: boolean
   /** Uploads and clean-up of shipped images. */
   readonly shipping?: boolean
+  /** The largest inputs, on slow links. */
+  readonly sizes?: boolean
   /** The first seed. */
   readonly seed: number
   readonly seeds: number
@@ -51,6 +54,7 @@ const logLines_max = 400
 export function runChaos(options: ChaosOptions, io: ChaosIo): boolean {
   if (options.dependencies) return runSuite(dependencySuite, options, io)
   if (options.shipping) return runSuite(shippingSuite, options, io)
+  if (options.sizes) return runSuite(sizeSuite, options, io)
   if (options.volumes) return runSuite(volumeSuite, options, io)
   return options.cluster ? runSuite(clusterSuite, options, io) : runSuite(raftSuite, options, io)
 }
