@@ -263,7 +263,7 @@ describe("addresses", () => {
     world.nodes(40)
     for (const [at, name] of names.entries()) world.network(name, `10.9.${at}.0/28`)
     const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: names.map((Target) => ({ Target })) }
-    const ids = ["web", "api"].map((name) => world.create(name, { ...replicas(name === "web" ? 30 : 0), TaskTemplate }))
+    const ids = ["api", "web"].map((name) => world.create(name, { ...replicas(name === "web" ? 30 : 0), TaskTemplate }))
     const tasks = () => [...world.store.all("tasks")]
     world.run(30_000)
     const settled = tasks()
@@ -274,7 +274,7 @@ describe("addresses", () => {
     const reasons = tasks().flatMap(({ Status }) => (Status.State === "new" ? [Status.Err] : []))
     expect(new Set(reasons)).toEqual(new Set(["network a has no free address in 10.9.0.0/28"]))
 
-    const [web = "", api = ""] = ids
+    const [api = "", web = ""] = ids
     world.remove(web)
     world.scale(api, 6)
     world.run(60_000)
