@@ -7,6 +7,7 @@ import { isLeaving, type Task } from "../core/model/task.ts"
 import type { Reader } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import { hasDataOnNodes } from "./data/moves.ts"
+import { pinOf } from "./data/whereabouts.ts"
 import { companionsOf } from "./groups/graph.ts"
 import { isPaused, isUnderWay } from "./orchestrator/update/status.ts"
 import type { NodeInfo } from "./placement/node-info.ts"
@@ -35,7 +36,7 @@ export function* rebalancing(reader: Reader, now: Instant, most: number): Work<R
     if (moves.length >= most) break
     if (modeOf(service.Spec) !== "replicated" || isUnderWay(service) || isPaused(service)) continue
     if (hasDataOnNodes(reader, service)) continue
-    if (reader.find("tasks", "service", service.ID).some((task) => placer.pins.pinOf(reader, task))) continue
+    if (reader.find("tasks", "service", service.ID).some((task) => pinOf(reader, task))) continue
     if (companionsOf(reader, service).length > 0) continue
     yield* movesOf(reader, now, placer, service, most, moves)
   }

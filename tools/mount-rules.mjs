@@ -1,5 +1,6 @@
 // @ts-check
 // Finds code that reads a mount's Type or ReadOnly, and so answers "what is data?" in its own way. See scheduler/data/README.md.
+// Also finds code that answers "where is it?" without whereabouts().
 //   node tools/mount-rules.mjs [TSCONFIG]
 import { readFileSync } from "node:fs"
 import { dirname, relative, resolve } from "node:path"
@@ -19,6 +20,21 @@ const allowed = [
   "compose/",
   "cli/service/options/",
   "cli/service/pretty.ts",
+]
+
+/** The records of where data is, and their readers. */
+const locationRules = [
+  {
+    names: /^(FolderHomes|FormerFolders|Inherited|folderHomeOf|stateOn|preferredNodes|nodeOfLastWriter)$/,
+    // Their model, and the code that writes them.
+    isRefusedIn: /^(?!core\/|scheduler\/(data\/|volumes\/(folder-|inherited|preference)|orchestrator\/restart))/,
+  },
+  {
+    names: /^(boundVolumes|slotLabelPrefix|Home|DataOn)$/,
+    // The moves that unite a group, and the diagnosis of volumes, are about the records themselves.
+    isRefusedIn:
+      /^(scheduler\/(placement|groups\/(?!split)|plan\/plan|explain|rebalance|data\/moves)|nodes\/diagnosis\/(?!volumes))/,
+  },
 ]
 
 /** @typedef {import("typescript/unstable/ast").Node} Node */
@@ -46,6 +62,17 @@ function objectsIn(node, objects = []) {
   return objects
 }
 
+/**
+ * @param {Node} node
+ * @param {RegExp} names
+ * @param {Array<Node>} found
+ */
+function namesIn(node, names, found = []) {
+  if ("text" in node && names.test(String(node.text))) found.push(node)
+  node.forEachChild((child) => void namesIn(child, names, found))
+  return found
+}
+
 const config = resolve(process.argv[2] ?? "tsconfig.build.json")
 const api = new API({ cwd: process.cwd() })
 const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects()
@@ -68,6 +95,18 @@ for (const path of rootFiles) {
     const line = file?.text.slice(0, object.end).split("\n").length
     console.error(`${name}:${line}: reads a mount's Type or ReadOnly: ask scheduler/data, or useOf()`)
     errors++
+  }
+}
+for (const path of rootFiles) {
+  const name = relative(dirname(config), path)
+  const words = readFileSync(path, "utf8").split(/\W+/)
+  for (const { names, isRefusedIn } of locationRules) {
+    const file = isRefusedIn.test(name) && words.some((word) => names.test(word)) && program.getSourceFile(path)
+    if (!file) continue
+    for (const { end } of namesIn(file, names)) {
+      console.error(`${name}:${file.text.slice(0, end).split("\n").length}: reads where data is: ask whereabouts()`)
+      errors++
+    }
   }
 }
 api.close()

@@ -15,6 +15,7 @@ import type {
   Task,
 } from "../model/index.ts"
 import { originKey } from "../model/kept-volumes.ts"
+import { slotLabelPrefix } from "../model/migration-labels.ts"
 import type { ImageRecord } from "../model/shipped-image.ts"
 import { type ReleaseRecord, stackNameOf } from "../model/stack.ts"
 import { isBeingSurveyed, specId } from "../model/task.ts"
@@ -93,6 +94,8 @@ export const indexes = {
     role: (node: Node) => node.Spec.Role,
     /** Under "member": nodes with a present or future Raft member. */
     group: (node: Node) => (node.RaftID === undefined ? undefined : "member"),
+    /** Its labels that tie a replica to it. */
+    slot: (node: Node) => Object.keys(node.Spec.Labels ?? {}).filter((key) => key.startsWith(slotLabelPrefix)),
     network: (node: Node) => node.Attachments?.map(({ NetworkID }) => NetworkID),
   },
   services: {

@@ -1,8 +1,8 @@
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
-import { folderHomeOf } from "../../scheduler/data/folders.ts"
 import { leftFolders } from "../../scheduler/data/left-folders.ts"
+import { lastFolderNode } from "../../scheduler/data/whereabouts.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Finding, isOutOfAction, ofService } from "./facts.ts"
@@ -19,7 +19,7 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
 export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): Finding {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
-  const nodeId = folderHomeOf(facts.reader, task)?.Node ?? ""
+  const nodeId = lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
   const Advice = "let it run on the node with its data again, or copy the folder before you run that command"
   return { ...about("volume", ofService(service)), Cause: text, Advice }

@@ -4,7 +4,8 @@ import { type Node, nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { hadContainer, nodesWithData } from "../../scheduler/data/whereabouts.ts"
+import { hadContainer } from "../../scheduler/data/past-tasks.ts"
+import { nodesWithData, volumeHomeOf, volumesOn } from "../../scheduler/data/whereabouts.ts"
 import { detailOf, unmet } from "../../scheduler/explain/details.ts"
 import type { Filter } from "../../scheduler/placement/filters.ts"
 import type { NodeInfo } from "../../scheduler/placement/node-info.ts"
@@ -12,7 +13,7 @@ import { Pipeline } from "../../scheduler/placement/pipeline.ts"
 import { type Request, requestOfSpec } from "../../scheduler/placement/request.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
-import { acceptsNode, boundVolumes } from "../../scheduler/volumes/binding.ts"
+import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
 import { about, type ClusterFacts, type Finding, isOpen, isOutOfAction, ofService } from "./facts.ts"
@@ -76,7 +77,7 @@ function* searchFor(facts: ClusterFacts, room: Room, service: Service, tasks: Re
   const request = task ? nodes.requestOf(reader, task) : requestOfSpec(reader, asking)
   const pipeline = new Pipeline(request)
 
-  const only = task && (boundVolumes(reader, task).find(({ Fixed }) => Fixed)?.Home ?? task.NodeID)
+  const only = task && (volumeHomeOf(reader, task)?.nodes[0] ?? task.NodeID)
   const withData = nodesWithData(reader, service, task?.Slot)
   const candidates: Array<Candidate> = []
   yield* scan(nodes.present(), (info) => {
@@ -218,8 +219,8 @@ const wouldEvict = ({ reader }: ClusterFacts, changed: Node): boolean =>
 function dataEvidence({ reader }: ClusterFacts, { service, candidates }: Search): ReadonlyArray<string> {
   const holder = candidates.find(({ hasData }) => hasData)?.node
   if (holder === undefined) return []
-  const volumes = reader.find("volumes", "service", service.Spec.Name).filter(({ Home }) => Home === holder.ID)
-  const where = volumes.length > 0 ? `, in volume ${listed(volumes.map(({ ID }) => ID))}` : ""
+  const volumes = volumesOn(reader, service, holder.ID)
+  const where = volumes.length > 0 ? `, in volume ${listed(volumes)}` : ""
   return [`its data is on ${nodeName(holder)}${where}`]
 }
 

@@ -6,9 +6,10 @@ import type { Task } from "../../core/model/task.ts"
 import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
 import { isLatest, nodeArgument } from "../../scheduler/volumes/advice.ts"
-import { acceptsNode, boundVolumes, liveUsers, serviceNamed } from "../../scheduler/volumes/binding.ts"
+import { acceptsNode, liveUsers, serviceNamed } from "../../scheduler/volumes/binding.ts"
 import type { WithoutData } from "../../scheduler/volumes/left-data.ts"
 import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
@@ -149,7 +150,7 @@ export function examineVolumeWait(
       `run one replica, ${replicaAdvice}`,
     )
 
-  const records = boundVolumes(reader, task)
+  const records = requiredVolumes(reader, task)
   for (const record of records) {
     const { ID, Home = "", Fixed, Missing, NewBy, Move, Import, Unconfirmed, Doubt } = record
     const nodeId = Import?.To ?? Home

@@ -52,16 +52,10 @@ export const stateOn = ({ Folders }: Task, path: string, nodeId: string): Folder
   Folders?.Answers[path]?.[nodeId]
 
 /** Rule 2. Higher is better. An empty folder beats a missing one: somebody has prepared it, or another project uses it. */
-export function filesScore(reader: Reader, task: Task, nodeId: string): number {
-  const spec = task.Folders && mountingSpec(reader, task)
-  if (spec === undefined || !runsAlone(spec)) return 0
-  const scoreOf = (use: FolderUse): number => {
-    const state = stateOn(task, use.folder, nodeId)
-    if (state !== "filled") return Number(state === "empty")
-    if (isDataFolder(spec, use)) return 1e6
-    return use.isWritable ? 1e4 : 1e2
-  }
-  return foldersOf(spec).reduce((sum, use) => sum + scoreOf(use), 0)
+export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState | undefined): number {
+  if (state !== "filled") return Number(state === "empty")
+  if (isDataFolder(spec, use)) return 1e6
+  return use.isWritable ? 1e4 : 1e2
 }
 
 /** The home, if the folder has files there. One that is lost cannot say so, and is believed to have them. */
@@ -111,16 +105,17 @@ export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string
     .map(({ folder }) => folder)
 }
 
-/** Whether a task must not be given this node, or not yet. One that has joined after the survey is about to answer. */
-export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
-  if (task.Folders === undefined) return false
-  const home = folderHomeOf(reader, task)
-  if (home?.Node === nodeId) return home.WasRemoved === true && task.Folders.IsOpen === true
-  if (task.Folders.IsOpen) return true
-  return guardedFolders(reader, task).some((path) => {
-    const state = stateOn(task, path, nodeId)
-    return state === undefined ? supports(reader.get("nodes", nodeId), "folders") : isBlank(state)
-  })
+/** Why a node's folder will not do for a guarded one. A node that has joined after the survey is about to answer. */
+export function obstacleOn(
+  reader: Reader,
+  task: Task,
+  path: string,
+  nodeId: string,
+): "unanswered" | "blank" | undefined {
+  if (folderHomeOf(reader, task)?.Node === nodeId) return undefined
+  const state = stateOn(task, path, nodeId)
+  if (state === undefined) return supports(reader.get("nodes", nodeId), "folders") ? "unanswered" : undefined
+  return isBlank(state) ? "blank" : undefined
 }
 
 /** The data folders of a database that starts on them for the first time. */

@@ -7,8 +7,8 @@ import { revisionsOf } from "../orchestrator/revisions.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { writesData } from "./holdings.ts"
 import { factsAbout } from "./known-data.ts"
+import { hadContainer } from "./past-tasks.ts"
 import { takenData } from "./taken-data.ts"
-import { hadContainer } from "./whereabouts.ts"
 
 /** What speaks against it, as the end of a sentence. */
 export function dataRiskOf(reader: Reader, service: Service, earlier: ServiceSpec): string | undefined {

@@ -67,8 +67,11 @@ export const dataFoldersIn = (mounts: ReadonlyArray<Mount> = []): ReadonlyArray<
     .map((mount) => useOf(mount))
     .flatMap(({ folder, isWritable, isDisposable }) => (isWritable && !isDisposable && folder) || [])
 
-export const writesToHost = (spec: TaskSpec | undefined): boolean =>
-  usesIn(spec).some((use) => use.isWritable && storeOf(use) === "folder")
+/** Unlike `writtenFolders`, with system paths such as `/`. */
+export const writtenHostPaths = (spec: TaskSpec | undefined): ReadonlyArray<string> =>
+  usesIn(spec).flatMap((use) => (use.isWritable && storeOf(use) === "folder" ? (use.hostPath ?? []) : []))
+
+export const writesToHost = (spec: TaskSpec | undefined): boolean => writtenHostPaths(spec).length > 0
 
 const isWrittenData = (use: MountUse): boolean => use.isWritable && !use.isDisposable && storeOf(use) !== undefined
 

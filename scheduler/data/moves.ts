@@ -1,22 +1,19 @@
 // Whether a task's data survives a move to another node.
 
-import type { Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
-import { type Reader, specOf } from "../../core/store/reader.ts"
-import { slotKey } from "../../core/store/tables.ts"
-import { isDesiredRunning, newestOf } from "../tasks.ts"
-import { boundVolumes } from "../volumes/binding.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { isDesiredRunning } from "../tasks.ts"
 import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { hasAnonymousData } from "../volumes/kept/mounts.ts"
-import { hasStarted } from "../volumes/starts.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 import { foldersOf } from "./folders.ts"
-import { localVolumes, volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
-import { type VolumeNodes, volumeNodes } from "./whereabouts.ts"
+import { localVolumes, writesToHost, writtenFolders } from "./holdings.ts"
+import type { PastData } from "./past-tasks.ts"
+import { requiredVolumes, type Whereabouts, whereabouts } from "./whereabouts.ts"
 
 /** Whether a new task of the service would return to the node of the old one, or start without its data. */
 export function hasDataOnNodes(reader: Reader, service: Service): boolean {
@@ -30,42 +27,12 @@ export function hasDataOnNodes(reader: Reader, service: Service): boolean {
   return reader.find("tasks", "service", service.ID).some((task) => isDesiredRunning(task) && hasAnonymousData(task))
 }
 
-/** Where data is before a planned change. */
-export interface DataBefore {
-  readonly volumes: VolumeNodes
-  /** By slot: the last task that has written to folders of its node. */
-  readonly folderWriters: ReadonlyMap<string, Task | undefined>
-}
-
-export function* dataBefore(reader: Reader): Work<DataBefore> {
-  const folderWriters = new Map<string, Task | undefined>()
-  for (const task of reader.all("tasks")) {
-    yield
-    if (task.Slot === undefined || !hasStarted(task) || writtenFolders(specOf(reader, task)).length === 0) continue
-    const slot = slotKey(task)
-    folderWriters.set(slot, newestOf([folderWriters.get(slot) ?? task, task]))
-  }
-  return { volumes: yield* volumeNodes(reader), folderWriters }
-}
-
-export interface LeftData {
-  readonly store: "volume" | "folder"
-  readonly name: string
-  /** The IDs of the nodes that have it. */
-  readonly nodes: Iterable<string>
-}
-
-/** The data that a task does not find on its node. A protected volume is never among it: that moves, or the task waits. */
-export function* leftBy(reader: Reader, task: Task, { volumes, folderWriters }: DataBefore): Iterable<LeftData> {
-  const bound = boundVolumes(reader, task).map(({ ID }) => ID)
-  for (const name of volumesOfTask(reader, task)) {
-    const nodes = volumes.get(name)
-    if (nodes && !nodes.has(task.NodeID ?? "") && !bound.includes(name)) yield { store: "volume", name, nodes }
-  }
-
-  const earlier = folderWriters.get(slotKey(task))?.NodeID
-  if (earlier === undefined || earlier === task.NodeID) return
-  for (const name of writtenFolders(specOf(reader, task))) yield { store: "folder", name, nodes: [earlier] }
+/** The data that a task does not find on its node. What it must run with is never among it: that moves, or the task waits. */
+export function leftBy(reader: Reader, task: Task, past: PastData): ReadonlyArray<Whereabouts> {
+  const bound = requiredVolumes(reader, task).map(({ ID }) => ID)
+  return whereabouts(reader, task, { strength: "none", past }).filter(
+    ({ source, data, nodes }) => source === "past tasks" && !nodes.includes(task.NodeID ?? "") && !bound.includes(data),
+  )
 }
 
 /** Whether the user has said that each node has its own copy of the volume. */

@@ -1,42 +1,151 @@
-// On which nodes data is.
+/*
+ * Where is a task's data? Placement, drains, plans and `why` ask only here. The answer is derived, and never stored.
+ *
+ * | source        | record                                             | the task                      |
+ * |---------------|----------------------------------------------------|-------------------------------|
+ * | slot label    | a node's label from a migration                    | must run there                |
+ * | volume home   | that of a protected volume, or of an anchor        | must run there                |
+ * | folder home   | `Service.FolderHomes`, which also outlasts `down`  | must if it is a database      |
+ * | volume use    | where an unprotected volume was mounted            | prefers it                    |
+ * | inheritance   | `Task.Inherited`, after an undone recovery         | prefers it                    |
+ * | survey        | the nodes' answers about its host folders          | prefers the most files        |
+ * | past tasks    | none                                               | prefers its last writer's     |
+ */
 
-import type { Work } from "../../core/files/work.ts"
-import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
 import type { Service } from "../../core/model/service.ts"
-import { lacksUnpushableImage, type Task } from "../../core/model/task.ts"
-import { policyOf } from "../../core/store/policy.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { newestOf } from "../tasks.ts"
-import { bindingOf } from "../volumes/binding.ts"
-import { hasStarted } from "../volumes/starts.ts"
-import { folderHomeOf, foldersOfTask, mountingSpec, runsAlone } from "./folders.ts"
-import { volumesOfTask, writesData, writesToHost } from "./holdings.ts"
+import { boundVolumes } from "../volumes/binding.ts"
+import { claimsOfTask } from "../volumes/claims.ts"
+import { preferredNodes } from "../volumes/preference.ts"
+import {
+  filesScore,
+  folderHomeOf,
+  foldersOf,
+  foldersOfTask,
+  guardedFolders,
+  mountingSpec,
+  obstacleOn,
+  runsAlone,
+  stateOn,
+} from "./folders.ts"
+import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
+import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
-export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
+/** "none": the data is there, but placement does not act on this row. Plans and `why` name it. */
+export type Strength = "must" | "prefers" | "none"
 
-/** The IDs of the nodes on which a service, or one of its slots, has last written data. */
-export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: number): ReadonlySet<string> {
-  const homes = reader
-    .find("volumes", "service", Spec.Name)
-    .flatMap(({ Home, Fixed, NotLocal, Users }) =>
-      Users.filter(({ Service, Slot = slot }) => !NotLocal && Service === Spec.Name && Slot === (slot ?? Slot)).flatMap(
-        ({ DataOn, Node, Nodes }) => (Fixed ? Home : (DataOn ?? Nodes?.[slot ?? 0] ?? Node)) ?? [],
-      ),
-    )
-  if (homes.length > 0 || !writesData(Spec)) return new Set(homes)
-
-  // A host's folder has no record.
-  const tasks = reader
-    .find("tasks", "service", ID)
-    .filter((task) => hadContainer(task) && task.Slot === (slot ?? task.Slot))
-  return new Set(tasks.flatMap(({ NodeID }) => NodeID ?? []))
+export interface Whereabouts {
+  /** "slot" stands for all data of a replica. */
+  readonly store: "slot" | "volume" | "folder"
+  /** A volume's name, a folder's path, or a slot's label with its value. */
+  readonly data: string
+  /** The IDs of the nodes that have it. Empty if none is known to. */
+  readonly nodes: ReadonlyArray<string>
+  readonly source: "slot label" | "volume home" | "folder home" | "volume use" | "inheritance" | "survey" | "past tasks"
+  readonly strength: Strength
+  /** Of a volume home. */
+  readonly record?: VolumeRecord
+  /** Other replicas mount the same name, so the node is of no use if one of them runs there. */
+  readonly isShared?: boolean
+  /** Of a folder that the task must have: another node may see the same one. */
+  readonly admits?: (nodeId: string) => boolean
+  /** Of a survey: how much a node has of the folder. Higher is better. */
+  readonly filesOn?: (nodeId: string) => number
 }
 
-/** The node to which a task returns for its host folders. */
-export const nodeWithFolder = (reader: Reader, task: Task): string | undefined =>
-  recordedNode(reader, task) ?? nodeOfLastWriter(reader, task)
+/** `store` and `strength` select rows, and save the work for the others. */
+interface Question extends Partial<Pick<Whereabouts, "store" | "strength">> {
+  /** By volume: the nodes of tasks that are placed but not written yet. */
+  readonly chosen?: ReadonlyMap<string, string>
+  /** Adds what other tasks have left. It takes a scan of the cluster. */
+  readonly past?: PastData
+}
+
+type Rows = ReadonlyArray<Omit<Whereabouts, "store" | "strength">>
+
+const readers: ReadonlyArray<
+  readonly [Whereabouts["store"], Strength, (reader: Reader, task: Task, question: Question) => Rows]
+> = [
+  ["slot", "must", slotLabel],
+  ["volume", "must", volumeHomes],
+  ["folder", "must", databaseFolders],
+  ["volume", "prefers", usedVolumes],
+  ["folder", "prefers", lastFolders],
+  ["volume", "prefers", inheritedVolumes],
+  ["folder", "prefers", surveyedFolders],
+  ["volume", "none", pastVolumes],
+  ["folder", "none", pastFolders],
+]
+
+/** The strongest row comes first. */
+export function whereabouts(reader: Reader, task: Task, question: Question = {}): ReadonlyArray<Whereabouts> {
+  const rows: Array<Whereabouts> = []
+  for (const [store, strength, read] of readers) {
+    if ((question.store ?? store) !== store || (question.strength ?? strength) !== strength) continue
+    for (const row of read(reader, task, question)) rows.push({ ...row, store, strength })
+  }
+  return rows
+}
+
+/** Such data has one name on all hosts, so it cannot have a home. */
+function slotLabel(reader: Reader, { ServiceID, Slot }: Task): Rows {
+  // The labels outlive their service, and the next one of that name may have no data.
+  const spec = reader.get("services", ServiceID)?.Spec
+  if (Slot === undefined || !spec?.TaskTemplate.ContainerSpec?.Mounts?.length) return []
+
+  const key = slotLabelPrefix + spec.Name
+  let lost: Rows = []
+  for (const node of reader.find("nodes", "slot", key)) {
+    const value = node.Spec.Labels?.[key] ?? ""
+    const [slot, count = 0] = value.split("/").map(Number)
+    if (slot === Slot) return [{ source: "slot label", data: `${key}=${value}`, nodes: [node.ID] }]
+    if (Slot <= count) lost = [{ source: "slot label", data: `${key}=${Slot}/${count}`, nodes: [] }]
+  }
+  return lost
+}
+
+function volumeHomes(reader: Reader, task: Task): Rows {
+  return boundVolumes(reader, task).map((record) => {
+    const { ID, Fixed, Home } = record
+    return { source: "volume home", data: ID, nodes: Fixed && Home ? [Home] : [], record }
+  })
+}
+
+function databaseFolders(reader: Reader, task: Task): Rows {
+  const home = folderHomeOf(reader, task)
+  if (home === undefined) return []
+  return guardedFolders(reader, task).map((path) => ({
+    source: "folder home",
+    data: path,
+    nodes: [home.Node],
+    admits: (nodeId) => obstacleOn(reader, task, path, nodeId) === undefined,
+  }))
+}
+
+function usedVolumes(reader: Reader, task: Task, { chosen = new Map() }: Question): Rows {
+  return preferredNodes(reader, task, chosen).map(({ name, nodeId, isShared }) => ({
+    source: "volume use",
+    data: name,
+    nodes: [nodeId],
+    isShared,
+  }))
+}
+
+function lastFolders(reader: Reader, task: Task): Rows {
+  const recorded = recordedNode(reader, task)
+  const nodeId = recorded ?? nodeOfLastWriter(reader, task)
+  if (nodeId === undefined) return []
+  const paths = recorded
+    ? foldersOfTask(reader, task).map(({ folder }) => folder)
+    : writtenHostPaths(specOf(reader, task))
+  return paths.map((data) => ({ source: recorded ? "folder home" : "past tasks", data, nodes: [nodeId] }))
+}
 
 function recordedNode(reader: Reader, task: Task): string | undefined {
   const home = folderHomeOf(reader, task)
@@ -49,56 +158,90 @@ function recordedNode(reader: Reader, task: Task): string | undefined {
   return last?.Status.WasStopped && uses.some(({ isWritable }) => isWritable) ? last.NodeID : undefined
 }
 
-/** Whether the node's last attempt at this version has failed for want of a path, or of an image that it cannot pull. */
-export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean {
-  const attempts = reader
-    .find("tasks", "slot", slotKey(task))
-    .filter(
-      ({ ID, NodeID, SpecVersion }) =>
-        ID !== task.ID && NodeID === nodeId && SpecVersion.Index === task.SpecVersion.Index,
+function inheritedVolumes(_: Reader, { Inherited }: Task): Rows {
+  return Inherited?.Volumes.map(({ Name }) => ({ source: "inheritance", data: Name, nodes: [Inherited.NodeID] })) ?? []
+}
+
+/** A node with files is not known to have this task's. */
+function surveyedFolders(reader: Reader, task: Task): Rows {
+  const spec = task.Folders && mountingSpec(reader, task)
+  if (spec === undefined || !runsAlone(spec)) return []
+  return foldersOf(spec).map((use) => ({
+    source: "survey",
+    data: use.folder,
+    nodes: [],
+    filesOn: (nodeId) => filesScore(spec, use, stateOn(task, use.folder, nodeId)),
+  }))
+}
+
+function pastVolumes(reader: Reader, task: Task, { past }: Question): Rows {
+  return volumesOfTask(reader, task).flatMap((data) => {
+    const nodes = past?.volumes.get(data)
+    return nodes ? { source: "past tasks", data, nodes: [...nodes] } : []
+  })
+}
+
+function pastFolders(reader: Reader, task: Task, { past }: Question): Rows {
+  const home = folderHomeOf(reader, task)
+  const homes: Rows = home?.Paths.map((data) => ({ source: "folder home", data, nodes: [home.Node] })) ?? []
+  const writer = past?.folderWriters.get(slotKey(task))?.NodeID
+  if (writer === undefined) return homes
+  const written: Rows = writtenFolders(specOf(reader, task)).map((data) => ({
+    source: "past tasks",
+    data,
+    nodes: [writer],
+  }))
+  return [...homes, ...written]
+}
+
+/** A quick test. Most tasks have no data. */
+export function mayHaveWhereabouts(reader: Reader, task: Task): boolean {
+  if (task.Folders || task.Inherited || claimsOfTask(reader, task).length > 0) return true
+  return Boolean(specOf(reader, task)?.ContainerSpec?.Mounts) && whereabouts(reader, task).length > 0
+}
+
+/** The label that ties a replica to a node. */
+export const pinOf = (reader: Reader, task: Task): Whereabouts | undefined =>
+  whereabouts(reader, task, { store: "slot" })[0]
+
+/** The volumes at whose home a task must run. */
+export const requiredVolumes = (reader: Reader, task: Task): ReadonlyArray<VolumeRecord> =>
+  whereabouts(reader, task, { store: "volume", strength: "must" }).flatMap(({ record }) => record ?? [])
+
+/** The first of them that has a home. */
+export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefined =>
+  whereabouts(reader, task, { store: "volume", strength: "must" }).find(({ nodes }) => nodes.length > 0)
+
+/** Where a replica has last had its host folders, even if it does not return there. */
+export const lastFolderNode = (reader: Reader, task: Task): string | undefined =>
+  whereabouts(reader, task, { store: "folder", strength: "none" })[0]?.nodes[0]
+
+/** Whether a task must not be given this node, or not yet, because of its host folders. */
+export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
+  if (task.Folders === undefined) return false
+  const home = folderHomeOf(reader, task)
+  if (task.Folders.IsOpen && (home?.Node !== nodeId || home.WasRemoved)) return true
+  return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))
+}
+
+/** For a whole service or slot, which may have no task: the IDs of the nodes on which it has last written data. */
+export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: number): ReadonlySet<string> {
+  const homes = reader
+    .find("volumes", "service", Spec.Name)
+    .flatMap(({ Home, Fixed, NotLocal, Users }) =>
+      Users.filter(({ Service, Slot = slot }) => !NotLocal && Service === Spec.Name && Slot === (slot ?? Slot)).flatMap(
+        ({ DataOn, Node, Nodes }) => (Fixed ? Home : (DataOn ?? Nodes?.[slot ?? 0] ?? Node)) ?? [],
+      ),
     )
-  const last = newestOf(attempts)
-  return last !== undefined && (lacksPath(last.Status.Err) || lacksUnpushableImage(last))
+  if (homes.length > 0 || !writesData(Spec)) return new Set(homes)
+
+  const tasks = reader.find("tasks", "service", ID).filter((task) => task.Slot === (slot ?? task.Slot))
+  return new Set(tasks.flatMap((task) => lastFolderNode(reader, task) ?? ((hadContainer(task) && task.NodeID) || [])))
 }
 
-/** A stack's single replica has no record, and neither has one that has yet to run. */
-function nodeOfLastWriter(reader: Reader, task: Task): string | undefined {
-  if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
-  const spec = reader.get("services", task.ServiceID)?.Spec
-  if (spec === undefined || modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return undefined
-
-  // A node that has rejected the last task may lack the folder.
-  const earlier = reader.find("tasks", "service", task.ServiceID)
-  const last = newestOf(earlier.filter(({ Status }) => Status.ContainerStatus?.ContainerID || lacksPath(Status.Err)))
-  return last && !lacksPath(last.Status.Err) ? last.NodeID : undefined
-}
-
-const lacksPath = (error = ""): boolean => /invalid mount config|failed to mount local volume/.test(error)
-
-/** Nodes that have a volume, by volume name. */
-export type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
-
-/** Volumes that several replicas mount have no record, so the tasks that the cluster remembers count too. */
-export function* volumeNodes(reader: Reader): Work<VolumeNodes> {
-  const nodes = new Map<string, Set<string>>()
-  for (const task of reader.all("tasks")) {
-    yield
-    const { NodeID } = task
-    if (NodeID === undefined || !hasStarted(task) || !reader.get("nodes", NodeID)) continue
-    for (const volume of volumesOfTask(reader, task)) {
-      const known = nodes.get(volume) ?? new Set()
-      nodes.set(volume, known.add(NodeID))
-    }
-  }
-  for (const record of reader.all("volumes")) {
-    yield
-    const { ID, Home, Fixed } = record
-    if (Home === undefined || !reader.get("nodes", Home)) continue
-    const isBound = Fixed && bindingOf(reader, record).policy !== "per-node"
-    nodes.set(ID, new Set([Home, ...(isBound ? [] : (nodes.get(ID) ?? []))]))
-  }
-  return nodes
-}
+/** The names of a service's volumes whose home is this node. */
+export const volumesOn = (reader: Reader, { Spec }: Service, nodeId: string): ReadonlyArray<string> =>
+  reader.find("volumes", "service", Spec.Name).flatMap(({ ID, Home }) => (Home === nodeId ? ID : []))
 
 export const namesOf = (reader: Reader, nodes: Iterable<string>): ReadonlyArray<string> =>
   [...nodes].map((id) => reader.get("nodes", id)?.Description.Hostname ?? id).sort()

@@ -4,11 +4,11 @@ import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { volumesOfTask } from "../data/holdings.ts"
 import { waitsForFolder } from "../data/left-folders.ts"
-import { namesOf, volumeNodes } from "../data/whereabouts.ts"
+import { pastData } from "../data/past-tasks.ts"
+import { namesOf, pinOf, requiredVolumes, whereabouts } from "../data/whereabouts.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
-import { isBoundTask } from "../volumes/binding.ts"
 import { detailOf } from "./details.ts"
 import { nearestChange } from "./remedy.ts"
 
@@ -51,21 +51,21 @@ export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Exp
   const avoided = placer.context(now, pipeline).avoided
 
   const isGlobal = task.Slot === undefined
-  const pin = task.NodeID === undefined ? placer.pins.pinOf(reader, task) : undefined
+  const pin = task.NodeID === undefined ? pinOf(reader, task) : undefined
   const present = [...placer.nodes.present()].filter(({ id }) =>
-    pin ? id === pin.node?.ID : !isGlobal || id === task.NodeID,
+    pin ? pin.nodes.includes(id) : !isGlobal || id === task.NodeID,
   )
   const Nodes = present.map((info) => explainNode(pipeline, info, avoided?.get(info) ?? 0)).sort(inOrder)
   const fits = Nodes.some((node) => node.Fits)
   const pending = task.NodeID === undefined || task.Status.State === "pending"
 
   const data = yield* dataOf(reader, task)
-  const isBound = isBoundTask(reader, task)
+  const isBound = requiredVolumes(reader, task).length > 0
   const isAtHome = isBound && data.some(([, nodes]) => nodes.has(task.NodeID ?? ""))
   const withData = present.filter(({ id }) => data.length > 0 && data.every(([, nodes]) => nodes.has(id)))
   // A change that lets a database start with an empty volume is no help.
   const candidates = withData.length > 0 ? withData : present
-  const lacksLabel = pin !== undefined && pin.node === undefined
+  const lacksLabel = pin?.nodes.length === 0
   const change = pending && !fits && !lacksLabel ? nearestChange(pipeline, candidates) : undefined
   const whyPlaced = (): string => (isAtHome ? "its volumes are on that node" : placementSummary(task, Nodes))
 
@@ -87,13 +87,9 @@ function* dataOf(
   reader: Reader,
   task: Task,
 ): Work<ReadonlyArray<readonly [volume: string, nodes: ReadonlySet<string>]>> {
-  const volumes = volumesOfTask(reader, task)
-  if (volumes.length === 0) return []
-  const known = yield* volumeNodes(reader)
-  return volumes.flatMap((volume) => {
-    const nodes = known.get(volume)
-    return nodes ? [[volume, nodes] as const] : []
-  })
+  if (volumesOfTask(reader, task).length === 0) return []
+  const rows = whereabouts(reader, task, { store: "volume", strength: "none", past: yield* pastData(reader) })
+  return rows.map(({ data, nodes }) => [data, new Set(nodes)])
 }
 
 function explainNode(pipeline: Pipeline, info: NodeInfo, failures: number): NodeExplanation {

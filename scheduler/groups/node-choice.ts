@@ -6,6 +6,7 @@ import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isOwnData } from "../data/holdings.ts"
+import { volumeHomeOf } from "../data/whereabouts.ts"
 import { mustGiveUpTasks } from "../orchestrator/nodes.ts"
 import { penaltyOf } from "../placement/last-resort.ts"
 import type { NodeIndex } from "../placement/node-index.ts"
@@ -13,11 +14,9 @@ import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline, suits } from "../placement/pipeline.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import type { Request } from "../placement/request.ts"
-import { expectedNodes, folderNodeOf, pullOfFiles, writesToFolder } from "../placement/returning.ts"
+import { expectedNodes, preferredPlaces, pullOfFiles, writesToFolder } from "../placement/returning.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
-import { preferredNodes } from "../volumes/preference.ts"
 import { type Member, tasksOf } from "./graph.ts"
 
 /** A task of a group that is to run. */
@@ -55,7 +54,7 @@ export function crewOf(reader: Reader, nodes: NodeIndex, members: ReadonlyArray<
         ...entry,
         home: homeOf(reader, entry.task),
         ...dataOf(reader, entry.task),
-        filesOn: (nodeId) => pullOfFiles(reader, entry.task, nodeId),
+        filesOn: pullOfFiles(reader, entry.task),
       })),
     alive: tasks.filter(({ task }) => mayBeAlive(task)).map(({ task, request }) => ({ nodeId: task.NodeID, request })),
   }
@@ -67,9 +66,10 @@ export const joinCrews = (crews: ReadonlyArray<Crew>): Crew => ({
 })
 
 function homeOf(reader: Reader, task: Task): string | undefined {
-  const volume = boundVolumes(reader, task).find(({ Fixed }) => Fixed)
-  const isLeft = mustGiveUpTasks(reader.get("nodes", volume?.Home ?? ""))
-  return (isLeft && volume?.Move?.To) || volume?.Home
+  const volume = volumeHomeOf(reader, task)
+  const home = volume?.nodes[0]
+  const isLeft = mustGiveUpTasks(reader.get("nodes", home ?? ""))
+  return (isLeft && volume?.record?.Move?.To) || home
 }
 
 function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> {
@@ -80,8 +80,9 @@ function dataOf(reader: Reader, task: Task): Pick<Wanted, "data" | "preferred"> 
       preferred: undefined,
     }
 
-  const preferred = preferredNodes(reader, task, new Map())[0]?.nodeId
-  const folder = folderNodeOf(reader, task)
+  const places = preferredPlaces(reader, task)
+  const preferred = places.find(({ source }) => source === "volume use")?.nodeId
+  const folder = places.find(({ store }) => store === "folder")?.nodeId
   const data = (writesToVolume ? preferred : undefined) ?? (writesToFolder(reader, task) ? folder : undefined)
   return {
     data: mustGiveUpTasks(reader.get("nodes", data ?? "")) ? undefined : data,

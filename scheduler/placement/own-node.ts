@@ -8,13 +8,11 @@
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { folderHomeOf, isKeptFrom } from "../data/folders.ts"
 import { folderWaitReason } from "../data/left-folders.ts"
-import { nodeWithFolder } from "../data/whereabouts.ts"
+import { isKeptFrom, mayHaveWhereabouts, pinOf, type Whereabouts } from "../data/whereabouts.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
-import type { Pin, PinnedSlots } from "./pinned-slots.ts"
 import { Pipeline } from "./pipeline.ts"
 import type { Failures, Ranking } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -30,22 +28,17 @@ export type Destination =
 /** What the placer knows of the nodes. */
 export interface NodeFacts {
   readonly nodes: NodeIndex
-  readonly pins: PinnedSlots
   readonly failures: Failures
   ranking(now: Instant, request: Request, passing: ReadonlyArray<NodeInfo>): Ranking
 }
 
 /** A quick test that spares most tasks the search. */
-export const mayHaveOwnNode = (reader: Reader, { pins }: NodeFacts, task: Task, request: Request): boolean =>
+export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): boolean =>
   Boolean(
     request.hasLocalVolumes ||
-      task.Inherited ||
-      claimsOfTask(reader, task).length > 0 ||
       pullerFor(reader, task) ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
-      pins.pinOf(reader, task) ||
-      task.Folders ||
-      ((request.writesToHost || folderHomeOf(reader, task)) && nodeWithFolder(reader, task)),
+      mayHaveWhereabouts(reader, task),
   )
 
 export interface Search {
@@ -58,8 +51,8 @@ export interface Search {
 /** `isGroupUndecided`: the task's group has yet to choose its node. */
 export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGroupUndecided: boolean): Destination {
   const { reader, now, nodeOfVolume } = search
-  const { nodes, pins, failures } = facts
-  const pin = pins.pinOf(reader, task)
+  const { nodes, failures } = facts
+  const pin = pinOf(reader, task)
   if (pin) return pinnedNode(reader, nodes, task, pin)
   if (isGroupUndecided) return { type: "wait" }
 
@@ -76,8 +69,10 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
   return info ? { type: "node", info } : { type: "anywhere" }
 }
 
-function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, { node, label }: Pin): Destination {
-  const info = node && nodes.get(node.ID)
+function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabouts): Destination {
+  const label = pin.data
+  const info = nodes.get(pin.nodes[0] ?? "")
+  const node = info?.node
   if (!node || !info)
     return { type: "wait", reason: `waiting for a node with this replica's data and the label ${label}` }
 

@@ -5,8 +5,8 @@ import type { GenericResource } from "../../core/model/resources.ts"
 import { lacksUnpushableImage, specId, type Task } from "../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { isKeptFrom } from "../data/folders.ts"
 import { folderWaitReason } from "../data/left-folders.ts"
+import { isKeptFrom } from "../data/whereabouts.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { mayReturnHome } from "../volumes/binding.ts"
 import { Arrivals } from "./arrivals.ts"
@@ -14,7 +14,6 @@ import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { destinationOf, mayHaveOwnNode, type NodeFacts, Returning, type Search } from "./own-node.ts"
-import { PinnedSlots } from "./pinned-slots.ts"
 import { Pipeline, suits } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -69,7 +68,6 @@ interface Round extends Search {
  */
 export class Placer implements NodeFacts {
   readonly nodes = new NodeIndex()
-  readonly pins = new PinnedSlots()
   readonly failures = new Failures()
   readonly #arrivals: Arrivals
   readonly #keeper = new RoomKeeper()
@@ -97,7 +95,6 @@ export class Placer implements NodeFacts {
     for (const node of reader.all("nodes")) {
       yield
       this.nodes.putNode(node)
-      this.pins.note(node.ID, node)
       this.#changedNodes.add(node.ID)
     }
     yield* scan(reader.all("tasks"), (task) => this.take(reader, task.ID, task))
@@ -113,7 +110,6 @@ export class Placer implements NodeFacts {
       const node = reader.get("nodes", change.id)
       if (node) this.nodes.putNode(node)
       else this.nodes.removeNode(change.id)
-      this.pins.note(change.id, node)
       this.#changedNodes.add(change.id)
       this.#hasFreedResources = true
     } else if (change.table === "specs" && !reader.get("specs", change.id)) {
@@ -144,7 +140,7 @@ export class Placer implements NodeFacts {
     const group = this.#waiting.add(task, returnsHome ? { ...request, returnsHome } : request)
     if (group) this.#untried.add(group)
     if (task.NodeID !== undefined) this.#changedNodes.add(task.NodeID)
-    else if (mayHaveOwnNode(reader, this, task, request)) this.#returning.add(reader, task)
+    else if (mayHaveOwnNode(reader, task, request)) this.#returning.add(reader, task)
   }
 
   /** Holds these pending tasks, and releases those of the last call. */

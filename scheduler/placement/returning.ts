@@ -11,12 +11,13 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { lifeOf, regularLife_ms, shortLife_ms } from "../condition/slot.ts"
-import { filesScore, folderHomeOf, foldersOfTask } from "../data/folders.ts"
+import { foldersOfTask } from "../data/folders.ts"
 import { writesToHost } from "../data/holdings.ts"
-import { hadContainer, hasRefused, nodeWithFolder } from "../data/whereabouts.ts"
+import { hadContainer, hasRefused } from "../data/past-tasks.ts"
+import { lastFolderNode, type Whereabouts, whereabouts } from "../data/whereabouts.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
-import { awaitsSurvey, preferredNodes } from "../volumes/preference.ts"
+import { awaitsSurvey } from "../volumes/preference.ts"
 import { nodeMatches } from "./constraint.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -33,9 +34,7 @@ export function nodeWithData(
   chosen: ReadonlyMap<string, string>,
 ): NodeInfo | "wait" | undefined {
   if (awaitsSurvey(reader, task)) return "wait"
-  const own = [folderNodeOf(reader, task), task.Inherited?.NodeID].filter((nodeId) => nodeId !== undefined)
-  const preferred = [...preferredNodes(reader, task, chosen), ...own.map((nodeId) => ({ nodeId, isShared: false }))]
-  for (const { nodeId, isShared } of preferred) {
+  for (const { nodeId, isShared } of preferredPlaces(reader, task, chosen)) {
     const info = nodes.get(nodeId)
     if (!canReturnTo(info)) continue
     const { node } = info
@@ -49,19 +48,28 @@ export function nodeWithData(
   return undefined
 }
 
-/** A reader leaves its folder if it cannot start there, as when another program has its port. */
-export function folderNodeOf(reader: Reader, task: Task): string | undefined {
-  const nodeId = nodeWithFolder(reader, task)
-  return nodeId && !writesToFolder(reader, task) && hasGivenUpOn(reader, task, nodeId) ? undefined : nodeId
-}
+/** The best first. A reader leaves its folder if it cannot start there, as when another program has its port. */
+export const preferredPlaces = (
+  reader: Reader,
+  task: Task,
+  chosen: ReadonlyMap<string, string> = new Map(),
+): ReadonlyArray<Whereabouts & { readonly nodeId: string }> =>
+  whereabouts(reader, task, { strength: "prefers", chosen })
+    .flatMap((row) => row.nodes.map((nodeId) => ({ ...row, nodeId })))
+    .filter(
+      ({ store, nodeId }) => store !== "folder" || writesToFolder(reader, task) || !hasGivenUpOn(reader, task, nodeId),
+    )
 
 export const writesToFolder = (reader: Reader, task: Task): boolean =>
   writesToHost(specOf(reader, task)) || foldersOfTask(reader, task).some(({ isWritable }) => isWritable)
 
 /** Files do not draw a task to a node on which it cannot start. */
-export function pullOfFiles(reader: Reader, task: Task, nodeId: string): number {
-  const score = filesScore(reader, task, nodeId)
-  return score === 0 || hasRefused(reader, task, nodeId) || hasGivenUpOn(reader, task, nodeId) ? 0 : score
+export function pullOfFiles(reader: Reader, task: Task): (nodeId: string) => number {
+  const rows = task.Folders ? whereabouts(reader, task, { store: "folder", strength: "prefers" }) : []
+  return (nodeId) => {
+    const score = rows.reduce((sum, { filesOn }) => sum + (filesOn?.(nodeId) ?? 0), 0)
+    return score === 0 || hasRefused(reader, task, nodeId) || hasGivenUpOn(reader, task, nodeId) ? 0 : score
+  }
 }
 
 /** Those of these nodes that have most of a task's files. If its last node is among them, only that. */
@@ -70,10 +78,11 @@ export function nodesWithMostFiles(
   task: Task,
   nodes: ReadonlyArray<NodeInfo>,
 ): ReadonlyArray<NodeInfo> {
-  const scores = nodes.map(({ id }) => pullOfFiles(reader, task, id))
+  const scores = nodes.map(({ id }) => id).map(pullOfFiles(reader, task))
   const highest = Math.max(...scores)
   const best = nodes.filter((_, index) => scores[index] === highest)
-  const last = best.find(({ id }) => id === folderHomeOf(reader, task)?.Node)
+  const lastId = lastFolderNode(reader, task)
+  const last = best.find(({ id }) => id === lastId)
   return last && highest > 0 ? [last] : best
 }
 

@@ -13,7 +13,8 @@ import { ClusterStore } from "../../core/store/store.ts"
 import { type TableName, tableNames } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../control-plane.ts"
-import { type DataBefore, dataBefore, leftBy } from "../data/moves.ts"
+import { leftBy } from "../data/moves.ts"
+import { type PastData, pastData } from "../data/past-tasks.ts"
 import { namesOf } from "../data/whereabouts.ts"
 import { isRunSkipped } from "../dependencies/run-once.ts"
 import { hostTiesOf } from "../placement/returning.ts"
@@ -165,7 +166,7 @@ class Rehearsal {
   *execute(change: Change): Work<Plan> {
     const before = new Map([...this.#store.all("services")].map((service) => [service.ID, service]))
     const waiting = new Set((yield* this.#tasksWhere(waits)).map(({ ID }) => ID))
-    const data = yield* dataBefore(this.#store)
+    const data = yield* pastData(this.#store)
     this.#progress = new Progress()
     this.#steps = []
     this.#moves = []
@@ -275,14 +276,14 @@ class Rehearsal {
   }
 
   /** The tasks that end up running on another node than their data. */
-  *#leftBehind(before: DataBefore): Work<Pick<Plan, "LeftBehind" | "LeftFolders">> {
+  *#leftBehind(before: PastData): Work<Pick<Plan, "LeftBehind" | "LeftFolders">> {
     const LeftBehind: Array<LeftBehind> = []
     const LeftFolders: Array<LeftFolder> = []
     yield* each(yield* this.#startedTasks(), (task) => {
       const { NodeID = "", Slot } = task
       const [Node = NodeID] = namesOf(this.#store, [NodeID])
       const place = { Service: this.#nameOf(task), ...(Slot === undefined ? {} : { Slot }), Node }
-      for (const { store, name, nodes } of leftBy(this.#store, task, before)) {
+      for (const { store, data: name, nodes } of leftBy(this.#store, task, before)) {
         const Nodes = namesOf(this.#store, nodes)
         if (store === "volume") LeftBehind.push({ ...place, Volume: name, Nodes })
         else LeftFolders.push({ ...place, Folder: name, Nodes })

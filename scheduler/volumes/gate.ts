@@ -6,9 +6,10 @@ import type { VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { requiredVolumes } from "../data/whereabouts.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import { areOwnersHeld, bindingOf, boundVolumes } from "./binding.ts"
+import { areOwnersHeld, bindingOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { noteUser, settleHome } from "./homes.ts"
 import { reasonOfStrays } from "./kept/strays.ts"
@@ -75,7 +76,7 @@ export class HomeGate implements ControlLoop {
   #decide(turn: CycleInput, task: Task): Verdict {
     const { tx } = turn
     for (const [name, taskId] of this.#choosing) if (taskId === task.ID) this.#choosing.delete(name)
-    const volumes = boundVolumes(tx, task)
+    const volumes = requiredVolumes(tx, task)
     const queried = this.#pending.get(task.ID) ?? new Map()
     const early = reasonOfSurplus(tx, task) ?? reasonBeforeCheck(tx, volumes) ?? reasonOfStrays(tx, task)
     if (early !== undefined) {

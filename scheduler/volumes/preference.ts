@@ -11,6 +11,8 @@ import { followsOthers, lastNode, userOf } from "./starts.ts"
 /* Where a task would find its data if its volumes are not protected. */
 
 export interface PreferredNode {
+  /** That of the volume. */
+  readonly name: string
   readonly nodeId: string
   /** Other replicas mount the same name, so the node is of no use if one of them runs there. */
   readonly isShared: boolean
@@ -35,17 +37,17 @@ export function preferredNodes(
     const last = lastNode(userOf(record, service), claim, task.Slot)
     const isOwn = record.Home === undefined || !followsOthers(record, { claim, service })
     const isStillThere = last !== undefined && (last === record.Home || copyOn(record, last) !== undefined)
-    if (isOwn && isStillThere) own.push({ nodeId: last, isShared })
+    if (isOwn && isStillThere) own.push({ name, nodeId: last, isShared })
     if (isShared && (record.Fixed || last !== undefined)) continue
     // Former homes are known to be outdated.
     const unrelated = record.Copies.findLast(({ Kind }) => Kind === "foreign")?.Node
     const others = isShared ? [] : [...nodesOfSharers(reader, record, service), chosen.get(name), unrelated]
-    for (const nodeId of [record.Home, ...others]) if (nodeId !== undefined) ofOthers.push({ nodeId, isShared })
+    for (const nodeId of [record.Home, ...others]) if (nodeId !== undefined) ofOthers.push({ name, nodeId, isShared })
 
     // With this label any copy will do, and an empty one has its price: a proxy must order its certificates again.
     if (claim.label === "per-node" && !isShared)
       for (const { Node, Kind } of record.Copies.toReversed())
-        if (Kind !== "kept") earlier.push({ nodeId: Node, isShared })
+        if (Kind !== "kept") earlier.push({ name, nodeId: Node, isShared })
   }
   return [...own, ...ofOthers, ...earlier]
 }

@@ -3,10 +3,10 @@ import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { isKeptFrom } from "../data/folders.ts"
+import { isKeptFrom, volumeHomeOf } from "../data/whereabouts.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "./advice.ts"
-import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
+import { bindingOf, mayReturnHome, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { hostFolderAdvice, hostFoldersOf } from "./host-folders.ts"
 import { candidatesOf } from "./other-copies.ts"
@@ -102,7 +102,7 @@ function closedHome(reader: Reader, task: Task, record: VolumeRecord): string | 
 /** The scheduler's reason for a task that does not fit on its home, with the volume that keeps it there. */
 export function withHome(reader: Reader, task: Task, reason: string): string {
   if (task.NodeID === undefined || isKeptFrom(reader, task, task.NodeID)) return reason
-  const record = boundVolumes(reader, task).find(({ Fixed }) => Fixed)
+  const record = volumeHomeOf(reader, task)?.record
   return record
     ? `${reason}; the task must run on ${hostOf(reader, record.Home)}, which has volume ${record.ID}`
     : reason

@@ -17,7 +17,7 @@ describe("two replicas that mount one name", () => {
   const ownedBy = (OwnSlot: number) => ({ ...protectedVolume, Users: [{ ...user, OwnSlot }] }) as never
 
   it("each prefer the node on which they last ran", () => {
-    expect(tasks.map((task) => preferredNodes(world.store, task, new Map()))).toEqual(
+    expect(tasks.map((task) => preferredNodes(world.store, task, new Map()))).toMatchObject(
       tasks.map(({ NodeID }) => [{ nodeId: NodeID, isShared: true }]),
     )
   })

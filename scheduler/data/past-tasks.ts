@@ -1,0 +1,84 @@
+// What the tasks that the cluster remembers show about data that has no record.
+
+import type { Work } from "../../core/files/work.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { lacksUnpushableImage, type Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { specOf } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import { newestOf } from "../tasks.ts"
+import { bindingOf } from "../volumes/binding.ts"
+import { hasStarted } from "../volumes/starts.ts"
+import { volumesOfTask, writesToHost, writtenFolders } from "./holdings.ts"
+
+export const hadContainer = ({ Status }: Task): boolean => Boolean(Status.ContainerStatus?.ContainerID)
+
+/** Whether the node's last attempt at this version has failed for want of a path, or of an image that it cannot pull. */
+export function hasRefused(reader: Reader, task: Task, nodeId: string): boolean {
+  const attempts = reader
+    .find("tasks", "slot", slotKey(task))
+    .filter(
+      ({ ID, NodeID, SpecVersion }) =>
+        ID !== task.ID && NodeID === nodeId && SpecVersion.Index === task.SpecVersion.Index,
+    )
+  const last = newestOf(attempts)
+  return last !== undefined && (lacksPath(last.Status.Err) || lacksUnpushableImage(last))
+}
+
+/** A stack's single replica has no record, and neither has one that has yet to run. */
+export function nodeOfLastWriter(reader: Reader, task: Task): string | undefined {
+  if (!writesToHost(specOf(reader, task)) || !policyOf(reader).knowsVolumes) return undefined
+  const spec = reader.get("services", task.ServiceID)?.Spec
+  if (spec === undefined || modeOf(spec) !== "replicated" || replicasOf(spec) !== 1) return undefined
+
+  // A node that has rejected the last task may lack the folder.
+  const earlier = reader.find("tasks", "service", task.ServiceID)
+  const last = newestOf(earlier.filter(({ Status }) => Status.ContainerStatus?.ContainerID || lacksPath(Status.Err)))
+  return last && !lacksPath(last.Status.Err) ? last.NodeID : undefined
+}
+
+const lacksPath = (error = ""): boolean => /invalid mount config|failed to mount local volume/.test(error)
+
+/** Nodes that have a volume, by volume name. */
+type VolumeNodes = ReadonlyMap<string, ReadonlySet<string>>
+
+/** Volumes that several replicas mount have no record, so the tasks that the cluster remembers count too. */
+function* volumeNodes(reader: Reader): Work<VolumeNodes> {
+  const nodes = new Map<string, Set<string>>()
+  for (const task of reader.all("tasks")) {
+    yield
+    const { NodeID } = task
+    if (NodeID === undefined || !hasStarted(task) || !reader.get("nodes", NodeID)) continue
+    for (const volume of volumesOfTask(reader, task)) {
+      const known = nodes.get(volume) ?? new Set()
+      nodes.set(volume, known.add(NodeID))
+    }
+  }
+  for (const record of reader.all("volumes")) {
+    yield
+    const { ID, Home, Fixed } = record
+    if (Home === undefined || !reader.get("nodes", Home)) continue
+    const isBound = Fixed && bindingOf(reader, record).policy !== "per-node"
+    nodes.set(ID, new Set([Home, ...(isBound ? [] : (nodes.get(ID) ?? []))]))
+  }
+  return nodes
+}
+
+/** Where tasks have left data. A plan takes it before its change. */
+export interface PastData {
+  readonly volumes: VolumeNodes
+  /** By slot: the last task that has written to folders of its node. */
+  readonly folderWriters: ReadonlyMap<string, Task | undefined>
+}
+
+export function* pastData(reader: Reader): Work<PastData> {
+  const folderWriters = new Map<string, Task | undefined>()
+  for (const task of reader.all("tasks")) {
+    yield
+    if (task.Slot === undefined || !hasStarted(task) || writtenFolders(specOf(reader, task)).length === 0) continue
+    const slot = slotKey(task)
+    folderWriters.set(slot, newestOf([folderWriters.get(slot) ?? task, task]))
+  }
+  return { volumes: yield* volumeNodes(reader), folderWriters }
+}
