@@ -338,6 +338,12 @@ export const features = {
     shownBy: "release",
     what: "heartbeats that pass large messages on a [slow link](thresholds.md#messages-between-nodes)",
   },
+  "folder-facts": {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "[telling a database's folder from a copy, and waiting for an emptied one](volumes.md#bind-mounts)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

@@ -1,5 +1,6 @@
 // A project that runs in place has its relative paths as bind mounts of one folder on one node.
 
+import type { Labels } from "./common.ts"
 import type { Service } from "./service.ts"
 
 export interface Checkout {
@@ -12,6 +13,11 @@ export interface Checkout {
 
 /** On a service that mounts files of the checkout. Its value is "NODE_ID:FOLDER". */
 export const inPlaceLabel = "drydock.in-place"
+
+export function checkoutOf(labels: Labels = {}): Omit<Checkout, "Hostname"> | undefined {
+  const [, NodeID, Folder] = /^([^:]+):(\/.*)$/s.exec(labels[inPlaceLabel] ?? "") ?? []
+  return NodeID && Folder ? { NodeID, Folder } : undefined
+}
 
 /** Keeps a service on the node with the checkout. */
 export const constraintFor = ({ NodeID }: Checkout): string => `node.id==${NodeID}`

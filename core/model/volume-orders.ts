@@ -1,3 +1,4 @@
+import type { FolderFacts } from "./folders.ts"
 import type { MoveProgress } from "./volume.ts"
 import type { CopyMark, ExpectedCopy } from "./volume-mark.ts"
 
@@ -55,7 +56,14 @@ export type VolumeOrder = {
       readonly isCloned?: true
     }
   /** Report whether the volume or host folder exists, and its mark. `repeats`: look again while the order stands. */
-  | { readonly type: "look"; readonly repeats: boolean }
+  | {
+      readonly type: "look"
+      readonly repeats: boolean
+      /** That of a folder, if no report could have it as its name. */
+      readonly path?: string
+      /** Somebody may be copying files into the folder, so report them only once they have stopped changing. */
+      readonly awaitsRest?: true
+    }
   | {
       readonly type: "send"
       readonly to: MovePeer
@@ -116,6 +124,8 @@ export interface VolumeReport {
   /** With "plain", from a node that can read them. */
   readonly mark?: CopyMark | "none"
   readonly isEmpty?: boolean
+  /** Of a host folder with files. */
+  readonly facts?: FolderFacts
   /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
   readonly isOlder?: boolean
   /** From a guard: see `VolumeRecord.Sharers`. */

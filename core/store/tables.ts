@@ -1,4 +1,5 @@
 import { dependenciesOf } from "../model/carried/dependencies.ts"
+import { isKnownDatabase } from "../model/databases.ts"
 import { historyGroup } from "../model/history.ts"
 import type {
   Cluster,
@@ -107,6 +108,9 @@ export const indexes = {
     attached: (service: Service) => attachedNetworks(service),
     secret: (service: Service) => ids(service.Spec.TaskTemplate.ContainerSpec?.Secrets?.map((s) => s.SecretID)),
     config: (service: Service) => ids(service.Spec.TaskTemplate.ContainerSpec?.Configs?.map((c) => c.ConfigID)),
+    /** The nodes that may have to look at its host folders. Those of a database concern "all". */
+    folder: ({ Spec, FolderHomes }: Service) =>
+      FolderHomes && (isKnownDatabase(Spec) ? "all" : ids(Object.values(FolderHomes).map(({ Node }) => Node))),
     /** The names of the services that it depends on. */
     dependency: (service: Service) => [...new Set(dependenciesOf(service.Spec).map(({ Service }) => Service))],
   },

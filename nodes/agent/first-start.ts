@@ -30,10 +30,10 @@ export class FirstStart {
     if (this.#isLooking) return false
 
     this.#isLooking = true
-    volumes.findWriters(task.ID, use.folder, (writers) => {
+    volumes.inspectFolder(task.ID, { name: use.folder, wants: "writers" }, (found) => {
       this.#isLooking = false
-      if (writers === undefined) return false
-      const rival = writers.find((writer) => isRival(spec, use, writer))
+      if (found === undefined) return false
+      const rival = found.writers?.find((writer) => isRival(spec, use, writer))
       this.obstacle = rival && describeRival(use, rival)
       if (rival === undefined) this.#free++
       return rival === undefined

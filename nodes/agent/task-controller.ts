@@ -39,6 +39,7 @@ import { CopiesFirst } from "./copies-first.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { FirstStart } from "./first-start.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
+import { NeededFolders } from "./needed-folders.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { isReplicaWithData } from "./reprieve.ts"
@@ -114,6 +115,8 @@ export class TaskController implements LocalTask {
   readonly #stopDelay = new StopDelay()
   readonly #mountCheck = new MountCheck()
   readonly #firstStart = new FirstStart()
+  /** A disk may go away between the two. */
+  readonly #folders = { create: new NeededFolders(), start: new NeededFolders() }
   readonly #copies = new CopiesFirst()
   /** The container and the task's `Retimed` for which the times of files were last set. */
   #retimed: string | undefined
@@ -522,6 +525,7 @@ export class TaskController implements LocalTask {
     if (pull !== undefined) return pull
     // Swarm reports errors of secrets and configs only when it starts the container, so they are deferred until then.
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
+    if (!this.#hasFolders(now, "create")) return undefined
     const request = containerRequest(assignment, this.#options.node)
     return Result.isSuccess(request) ? { op: "create", container: request.success } : this.#fail(now, request.failure)
   }
@@ -565,17 +569,27 @@ export class TaskController implements LocalTask {
       this.#awaited.length === 0 &&
       this.#mountCheck.passes(now, this.#options, assignment, own) &&
       this.#firstStart.isAlone(this.#options.volumes, assignment)
-    this.#progress.showWait(now, this.#mountCheck.obstacle ?? this.#firstStart.obstacle)
     if (!mayStart) {
+      this.#progress.showWait(now, this.#mountCheck.obstacle ?? this.#firstStart.obstacle)
       this.#retryAt = now + timing.engineRetry
       return undefined
     }
+    if (!this.#hasFolders(now, "start")) return undefined
     if (!this.#copies.areMade(this.#options.volumes, assignment.task, containerId))
       return this.#copies.error === undefined ? undefined : this.#fail(now, this.#copies.error)
     if (this.#hooks === undefined || this.#hooks.steps.hasSucceeded)
       return { op: "start", containerId, ...(this.hasData && { mayImport: true }) }
     const step = this.#hooks.beforeStart({ assignment, node, containerId })
     return this.#hooks.startFailure ? this.#fail(now, this.#hooks.startFailure) : step
+  }
+
+  /** If not, the task waits or has failed. */
+  #hasFolders(now: Instant, before: "create" | "start"): boolean {
+    const verdict = this.#folders[before].check(this.#options.volumes, this.#needAssignment())
+    if (verdict.type === "fail") this.#fail(now, verdict.reason)
+    else this.#progress.showWait(now, verdict.type === "wait" ? verdict.reason : undefined)
+    if (verdict.type === "wait") this.#retryAt = now + this.#options.timing.engineRetry
+    return verdict.type === "go"
   }
 
   #retime(containerId: string): EngineCommand | undefined {

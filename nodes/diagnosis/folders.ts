@@ -1,7 +1,7 @@
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
-import { leftFolders } from "../../scheduler/data/left-folders.ts"
+import { hasEmptiedHome, leftFolders } from "../../scheduler/data/left-folders.ts"
 import { lastFolderNode } from "../../scheduler/data/whereabouts.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -15,26 +15,28 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
     Advice: advice,
   }))
 
-/** For a database that does not start on an empty folder. */
+/** For a database that does not start on an empty folder, or on a copy. */
 export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): Finding {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
   const nodeId = lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
-  const Advice = "let it run on the node with its data again, or copy the folder before you run that command"
+  const Advice = hasEmptiedHome(facts.reader, task)
+    ? "mount its disk, or restore the files. It starts by itself when they are back"
+    : "let it run on the node with its data again, or copy the folder before you run that command"
   return { ...about("volume", ofService(service)), Cause: text, Advice }
 }
 
-/** Tasks that their nodes do not start beside another writer. */
+/** Tasks that their nodes do not start beside another writer, or without their checkout. */
 export const heldStarts = (
   { reader }: ClusterFacts,
   service: Service,
   tasks: ReadonlyArray<Task>,
 ): ReadonlyArray<Problem> =>
   tasks
-    .filter(({ Status }) => Status.State === "starting" && Status.Err?.startsWith("waiting for "))
+    .filter(({ Status }) => ["preparing", "starting"].includes(Status.State) && Status.Err?.startsWith("waiting for "))
     .map(({ NodeID, Status }) => ({
       ...about("volume", ofService(service), "writer"),
       Cause: `${service.Spec.Name} on ${hostOf(reader, NodeID)} is ${Status.Err}`,
-      Advice: "it starts by itself once that container has stopped",
+      Advice: `it starts by itself once ${Status.Err?.startsWith("waiting for its checkout") ? "the folder is back" : "that container has stopped"}`,
     }))

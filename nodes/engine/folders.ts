@@ -1,22 +1,33 @@
 // What real and simulated hosts answer about a host folder.
 
 import { isWithin } from "../../core/model/databases.ts"
-import type { FolderState } from "../../core/model/folders.ts"
-import type { FolderWriter, Inspected, VolumeJob } from "./volumes.ts"
+import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/folders.ts"
+import type { FolderJob, FolderWriter, Inspected } from "./volumes.ts"
 
 const foundAs = { missing: "absent", empty: "plain", filled: "plain", unknown: "not-local" } as const
 
-/** `all`: the writers of any folder. */
-export const inspectedFolder = (
-  { name, id }: VolumeJob,
-  state: FolderState,
+export interface FoundFolder {
+  readonly state: FolderState
+  readonly facts?: FolderFacts | undefined
+  readonly listing?: string | undefined
+}
+
+/** `all`: the writers of any folder, by its real path. */
+export function inspectedFolder(
+  { name, id, path = name }: FolderJob,
+  { state, facts, listing }: FoundFolder,
   all: ReadonlyArray<FolderWriter>,
-): Inspected => ({
-  type: "inspected",
-  name,
-  id,
-  found: foundAs[state],
-  isEmpty: state === "empty",
-  containers: [],
-  writers: all.filter(({ folder }) => isWithin(folder, name) || isWithin(name, folder)),
-})
+): Inspected {
+  const { RealPath = path, ...others } = facts ?? {}
+  return {
+    type: "inspected",
+    name,
+    id,
+    found: foundAs[state],
+    isEmpty: state === "empty",
+    containers: [],
+    writers: all.filter(({ folder }) => isWithin(folder, RealPath) || isWithin(RealPath, folder)),
+    ...(facts && state === "filled" && { facts: isReportablePath(RealPath) ? facts : others }),
+    ...(listing && { listing }),
+  }
+}

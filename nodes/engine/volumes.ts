@@ -1,4 +1,5 @@
 import type { Labels } from "../../core/model/common.ts"
+import type { FolderFacts } from "../../core/model/folders.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
@@ -12,6 +13,13 @@ export interface VolumeJob {
 }
 
 /** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
+/** For a host folder. What costs more than a glance has to be asked for. */
+export interface FolderJob extends VolumeJob {
+  /** If the name is not its path. */
+  readonly path?: string | undefined
+  readonly wants?: "writers" | "listing" | undefined
+}
+
 export type VolumeCommand =
   /**
    * Ends all transfers but these, and deletes the partial copies of other volumes. From now on the host reports volumes
@@ -21,7 +29,7 @@ export type VolumeCommand =
   /** Lists the volumes that have marks. There is no answer if none has, or if the engine is down. */
   | { readonly op: "list" }
   /** First writes the mark that `markToWrite` returns. It also takes the path of a host folder. */
-  | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & VolumeJob)
+  | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & FolderJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
   /** Accepts passes from one node. `receiving` answers it, and `sealed` follows the last pass. */
@@ -107,6 +115,9 @@ export type VolumeEvent =
             readonly containers: ReadonlyArray<MountingContainer>
             /** Only of a host folder. */
             readonly writers?: ReadonlyArray<FolderWriter>
+            readonly facts?: FolderFacts
+            /** A digest of the names and sizes of its files. */
+            readonly listing?: string
           }
         | { readonly type: "merged"; readonly note: string | undefined }
         | { readonly type: "copied" }

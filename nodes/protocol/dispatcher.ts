@@ -227,6 +227,8 @@ export interface Assignment {
   readonly serviceName: string
   /** The host folders on which its replica has not run on this node. Another database may be using them. */
   readonly newFolders?: ReadonlyArray<string>
+  /** The host folders that must have files. */
+  readonly neededFolders?: ReadonlyArray<string>
   readonly serviceLabels?: Labels
   /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
   readonly rotatesLog?: true

@@ -3,31 +3,47 @@
  *
  * 1. A single replica returns to the node where it has last run, its "folder home", if that can take it.
  * 2. Otherwise all nodes are asked, and it prefers one with files. Constraints and the homes of volumes come first.
- * 3. A replica that leaves files behind for an empty or missing folder gets a warning.
- * 4. A known database with one replica waits instead, if that is its data folder. It also does so after `down`.
+ * 3. A replica that leaves its files for an empty folder or a copy, or finds its own emptied, gets a warning (folder-homes.ts).
+ * 4. A known database with one replica waits instead, if that is its data folder. Another node's must be the same one.
+ * 5. Whoever empties a folder after `down`, `stop` or a scaling to 0 means it, so that causes no wait.
  *
- * A node that has not answered is not known to be empty, so it causes neither a warning nor a wait.
+ * What a node does not know causes neither a warning nor a wait.
  */
 
-import { isDataFolder } from "../../core/model/databases.ts"
+import { cleanPath } from "../../core/go/path.ts"
+import { isDataFolder, isWithin } from "../../core/model/databases.ts"
 import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { supports } from "../../core/model/features.ts"
-import { type FolderHome, type FolderState, isBlank } from "../../core/model/folders.ts"
+import {
+  type FolderFacts,
+  type FolderHome,
+  type FolderState,
+  haveSameIdentity,
+  isBlank,
+  isReportablePath,
+  kinshipOf,
+} from "../../core/model/folders.ts"
+import { checkoutOf } from "../../core/model/in-place.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
+import type { Node } from "../../core/model/node.ts"
 import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
-import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import { boundVolumes } from "../volumes/binding.ts"
+import { copyOn } from "../volumes/records.ts"
 
 export interface FolderUse extends MountUse {
   readonly folder: string
 }
 
-/** A report names its folder in one short line. A template may name another folder on each node. */
-const canBeAskedFor = (use: MountUse): use is FolderUse =>
-  use.folder !== undefined && use.folder.length <= 255 && !/\p{C}|\{\{/u.test(use.folder)
+/** A template may name another folder on each node. */
+const canBeAskedFor = (use: MountUse): use is FolderUse => use.folder !== undefined && !/\0|\{\{/.test(use.folder)
+
+export const canAnswer = (node: Node | undefined, path: string): boolean =>
+  supports(node, "folders") && (isReportablePath(path) || supports(node, "folder-facts"))
 
 export const foldersOf = (spec: ServiceSpec | undefined): ReadonlyArray<FolderUse> =>
   spec && isOfProject(spec.Labels) && !modeOf(spec).startsWith("global") ? usesOf(spec).filter(canBeAskedFor) : []
@@ -51,6 +67,9 @@ export const folderHomeOf = (reader: Reader, { ServiceID, Slot = 0 }: Task): Fol
 export const stateOn = ({ Folders }: Task, path: string, nodeId: string): FolderState | undefined =>
   Folders?.Answers[path]?.[nodeId]
 
+export const factsOn = ({ Folders }: Task, path: string, nodeId: string): FolderFacts | undefined =>
+  Folders?.Facts?.[path]?.[nodeId]
+
 /** Rule 2. Higher is better. An empty folder beats a missing one: somebody has prepared it, or another project uses it. */
 export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState | undefined): number {
   if (state !== "filled") return Number(state === "empty")
@@ -59,63 +78,92 @@ export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState
 }
 
 /** The home, if the folder has files there. One that is lost cannot say so, and is believed to have them. */
-function filledHome(task: Task, home: FolderHome | undefined, path: string): string | undefined {
+export function filledHome(task: Task, home: FolderHome | undefined, path: string): string | undefined {
   if (home === undefined) return undefined
   const state = stateOn(task, path, home.Node)
   return state === "filled" || (!isBlank(state) && home.Paths.includes(path)) ? home.Node : undefined
 }
 
-/** Rule 3: the record of a replica whose task has come to run on this node. */
-export function homeAfterStart(reader: Reader, task: Task, nodeId: string): FolderHome {
-  const before = folderHomeOf(reader, task)
-  const uses = foldersOfTask(reader, task)
-  const isBlankHere = (path: string): boolean => isBlank(stateOn(task, path, nodeId))
+/** Whether the folder was seen to have files that outlast a reboot. */
+export const hadLastingFiles = (home: FolderHome | undefined, path: string): boolean =>
+  home?.Filled?.[path] !== undefined && home.Filled[path].Storage !== "memory"
 
-  const nodeWithLeftFiles = ({ folder, isWritable }: FolderUse): string | undefined => {
-    if (before === undefined || before.WasRemoved)
-      return isBlankHere(folder) ? allowedNodeWith(reader, task, folder) : undefined
-    const earlier = before.Left[folder]
-    if (before.Node !== nodeId) return isBlankHere(folder) ? (earlier ?? filledHome(task, before, folder)) : undefined
-    // A writer fills its folder itself, which does not bring its files back.
-    return isWritable || stateOn(task, folder, nodeId) !== "filled" ? earlier : undefined
-  }
-  const left = uses.flatMap((use) => {
-    const other = nodeWithLeftFiles(use)
-    return other === undefined || other === nodeId ? [] : [[use.folder, other] as const]
-  })
-  const Paths = uses.flatMap(({ folder, isWritable }) => (isWritable || !isBlankHere(folder) ? folder : []))
-  return { Node: nodeId, Paths, Left: Object.fromEntries(left) }
-}
+/** Rule 5. */
+export const expectsFiles = (home: FolderHome, path: string): boolean =>
+  hadLastingFiles(home, path) && !home.WasRemoved && !home.WasStopped
 
-function allowedNodeWith(reader: Reader, task: Task, path: string): string | undefined {
-  const constraints = constraintsOf(specOf(reader, task) ?? {})
-  return Object.keys(task.Folders?.Answers[path] ?? {}).find((nodeId) => {
-    const node = reader.get("nodes", nodeId)
-    return node && stateOn(task, path, nodeId) === "filled" && nodeMatches(constraints, node)
-  })
-}
+/** The data folders of a known database with one replica. */
+export const databaseFoldersOf = (spec: ServiceSpec | undefined): ReadonlyArray<string> =>
+  spec && runsAlone(spec)
+    ? foldersOf(spec).flatMap((use) => (use.policy !== "per-node" && isDataFolder(spec, use) ? use.folder : []))
+    : []
 
-/** Rule 4: the folders that a task must not find empty. */
+/** Rule 4: those of them that limit where a new task may start. */
 export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string> {
-  const spec = task.Folders && mountingSpec(reader, task)
-  if (spec === undefined || !runsAlone(spec)) return []
-  const home = folderHomeOf(reader, task)
-  return foldersOf(spec)
-    .filter((use) => use.policy !== "per-node" && isDataFolder(spec, use) && filledHome(task, home, use.folder))
-    .map(({ folder }) => folder)
+  const home = task.Folders && folderHomeOf(reader, task)
+  if (home === undefined) return []
+  return databaseFoldersOf(mountingSpec(reader, task)).filter(
+    (path) => hadLastingFiles(home, path) || filledHome(task, home, path),
+  )
 }
+
+/** A folder that was replaced at the home is a restore, so the home's present answer comes before its record. */
+export const homeFacts = (task: Task, home: FolderHome, path: string): FolderFacts | undefined =>
+  stateOn(task, path, home.Node) === "filled" ? factsOn(task, path, home.Node) : home.Filled?.[path]
+
+/** The volume that pins the users of a folder. */
+export const anchorFor = (reader: Reader, task: Task, path: string): VolumeRecord | undefined =>
+  boundVolumes(reader, task).find(({ Fixed, HostFolder }) => Fixed && HostFolder && cleanPath(HostFolder) === path)
+
+/** Whether the user has said that the files are on this node now, by moving the folder's anchor or its checkout. */
+export function isChosenFor(reader: Reader, task: Task, path: string, nodeId: string): boolean {
+  const checkout = checkoutOf(mountingSpec(reader, task)?.Labels)
+  if (checkout?.NodeID === nodeId && isWithin(path, checkout.Folder)) return true
+  const anchor = anchorFor(reader, task, path)
+  if (anchor?.Home !== nodeId) return false
+  return anchor.LastMove?.Result === "moved" || copyOn(anchor, folderHomeOf(reader, task)?.Node ?? "") !== undefined
+}
+
+export type Obstacle = "unanswered" | "blank" | "copy"
 
 /** Why a node's folder will not do for a guarded one. A node that has joined after the survey is about to answer. */
-export function obstacleOn(
-  reader: Reader,
-  task: Task,
-  path: string,
-  nodeId: string,
-): "unanswered" | "blank" | undefined {
-  if (folderHomeOf(reader, task)?.Node === nodeId) return undefined
+export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: string): Obstacle | undefined {
+  const home = folderHomeOf(reader, task)
+  if (home === undefined || (home.Node === nodeId && !expectsFiles(home, path))) return undefined
   const state = stateOn(task, path, nodeId)
-  if (state === undefined) return supports(reader.get("nodes", nodeId), "folders") ? "unanswered" : undefined
-  return isBlank(state) ? "blank" : undefined
+  if (state === undefined && canAnswer(reader.get("nodes", nodeId), path)) return "unanswered"
+  if (home.Node === nodeId) return isBlank(state) ? "blank" : undefined
+  if (state === "filled" && isChosenFor(reader, task, path, nodeId)) return undefined
+
+  const kinship = kinshipOf(homeFacts(task, home, path), factsOn(task, path, nodeId))
+  if (!isBlank(stateOn(task, path, home.Node))) {
+    if (isBlank(state)) return "blank"
+    return kinship === "copy" ? "copy" : undefined
+  }
+
+  // The files have left the home. A folder that existed beside them is not where they went.
+  if (kinship === "shared") return undefined
+  if (haveSameIdentity(home.Elsewhere?.[path]?.[nodeId]?.Facts, factsOn(task, path, nodeId))) return "copy"
+  if (kinship === "twin" || !expectsFiles(home, path)) return undefined
+  return state === "filled" ? "copy" : "blank"
+}
+
+/** Whether a task has to wait for answers before it gets this node. Its home need not wait for the other nodes. */
+export function awaitsAnswersFor(reader: Reader, task: Task, nodeId: string): boolean {
+  if (!task.Folders?.IsOpen) return false
+  const home = folderHomeOf(reader, task)
+  if (home?.Node !== nodeId || home.WasRemoved) return true
+  return Object.keys(task.Folders.Answers).some((path) => hadLastingFiles(home, path) && !stateOn(task, path, nodeId))
+}
+
+/** The folders that the task's node checks once more, since it may have rebooted after its answer. */
+export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string> {
+  const home = task.Folders && folderHomeOf(reader, task)
+  if (home === undefined) return []
+  const hadFiles = (path: string): boolean => stateOn(task, path, task.NodeID ?? "") === "filled"
+  return guardedFolders(reader, task).filter(
+    (path) => expectsFiles(home, path) && (home.Node === task.NodeID || hadFiles(path)),
+  )
 }
 
 /** The data folders of a database that starts on them for the first time. */

@@ -27,5 +27,7 @@ export function noteFormerFolders(tx: Transaction, { Spec, FolderHomes }: Servic
 export function formerFoldersOf(reader: Reader, spec: ServiceSpec): Pick<Service, "FolderHomes"> {
   const [cluster] = reader.all("clusters")
   const home = cluster?.FormerFolders?.find((entry) => entry.Service === spec.Name)?.Home
-  return home && hasDataAt(spec, home) ? { FolderHomes: { 1: { ...home, Left: {}, WasRemoved: true } } } : {}
+  return home && hasDataAt(spec, home)
+    ? { FolderHomes: { 1: { ...home, Left: {}, Doubts: {}, WasRemoved: true } } }
+    : {}
 }

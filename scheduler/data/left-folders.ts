@@ -1,6 +1,7 @@
 // What a user is told about files that stay behind in a host folder, and how they accept that.
 
-import { isBlank } from "../../core/model/folders.ts"
+import type { FolderFacts, FolderHome } from "../../core/model/folders.ts"
+import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"
@@ -11,7 +12,8 @@ import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { acceptsNode } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
-import { folderHomeOf, foldersOf, guardedFolders, stateOn } from "./folders.ts"
+import { isHalted, putFolderHome } from "./folder-homes.ts"
+import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./folders.ts"
 
 export interface DataWarning {
   /** Tells the warnings of one service apart. */
@@ -27,59 +29,141 @@ const acceptCommand = (reader: Reader, path: string, nodeId: string): string =>
   `drydock volume use ${shellWord(path)} ${nodeArgument(reader, nodeId)}`
 
 export function leftFolders(reader: Reader, { ID, Spec, FolderHomes = {} }: Service): ReadonlyArray<DataWarning> {
-  return Object.entries(FolderHomes).flatMap(([slot, { Node, Left }]) =>
-    Object.entries(Left).flatMap(([path, nodeId]) => {
+  return Object.entries(FolderHomes).flatMap(([slot, home]) =>
+    Object.keys({ ...home.Left, ...home.Doubts }).flatMap((path) => {
       const tasks = reader.find("tasks", "slot", slotKey({ ServiceID: ID, Slot: Number(slot) }))
       const isMounted = foldersOf(Spec).some(({ folder, policy }) => folder === path && policy !== "per-node")
       if (!isMounted || !tasks.some(isDesiredRunning)) return []
-      const [here, there] = [hostOf(reader, Node), hostOf(reader, nodeId)]
+      const [found, remedy] = describeStart(reader, home, path)
       return {
         key: `${slot} ${path}`,
-        cause: `${Spec.Name} has started on an empty folder: the files of ${path} are on ${there}, not ${here}`,
-        advice: `copy the files, or constrain the service to their node. To accept the folder on ${here} as it is: ${acceptCommand(reader, path, Node)}`,
+        cause: `${Spec.Name} has started on ${found}`,
+        advice: `${remedy}. To accept the folder on ${hostOf(reader, home.Node)} as it is: ${acceptCommand(reader, path, home.Node)}`,
       }
     }),
   )
 }
+
+function describeStart(
+  reader: Reader,
+  { Node, Left, Doubts }: FolderHome,
+  path: string,
+): readonly [found: string, remedy: string] {
+  const here = hostOf(reader, Node)
+  const doubt = Doubts?.[path]
+  const remedy = "stop the service and then copy the files, or constrain it to their node"
+  switch (doubt?.Kind) {
+    case undefined:
+      return [`an empty folder: the files of ${path} are on ${hostOf(reader, Left[path])}, not ${here}`, remedy]
+    case "copy":
+      return [
+        `a copy that may be outdated: ${path} on ${here} is not the folder that it had on ${hostOf(reader, doubt.Node)}`,
+        remedy,
+      ]
+    case "twin":
+      return [
+        `a disk that was moved or cloned: ${path} is local on both ${here} and ${hostOf(reader, doubt.Node)}`,
+        `a clone is a copy that lacks the later writes. If it is one, ${remedy}`,
+      ]
+    case "emptied":
+      return [
+        `an empty folder: ${path} on ${here} had files before`,
+        "if a disk was not mounted, mount it and restart the service",
+      ]
+  }
+}
+
+/** A host folder of a project's replica, as the API shows it. */
+export interface ShownFolder {
+  readonly Path: string
+  readonly Service: string
+  /** The host name of the node on which the replica has last run. */
+  readonly Node: string
+  /** Absent unless it was seen to have files. */
+  readonly Facts?: FolderFacts
+  /** An anchor stands for it among the volumes. */
+  readonly HasAnchor: boolean
+  /** It was emptied while its service was stopped, which has then started on it. */
+  readonly WasReset: boolean
+}
+
+/** Those that a service writes to. */
+export const showFolders = (reader: Reader, { Spec, FolderHomes = {} }: Service): ReadonlyArray<ShownFolder> =>
+  Object.values(FolderHomes).flatMap(({ Node, Paths, Filled, Reset = [], WasRemoved, WasStopped }) =>
+    foldersOf(Spec)
+      .filter(({ folder, isWritable }) => isWritable && Paths.includes(folder))
+      .map(({ folder, volume = "" }) => ({
+        Path: folder,
+        Service: Spec.Name,
+        Node: hostOf(reader, Node),
+        ...(Filled?.[folder] && { Facts: Filled[folder] }),
+        HasAnchor: mountsOf(Spec).some(({ Target }) => Target === anchorTarget(volume)),
+        WasReset: Reset.includes(folder) && !WasRemoved && !WasStopped,
+      })),
+  )
 
 const waitPrefix = "waiting for its data in "
 
 export const waitsForFolder = ({ Status }: Task): boolean =>
   Status.State === "pending" && (Status.Err?.startsWith(waitPrefix) ?? false)
 
+/** Whether a database waits because the folder on its own node has lost its files. */
+export function hasEmptiedHome(reader: Reader, task: Task): boolean {
+  const nodeId = folderHomeOf(reader, task)?.Node ?? ""
+  return guardedFolders(reader, task).some((path) => obstacleOn(reader, task, path, nodeId) === "blank")
+}
+
 /** Why a database does not start on any of these nodes, as `docker service ps` shows it. */
 export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyArray<string>): string | undefined {
-  if (task.Folders?.IsOpen) return undefined
+  const homeId = folderHomeOf(reader, task)?.Node
+  if (task.Folders?.IsOpen || homeId === undefined) return undefined
   for (const path of guardedFolders(reader, task)) {
-    const nodeId = nodeIds.find((id) => isBlank(stateOn(task, path, id)))
-    if (nodeId === undefined) continue
-    const [home, other] = [hostOf(reader, folderHomeOf(reader, task)?.Node), hostOf(reader, nodeId)]
-    const found = `the folder was ${stateOn(task, path, nodeId)} on ${other}`
-    return `${waitPrefix}${path} on ${home}: ${found}. To start there, even on an empty folder: ${acceptCommand(reader, path, nodeId)}`
+    const waiting = `${waitPrefix}${path} on ${hostOf(reader, homeId)}`
+    const atHome = nodeIds.includes(homeId) && obstacleOn(reader, task, path, homeId)
+    if (atHome === "unanswered") return `${waiting}: the node has not reported on the folder yet`
+    if (atHome)
+      return `${waiting}: the folder had files, and is ${stateOn(task, path, homeId)} now. To start on an empty folder: ${acceptCommand(reader, path, homeId)}`
+
+    const copy = nodeIds.find((id) => obstacleOn(reader, task, path, id) === "copy")
+    if (copy)
+      return `${waiting}: the folder on ${hostOf(reader, copy)} is a copy, which may be outdated. To start on it anyway: ${acceptCommand(reader, path, copy)}`
+    const blank = nodeIds.find((id) => obstacleOn(reader, task, path, id) === "blank")
+    if (blank)
+      return `${waiting}: the folder was ${stateOn(task, path, blank) ?? "unknown"} on ${hostOf(reader, blank)}. To start there, even on an empty folder: ${acceptCommand(reader, path, blank)}`
   }
   return undefined
 }
 
-/** Ends the warnings about a node's folder, and sends the databases there that wait for it. Returns whether there were any. */
+const without = <A>(path: string, { [path]: _, ...others }: Readonly<Record<string, A>> = {}) => others
+
+/**
+ * Ends the warnings about a node's folder, and sends the databases there that wait for it, and the services that are
+ * stopped. Returns whether there were any.
+ */
 export function acceptFolder(tx: Transaction, path: string, nodeId: string): boolean {
-  const written = tx.steps.length
+  let isAccepted = false
   for (const service of [...tx.all("services")]) {
     for (const [slot, home] of Object.entries(service.FolderHomes ?? {})) {
+      const replica = { ServiceID: service.ID, Slot: Number(slot) }
+      const mayRunThere = acceptsNode(service, tx.get("nodes", nodeId))
       const waiting = tx
-        .find("tasks", "slot", slotKey({ ServiceID: service.ID, Slot: Number(slot) }))
+        .find("tasks", "slot", slotKey(replica))
         .filter((task) => task.Status.State === "pending" && guardedFolders(tx, task).includes(path))
-        .filter(({ NodeID = nodeId }) => NodeID === nodeId && acceptsNode(service, tx.get("nodes", nodeId)))
-      const { [path]: left, ...Left } = home.Left
-      if (waiting.length === 0 && (left === undefined || home.Node !== nodeId)) continue
+        .filter(({ NodeID = nodeId }) => NodeID === nodeId && mayRunThere)
+      const isWarned = home.Node === nodeId && (home.Left[path] ?? home.Doubts?.[path]) !== undefined
+      const isAtRest = isHalted(service) && home.Paths.includes(path) && mayRunThere
+      if (waiting.length === 0 && !isWarned && !isAtRest) continue
 
-      const FolderHomes = {
-        ...tx.get("services", service.ID)?.FolderHomes,
-        [slot]: { Node: nodeId, Paths: home.Paths, Left },
-      }
-      tx.update("services", { ...service, FolderHomes })
+      isAccepted = true
+      const { WasRemoved: _, ...kept } = home
+      const accepted =
+        home.Node === nodeId
+          ? { ...kept, Filled: without(path, home.Filled), Doubts: without(path, home.Doubts) }
+          : { Node: nodeId, Paths: home.Paths }
+      putFolderHome(tx, replica, { ...accepted, Left: without(path, home.Left) })
       // The nodes are asked again, since the user may have copied the files.
       for (const { Folders: _, ...task } of waiting) tx.update("tasks", task)
     }
   }
-  return tx.steps.length > written
+  return isAccepted
 }

@@ -12,6 +12,7 @@
  * | past tasks    | none                                               | prefers its last writer's     |
  */
 
+import { type FolderHome, isBlank } from "../../core/model/folders.ts"
 import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -24,6 +25,7 @@ import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { preferredNodes } from "../volumes/preference.ts"
 import {
+  awaitsAnswersFor,
   filesScore,
   folderHomeOf,
   foldersOf,
@@ -147,9 +149,20 @@ function lastFolders(reader: Reader, task: Task): Rows {
   return paths.map((data) => ({ source: recorded ? "folder home" : "past tasks", data, nodes: [nodeId] }))
 }
 
+/** Whether a database's folder was emptied after `down`, rather than moved to another node. */
+const isReset = (reader: Reader, task: Task, { Node }: FolderHome): boolean =>
+  guardedFolders(reader, task).some(
+    (path) =>
+      isBlank(stateOn(task, path, Node)) &&
+      Object.entries(task.Folders?.Answers[path] ?? {}).every(
+        ([nodeId, state]) => state !== "filled" || obstacleOn(reader, task, path, nodeId),
+      ),
+  )
+
 function recordedNode(reader: Reader, task: Task): string | undefined {
   const home = folderHomeOf(reader, task)
-  if (home === undefined || home.WasRemoved || hasRefused(reader, task, home.Node)) return undefined
+  if (home === undefined || hasRefused(reader, task, home.Node)) return undefined
+  if (home.WasRemoved && !isReset(reader, task, home)) return undefined
   const uses = foldersOfTask(reader, task).filter(({ folder }) => home.Paths.includes(folder))
   if (runsAlone(mountingSpec(reader, task))) return uses.length > 0 ? home.Node : undefined
 
@@ -166,11 +179,15 @@ function inheritedVolumes(_: Reader, { Inherited }: Task): Rows {
 function surveyedFolders(reader: Reader, task: Task): Rows {
   const spec = task.Folders && mountingSpec(reader, task)
   if (spec === undefined || !runsAlone(spec)) return []
+  const guarded = guardedFolders(reader, task)
   return foldersOf(spec).map((use) => ({
     source: "survey",
     data: use.folder,
     nodes: [],
-    filesOn: (nodeId) => filesScore(spec, use, stateOn(task, use.folder, nodeId)),
+    filesOn: (nodeId) => {
+      const isRefused = guarded.includes(use.folder) && obstacleOn(reader, task, use.folder, nodeId)
+      return isRefused ? 0 : filesScore(spec, use, stateOn(task, use.folder, nodeId))
+    },
   }))
 }
 
@@ -219,10 +236,13 @@ export const lastFolderNode = (reader: Reader, task: Task): string | undefined =
 /** Whether a task must not be given this node, or not yet, because of its host folders. */
 export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
   if (task.Folders === undefined) return false
-  const home = folderHomeOf(reader, task)
-  if (task.Folders.IsOpen && (home?.Node !== nodeId || home.WasRemoved)) return true
+  if (awaitsAnswersFor(reader, task, nodeId)) return true
   return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))
 }
+
+/** A database does not leave a node only because that is slow to answer. */
+export const isAnswerDue = (reader: Reader, task: Task, nodeId: string): boolean =>
+  guardedFolders(reader, task).some((path) => obstacleOn(reader, task, path, nodeId) === "unanswered")
 
 /** For a whole service or slot, which may have no task: the IDs of the nodes on which it has last written data. */
 export function nodesWithData(reader: Reader, { ID, Spec }: Service, slot?: number): ReadonlySet<string> {

@@ -9,7 +9,7 @@ import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { folderWaitReason } from "../data/left-folders.ts"
-import { isKeptFrom, mayHaveWhereabouts, pinOf, type Whereabouts } from "../data/whereabouts.ts"
+import { isAnswerDue, isKeptFrom, mayHaveWhereabouts, pinOf, type Whereabouts } from "../data/whereabouts.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -61,6 +61,8 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
     nodeWithTies(reader, nodes, task, failures.avoided(specId(task.ServiceID, task.SpecVersion), now))
   if (home === "wait") return { type: "wait" }
   if (home && !isKeptFrom(reader, task, home.id)) return { type: "node", info: home }
+  if (home && isAnswerDue(reader, task, home.id))
+    return { type: "wait", reason: folderWaitReason(reader, task, [home.id]) }
 
   const byFiles = nodeWithFiles(search, facts, task)
   if (byFiles.type !== "anywhere") return byFiles

@@ -2,16 +2,25 @@
 
 import { each, scan, type Work } from "../../core/files/work.ts"
 import { type Instant, seconds } from "../../core/instant.ts"
-import { supports } from "../../core/model/features.ts"
-import type { FolderState } from "../../core/model/folders.ts"
+import type { FolderLook, FolderSurvey } from "../../core/model/folders.ts"
 import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
-import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { folderHomeOf, foldersOfTask, homeAfterStart, mountingSpec, runsAlone } from "../data/folders.ts"
+import { homeAfterStart, noteStop, putFolderHome } from "../data/folder-homes.ts"
+import {
+  canAnswer,
+  databaseFoldersOf,
+  folderHomeOf,
+  foldersOfTask,
+  isChosenFor,
+  mountingSpec,
+  runsAlone,
+  stateOn,
+} from "../data/folders.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
+import { withLooks } from "./folder-orders.ts"
 import { copies_max } from "./records.ts"
 
 /** How long a silent node can delay a start. */
@@ -20,7 +29,7 @@ const survey_ms_max = seconds(5)
 /** Opens a survey for each new task with host folders, closes it, and records where the task has come to run. */
 export class FolderSurveyor implements ControlLoop {
   readonly name = "survey folders"
-  /** No node answers in a dry run. */
+  /** No node answers in a dry run, so a database gets their last answers. */
   readonly #isPreview: boolean
   /** The deadlines of open surveys by task, the earliest first. */
   readonly #open = new Map<string, Instant>()
@@ -38,8 +47,10 @@ export class FolderSurveyor implements ControlLoop {
     const due = new Set<string>()
     const note = (task: Task): unknown => (task.Folders || foldersOfTask(tx, task).length > 0) && due.add(task.ID)
     if (first) yield* scan(tx.all("tasks"), note)
+    if (first) yield* each([...tx.all("services")], (service) => noteStop(tx, service))
     yield* scan(changes, ({ table, before, after }) => {
       if (table === "tasks" && after && before?.Status.State !== "running") note(after)
+      if (table === "services" && after) noteStop(tx, tx.get("services", after.ID))
     })
     yield* each(due, (id) => this.#follow(tx, now, tx.get("tasks", id)))
 
@@ -47,7 +58,9 @@ export class FolderSurveyor implements ControlLoop {
       const task = tx.get("tasks", id)
       if (task && isBeingSurveyed(task) && now < deadline && !haveAllAnswered(tx, task)) return
       this.#open.delete(id)
-      if (task?.Folders) tx.update("tasks", { ...task, Folders: { Answers: task.Folders.Answers } })
+      if (task?.Folders === undefined) return
+      const { IsOpen: _, ...Folders } = task.Folders
+      tx.update("tasks", { ...task, Folders })
     })
   }
 
@@ -62,7 +75,11 @@ export class FolderSurveyor implements ControlLoop {
     const Answers = Object.fromEntries(foldersOfTask(tx, task).map(({ folder }) => [folder, {}]))
     const asking: Task = { ...task, Folders: { Answers, IsOpen: true } }
     const hasUse = runsAlone(mountingSpec(tx, task)) || folderHomeOf(tx, task) !== undefined
-    const opens = task.Folders === undefined && hasUse && isBeingSurveyed(asking) && !this.#isPreview
+    const opens = task.Folders === undefined && hasUse && isBeingSurveyed(asking)
+    if (opens && this.#isPreview) {
+      answerFromRecord(tx, task)
+      return
+    }
     if (opens) tx.update("tasks", asking)
     if ((opens || task.Folders?.IsOpen) && !this.#open.has(task.ID)) this.#open.set(task.ID, now + survey_ms_max)
   }
@@ -70,45 +87,34 @@ export class FolderSurveyor implements ControlLoop {
 
 function recordHome(tx: Transaction, task: Task): void {
   const { Folders, ...settled } = task
-  const { ServiceID, NodeID = "", Slot = 0 } = task
+  const { ServiceID, NodeID = "" } = task
   const service = tx.get("services", ServiceID)
   const before = folderHomeOf(tx, task)
   if (Folders) tx.update("tasks", settled)
   if (service === undefined || service.JobStatus || (Folders === undefined && before?.Node === NodeID)) return
+  putFolderHome(tx, task, homeAfterStart(tx, task, NodeID))
+}
 
-  const home = homeAfterStart(tx, task, NodeID)
-  if (JSON.stringify(home) !== JSON.stringify(before))
-    tx.update("services", { ...service, FolderHomes: { ...service.FolderHomes, [Slot]: home } })
+function answerFromRecord(tx: Transaction, task: Task): void {
+  const home = folderHomeOf(tx, task)
+  const paths = databaseFoldersOf(mountingSpec(tx, task)).filter((path) => home?.Filled?.[path])
+  if (home === undefined || paths.length === 0) return
+
+  let Folders: FolderSurvey = { Answers: {} }
+  for (const path of paths) {
+    const looks = [...tx.all("nodes")].map((node): readonly [string, FolderLook] => {
+      if (node.ID === home.Node) return [node.ID, { State: "filled", Facts: home.Filled?.[path] ?? {} }]
+      if (isChosenFor(tx, task, path, node.ID)) return [node.ID, { State: "filled" }]
+      return [node.ID, home.Elsewhere?.[path]?.[node.ID] ?? { State: canAnswer(node, path) ? "missing" : "unknown" }]
+    })
+    Folders = withLooks(Folders, path, looks)
+  }
+  tx.update("tasks", { ...task, Folders })
 }
 
 const haveAllAnswered = (reader: Reader, task: Task): boolean =>
-  [...reader.all("nodes")].every(({ ID, Status }) => Status.State === "down" || ordersOf(reader, task, ID).length === 0)
-
-function ordersOf(reader: Reader, { ID: id, Folders }: Task, nodeId: string): ReadonlyArray<VolumeOrder> {
-  if (!supports(reader.get("nodes", nodeId), "folders")) return []
-  return Object.entries(Folders?.Answers ?? {}).flatMap(([name, answers]) =>
-    answers[nodeId] ? [] : { type: "look", name, id, repeats: false },
+  [...reader.all("nodes")].every(
+    (node) =>
+      node.Status.State === "down" ||
+      Object.keys(task.Folders?.Answers ?? {}).every((path) => stateOn(task, path, node.ID) || !canAnswer(node, path)),
   )
-}
-
-/** They stand until the task has a node, so a node that joins or returns meanwhile answers too. */
-export const folderOrders = (reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> =>
-  reader.find("tasks", "state", "surveying").flatMap((task) => ordersOf(reader, task, nodeId))
-
-export function isFolderAnswer(reader: Reader, nodeId: string, { name, id }: VolumeReport): boolean {
-  const task = reader.get("tasks", id)
-  return task !== undefined && ordersOf(reader, task, nodeId).some((order) => order.name === name)
-}
-
-export function applyFolderReport(tx: Transaction, nodeId: string, report: VolumeReport): void {
-  const task = tx.get("tasks", report.id)
-  if (task?.Folders === undefined || !isFolderAnswer(tx, nodeId, report)) return
-  const { Answers } = task.Folders
-  const ofPath = { ...Answers[report.name], [nodeId]: folderStateOf(report.state, report.isEmpty) }
-  tx.update("tasks", { ...task, Folders: { ...task.Folders, Answers: { ...Answers, [report.name]: ofPath } } })
-}
-
-export function folderStateOf(state: VolumeReport["state"], isEmpty = false): FolderState {
-  if (state === "plain") return isEmpty ? "empty" : "filled"
-  return state === "absent" ? "missing" : "unknown"
-}

@@ -11,6 +11,7 @@ import type {
 } from "../../core/model/volume.ts"
 import type { ImportOutcome } from "../../core/model/volume-import.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import type { ShownFolder } from "../data/left-folders.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { anchoredFolder } from "./host-folders.ts"
@@ -82,6 +83,8 @@ export interface ClusterVolumes {
   readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
   /** About the data of that stack's services, as sentences. Managers before 0.10.0 have none. */
   readonly Warnings?: ReadonlyArray<string>
+  /** The host folders that projects write to. Managers before 0.11.0 do not say. */
+  readonly Folders?: ReadonlyArray<ShownFolder>
 }
 
 export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {

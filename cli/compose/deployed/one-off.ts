@@ -2,6 +2,7 @@ import { quoted } from "../../../client/deploy/variables.ts"
 import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
+import { inPlaceLabel } from "../../../core/model/in-place.ts"
 import { dataFolderLabel } from "../../../core/model/kept-volumes.ts"
 import { attachingLabel, oneOffLabel } from "../../../core/model/lifecycle.ts"
 import { createPathLabel } from "../../../core/model/project-labels.ts"
@@ -41,7 +42,7 @@ export function oneOffSpec(service: ServiceSpec, options: OneOff, nodeId: string
     ([label]) => hasTriggers(service) && label.startsWith(volumeLabel),
   )
   const folders = Object.entries(service.Labels ?? {}).filter(
-    ([label]) => label.startsWith(createPathLabel) || label.startsWith(dataFolderLabel),
+    ([label]) => label.startsWith(createPathLabel) || label.startsWith(dataFolderLabel) || label === inPlaceLabel,
   )
   const needsNode =
     nodeId !== undefined && (optOuts.length > 0 || writesToHost(service.TaskTemplate) || foldersOf(service).length > 0)

@@ -1,11 +1,12 @@
 import { earliest, type Instant, minutes, seconds } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
 import type { RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import { type MarkedVolume, markedVolumes_max } from "../../../core/model/volume-mark.ts"
 import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/volume-orders.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
-import type { FolderWriter, MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
+import type { FolderJob, Inspected, MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 import { GuardJob, type PendingStart } from "./guard-job.ts"
 import type { Job, JobContext } from "./job.ts"
@@ -45,8 +46,8 @@ export class VolumeController {
   readonly #engineCommands = new Map<number, (error: string | undefined) => void>()
   /** The copies under way, by their task. */
   readonly #copies = new Map<string, (error: string | undefined) => void>()
-  /** The searches for writers of host folders, by their ID. */
-  readonly #searches = new Map<string, (writers: ReadonlyArray<FolderWriter> | undefined) => void>()
+  /** The tasks' looks at host folders, by their ID. */
+  readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The state that was last sent for each job, in this session. */
@@ -127,22 +128,22 @@ export class VolumeController {
     this.#options.command({ op: "copy-aside", name, id, containerId, target, ...(IsVolume && { volume: Of }) })
   }
 
-  /** `done` gets no writers if the engine has failed, and returns whether to resume the task. */
-  findWriters(
+  /** `done` gets nothing if the engine has failed, and returns whether to resume the task. */
+  inspectFolder(
     taskId: string,
-    folder: string,
-    done: (writers: ReadonlyArray<FolderWriter> | undefined) => boolean,
+    { name, wants }: Omit<FolderJob, "id">,
+    done: (found: Inspected | undefined) => boolean,
   ): void {
-    const id = `writers ${taskId}`
-    this.#searches.set(id, (writers) => {
+    const id = `${wants ?? "files"} ${taskId}`
+    this.#searches.set(id, (found) => {
       this.#searches.delete(id)
-      if (done(writers)) this.#options.resume(taskId)
+      if (done(found)) this.#options.resume(taskId)
     })
-    this.#options.command({ op: "inspect", name: folder, id })
+    this.#options.command({ op: "inspect", name, id, ...(wants && { wants }) })
   }
 
   handle(now: Instant, event: VolumeEvent | MarksListed): void {
-    if (event.type === "inspected") this.#searches.get(event.id)?.(event.writers)
+    if (event.type === "inspected") this.#searches.get(event.id)?.(event)
     if (event.type === "failed") this.#searches.get(event.id)?.(undefined)
     if ((event.type === "copied" || event.type === "failed") && this.#copies.has(event.id)) {
       this.#copies.get(event.id)?.(event.type === "failed" ? reportable(event.error) : undefined)
@@ -239,7 +240,7 @@ export class VolumeController {
 }
 
 const isNews = (job: Job, sent: Job["result"]): boolean =>
-  job instanceof GuardJob ? job.result !== sent : job.result?.state !== sent?.state
+  job instanceof GuardJob || isFolderName(job.order.name) ? job.result !== sent : job.result?.state !== sent?.state
 
 function reportOf({ order: { name, id }, result }: Job): ReadonlyArray<VolumeReport> {
   if (result === undefined) return []

@@ -17,11 +17,12 @@ export interface JobContext {
 
 export type Result = Omit<VolumeReport, "name" | "id">
 
-export const inspectionResult = ({ found, engine, mark, isEmpty }: Inspected): Result => ({
+export const inspectionResult = ({ found, engine, mark, isEmpty, facts }: Inspected): Result => ({
   state: found,
   ...(engine && { engine }),
   ...(mark && { mark }),
   ...(isEmpty && { isEmpty }),
+  ...(facts && { facts }),
 })
 
 export const failureResult = (error: string, isPermanent?: boolean): Result => ({

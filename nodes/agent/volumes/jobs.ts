@@ -1,4 +1,5 @@
 import { type Instant, minutes, seconds } from "../../../core/instant.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
 import { asideName } from "../../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import { isNoSuchImage } from "../../engine/engine.ts"
@@ -20,7 +21,7 @@ export function startJob(order: VolumeOrder, context: JobContext, now: Instant):
     case "guard":
       return new GuardJob(order, context, now)
     case "look":
-      return new LookJob(order, context, now)
+      return isFolderName(order.name) ? new FolderLookJob(order, context, now) : new LookJob(order, context, now)
     case "send":
       return new SendJob(order, context, now)
     case "receive":
@@ -56,6 +57,30 @@ class LookJob extends Job<OrderOf<"look">> {
     if (event.type !== "inspected") return
     this.setResult(inspectionResult(event))
     if (this.order.repeats) this.dueAt = now + retry_ms
+  }
+}
+
+/** A new database writes its first files within moments, so the first looks follow each other quickly. */
+class FolderLookJob extends Job<OrderOf<"look">> {
+  #pause_ms = 250
+  /** At the last look. "none" if it had no files. */
+  #listing: string | undefined = "none"
+
+  run(): void {
+    const { path, awaitsRest } = this.order
+    this.context.command({ op: "inspect", ...this.key, ...(path && { path }), ...(awaitsRest && { wants: "listing" }) })
+  }
+
+  handle(now: Instant, event: VolumeEvent): void {
+    if (event.type === "failed") this.dueAt = now + seconds(1)
+    if (event.type !== "inspected") return
+    const { repeats, awaitsRest } = this.order
+    const hasFiles = event.found === "plain" && !event.isEmpty
+    if (!awaitsRest || !hasFiles || event.listing === this.#listing) this.setResult(inspectionResult(event))
+    this.#listing = hasFiles ? event.listing : "none"
+
+    this.#pause_ms = awaitsRest ? retry_ms : Math.min(2 * this.#pause_ms, retry_ms)
+    if (repeats) this.dueAt = now + this.#pause_ms
   }
 }
 

@@ -13,8 +13,8 @@ import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { inspectedFolder } from "../../engine/folders.ts"
-import { type Inspected, mountingContainer, type VolumeJob } from "../../engine/volumes.ts"
-import { readFolderState } from "./folder-state.ts"
+import { type FolderJob, type FolderWriter, type Inspected, mountingContainer } from "../../engine/volumes.ts"
+import { readFolder, readListing, readRealPath } from "./folder-state.ts"
 import { readMark } from "./marks.ts"
 import { copyError } from "./programs.ts"
 import { isEmptyFolder } from "./tree.ts"
@@ -55,6 +55,8 @@ export const plainFolder = (volume: typeof Volume.Type | undefined): string | un
 /** What copies need of a Docker engine's API. */
 export class EngineVolumes {
   readonly #address: UnixAddress
+  /** An engine in a virtual machine has other folders than this daemon. */
+  #sharesFiles = false
 
   constructor(address: UnixAddress) {
     this.#address = address
@@ -106,8 +108,9 @@ export class EngineVolumes {
     return (await this.#find(`/images/${encodeURIComponent(image)}/json`)) !== undefined
   }
 
-  async inspect({ name, id }: VolumeJob): Promise<Inspected> {
-    if (isFolderName(name)) return this.#inspectFolder({ name, id })
+  async inspect(job: FolderJob): Promise<Inspected> {
+    const { name, id } = job
+    if (isFolderName(name)) return this.#inspectFolder(job)
     const [volume, running, engine] = await Promise.all([
       this.find(name),
       this.#call({ path: "/containers/json", query: { filters: { volume: [name] } } }),
@@ -125,26 +128,42 @@ export class EngineVolumes {
     return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty }
   }
 
-  async #inspectFolder(job: VolumeJob): Promise<Inspected> {
-    const [running, listed, { dataRoot }] = await Promise.all([
+  async #inspectFolder(job: FolderJob): Promise<Inspected> {
+    const { name, path = name, wants } = job
+    this.#sharesFiles ||= existsSync((await this.identify()).dataRoot)
+    const writers = wants === "writers" ? await this.#listWriters() : []
+    if (!this.#sharesFiles) return inspectedFolder(job, { state: "unknown" }, writers)
+
+    const found = await readFolder(path)
+    const listing = wants === "listing" && found.state === "filled" ? await readListing(path) : undefined
+    const resolved = await Promise.all(
+      writers.map(async (writer) => ({
+        ...writer,
+        folder: (found.facts && (await readRealPath(writer.folder))) || writer.folder,
+      })),
+    )
+    return inspectedFolder(job, { ...found, listing }, resolved)
+  }
+
+  async #listWriters(): Promise<ReadonlyArray<FolderWriter>> {
+    const [running, listed] = await Promise.all([
       this.#call({ path: "/containers/json" }),
       this.#call({ path: "/volumes" }),
-      this.identify(),
     ])
     const devices = new Map(
       decodeVolumeList(listed).Volumes?.map(({ Name, Options }) => [Name, boundDevice(Options ?? {})]),
     )
-    const writers = decodeContainers(running).flatMap(({ Names: [first = ""], Image: image = "", Labels, Mounts }) =>
-      Mounts.filter(({ RW }) => RW).map(({ Name = "", Source = "", Destination = "" }) => ({
-        name: first.replace(/^\//, ""),
-        image,
-        labels: Labels ?? {},
-        folder: devices.get(Name) ?? cleanPath(Source),
-        target: cleanPath(Destination),
-      })),
+    return decodeContainers(running).flatMap(({ Names: [first = ""], Image: image = "", Labels, Mounts }) =>
+      Mounts.filter(({ RW, Name, Source }) => RW && (Name || Source)).map(
+        ({ Name = "", Source = "", Destination = "" }) => ({
+          name: first.replace(/^\//, ""),
+          image,
+          labels: Labels ?? {},
+          folder: devices.get(Name) ?? cleanPath(Source),
+          target: cleanPath(Destination),
+        }),
+      ),
     )
-    // An engine in a virtual machine has other folders than this daemon.
-    return inspectedFolder(job, existsSync(dataRoot) ? await readFolderState(job.name) : "unknown", writers)
   }
 
   /** Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is away are missed. */

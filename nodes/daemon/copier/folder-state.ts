@@ -1,27 +1,55 @@
 // Looks into a host folder in another process: on a hung NFS mount, a call would block one of Node's threads for good.
 
 import { execFile } from "node:child_process"
+import { createHash } from "node:crypto"
 import { setTimeout as pause } from "node:timers/promises"
 import { type FolderState, placeholderNames } from "../../../core/model/folders.ts"
+import type { FoundFolder } from "../../engine/folders.ts"
+import { readFolderFacts } from "./folder-facts.ts"
 
 const look_ms_max = 3_000
 
-/** By path. A folder that hangs gets no second process. */
-const searches = new Map<string, Promise<FolderState>>()
-
-/** `path` must be absolute. */
-export function readFolderState(path: string): Promise<FolderState> {
-  const search = searches.get(path) ?? findFirstFile(path).finally(() => searches.delete(path))
-  searches.set(path, search)
-  return Promise.race([search, pause(look_ms_max, "unknown" as const, { ref: false })])
+/** Gives up on a path that hangs, and starts no second attempt on it while the first lasts. */
+function bounded<A>(read: (path: string) => Promise<A>, fallback: A): (path: string) => Promise<A> {
+  const attempts = new Map<string, Promise<A>>()
+  return (path) => {
+    const attempt = attempts.get(path) ?? read(path).finally(() => attempts.delete(path))
+    attempts.set(path, attempt)
+    return Promise.race([attempt, pause(look_ms_max, fallback, { ref: false })])
+  }
 }
+
+/** Undefined if the program fails. */
+const outputOf = (program: string, ...args: ReadonlyArray<string>): Promise<string | undefined> =>
+  new Promise((resolve) =>
+    execFile(program, args, optionsNow(), (error, output) => resolve(error ? undefined : output)),
+  )
+
+const optionsNow = () =>
+  ({ env: { ...process.env, LC_ALL: "C" }, timeout: look_ms_max, killSignal: "SIGKILL", maxBuffer: 2 ** 25 }) as const
+
+/** The path must be absolute. */
+export const readFolder = bounded<FoundFolder>(
+  async (path) => {
+    const state = await findFirstFile(path)
+    return { state, facts: state === "filled" || state === "empty" ? await readFolderFacts(path) : undefined }
+  },
+  { state: "unknown" },
+)
+
+export const readRealPath = bounded(async (path) => (await outputOf("readlink", "-f", path))?.slice(0, -1), undefined)
+
+/** Changes while files are being copied into the folder. */
+export const readListing = bounded(async (path) => {
+  const listing = await outputOf("ls", "-AlnR", `${path}/`)
+  return listing && createHash("sha256").update(listing).digest("hex")
+}, undefined)
 
 function findFirstFile(path: string): Promise<FolderState> {
   const skipped = placeholderNames.flatMap((name) => ["-name", name, "-prune", "-o"])
   const args = ["-H", path, ...skipped, "(", "-type", "f", "-o", "-type", "l", ")", "-print", "-quit"]
-  const options = { env: { ...process.env, LC_ALL: "C" }, timeout: look_ms_max, killSignal: "SIGKILL" } as const
   return new Promise((resolve) =>
-    execFile("find", args, options, (error, found, complaint) => {
+    execFile("find", args, optionsNow(), (error, found, complaint) => {
       if (found !== "") resolve("filled")
       else if (error === null) resolve("empty")
       else resolve(complaint.includes("No such file or directory") ? "missing" : "unknown")

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { each, type Work } from "../../../core/files/work.ts"
 import { cutImports } from "../../../scheduler/data/first-imports.ts"
-import { leftFolders, warningText } from "../../../scheduler/data/left-folders.ts"
+import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/data/left-folders.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
 import {
   type ClusterVolumes,
@@ -27,9 +27,13 @@ export function* listVolumes(
   const Warnings = services
     .flatMap((service) => [...leftFolders(tx, service), ...cutImports(service, tx.wallTime)])
     .map(warningText)
+  const Folders: Array<ShownFolder> = []
+  const users = stack || name !== undefined ? services : [...tx.all("services")]
+  yield* each(users, (service) => Folders.push(...showFolders(tx, service)))
   return Result.succeed({
     Default: defaultPolicy(tx),
     Volumes,
+    ...(Folders.length > 0 && { Folders }),
     ...(Warnings.length > 0 && { Warnings }),
     ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),
   })

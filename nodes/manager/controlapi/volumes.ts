@@ -6,6 +6,7 @@ import { isFolderName } from "../../../core/model/folders.ts"
 import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { isHalted } from "../../../scheduler/data/folder-homes.ts"
 import { acceptFolder } from "../../../scheduler/data/left-folders.ts"
 import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { removeCopy } from "../../../scheduler/volumes/reports.ts"
@@ -49,10 +50,11 @@ function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<nul
     return refuse(409, `${host} is ${closed(node)}, so no task can start there`)
   const anchor = [...tx.all("volumes")].find(
     (record) =>
-      record.HostFolder === path &&
+      record.HostFolder !== undefined &&
+      cleanPath(record.HostFolder) === cleanPath(path) &&
       record.Fixed &&
       record.Home !== node.ID &&
-      liveUsers(tx, record).some(({ tasks }) => tasks.some(({ WaitsFor }) => WaitsFor)),
+      liveUsers(tx, record).some(({ service, tasks }) => isHalted(service) || tasks.some(({ WaitsFor }) => WaitsFor)),
   )
   if (anchor)
     return refuse(
@@ -60,7 +62,7 @@ function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<nul
       `volume ${anchor.ID} pins the services of ${path}: run 'drydock volume use --empty ${anchor.ID} ${host}'`,
     )
   if (acceptFolder(tx, cleanPath(path), node.ID)) return Result.succeed(null)
-  return refuse(409, `no service that may run on ${host} waits for ${path}, or has found it empty there`)
+  return refuse(409, `no service that may run on ${host} waits for ${path}, or is warned of it there`)
 }
 
 export const beginVolumeImport = ({ tx }: ControlContext, { name, node, id }: Request<"volume.import">): Answer<null> =>

@@ -7,7 +7,7 @@ import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, type SpecRecord, stateRank, type Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
-import { newDataFolders } from "../../../scheduler/data/folders.ts"
+import { neededFolders, newDataFolders } from "../../../scheduler/data/folders.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { withInherited } from "../../../scheduler/volumes/inherited.ts"
@@ -45,9 +45,11 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const volumes = volumesToMount(store, task)
   const fileTimes = isEnding(task) ? [] : fileTimesOf(store, spec)
   const hostname = keptHostname(service, spec, task)
+  const needed = neededFolders(store, task)
   const newFolders = newDataFolders(store, task)
   return {
     task,
+    ...(needed.length > 0 && { neededFolders: needed }),
     ...(newFolders.length > 0 && { newFolders }),
     ...(fileTimes.length > 0 && { fileTimes }),
     ...(hostname && { hostname }),

@@ -2,7 +2,6 @@ import type { Work } from "../../../core/files/work.ts"
 import { supports } from "../../../core/model/features.ts"
 import { isFolderName } from "../../../core/model/folders.ts"
 import { hasClone, type Node } from "../../../core/model/node.ts"
-import { isBeingSurveyed } from "../../../core/model/task.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../../core/model/volume.ts"
 import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../../core/model/volume-orders.ts"
@@ -10,7 +9,7 @@ import { isolatedCall } from "../../../core/store/assertions.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import { applyFolderReport, isFolderAnswer } from "../../../scheduler/volumes/folder-survey.ts"
+import { applyFolderReport, changesFolderOrders, isFolderNews } from "../../../scheduler/volumes/folder-orders.ts"
 import { ordersFor, volumeOrders } from "../../../scheduler/volumes/orders.ts"
 import { noteCopy } from "../../../scheduler/volumes/other-copies.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
@@ -63,7 +62,7 @@ export class VolumeReports {
       // A node can only report on what it was ordered to do, which also bounds what waits here.
       const record = this.#store.get("volumes", name)
       const isOrdered = record && ordersFor(this.#store, record, nodeId).some((order) => order.id === id)
-      if (isOrdered || isFolderAnswer(this.#store, nodeId, report))
+      if (isOrdered || isFolderNews(this.#store, nodeId, report))
         this.#reports.set(`${nodeId} ${name} ${id}`, { nodeId, report })
     }
   }
@@ -96,7 +95,8 @@ export class VolumeReports {
   *distribute(changes: ReadonlyArray<Applied>, sessions: Sessions): Work<void> {
     const nodes = new Set<string>()
     let concernsAll = false
-    for (const { table, id, before, after } of changes) {
+    for (const change of changes) {
+      const { table, id, before, after } = change
       if (table === "nodes" && isRemovedOrDown(after))
         for (const [name, survey] of this.#surveys) this.#stopWaiting(name, survey, id)
       // The orders for other copies depend on whether the home is up.
@@ -114,8 +114,7 @@ export class VolumeReports {
       // A stray copy of a path is merged once its last writer has ended.
       if (table === "tasks" && before?.NodeID && before.Status.Volumes?.some(({ Written }) => Written))
         nodes.add(before.NodeID)
-      if (table === "tasks" && ((before && isBeingSurveyed(before)) || (after && isBeingSurveyed(after))))
-        concernsAll = true
+      concernsAll ||= changesFolderOrders(this.#store, change)
       if (table !== "volumes") continue
       const survey = after?.Query?.Of === "all" ? after.Query.ID : undefined
       if (survey !== this.#surveys.get(id)?.id) {

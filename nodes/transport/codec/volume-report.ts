@@ -1,4 +1,5 @@
 import * as Schema from "effect/Schema"
+import { type FolderFacts, folderStorages } from "../../../core/model/folders.ts"
 import type { MoveProgress } from "../../../core/model/volume.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import {
@@ -24,6 +25,13 @@ export const ReportedMark = Schema.Struct({
   left: Schema.optionalKey(Schema.Struct({ at: Line(64), digest: Line(64) })),
 }) satisfies Shape<CopyMark>
 
+const Facts = Schema.Struct({
+  RealPath: Schema.optionalKey(Line(255)),
+  Inode: Schema.optionalKey(Line(64)),
+  Birth: Schema.optionalKey(Line(64)),
+  Storage: Schema.optionalKey(Schema.Literals(folderStorages)),
+}) satisfies Shape<FolderFacts>
+
 export const ReportedVolume = Schema.Struct({
   name: Line(255),
   id: Line(64),
@@ -31,6 +39,7 @@ export const ReportedVolume = Schema.Struct({
   engine: Schema.optionalKey(Line(64)),
   mark: Schema.optionalKey(Schema.Union([ReportedMark, Schema.Literal("none")])),
   isEmpty: Schema.optionalKey(Schema.Boolean),
+  facts: Schema.optionalKey(Facts),
   isOlder: Schema.optionalKey(Schema.Boolean),
   sharers: Schema.optionalKey(Lines(255, sharers_max)),
   wasUnused: Schema.optionalKey(Schema.Boolean),

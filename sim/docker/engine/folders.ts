@@ -1,10 +1,10 @@
 import { bytesOf } from "../../../core/files/bytes.ts"
 import type { Entry } from "../../../core/files/entry.ts"
 import { importFolderOf, initFolder } from "../../../core/model/databases.ts"
-import { placeholderNames } from "../../../core/model/folders.ts"
+import { type FolderFacts, placeholderNames } from "../../../core/model/folders.ts"
 import { boundDevice, useOf } from "../../../core/model/mounts.ts"
 import { inspectedFolder } from "../../../nodes/engine/folders.ts"
-import type { Inspected, VolumeJob } from "../../../nodes/engine/volumes.ts"
+import type { FolderJob, Inspected } from "../../../nodes/engine/volumes.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
 import type { LocalVolume } from "./mounts.ts"
@@ -14,6 +14,7 @@ interface EngineFiles {
   volumes(): ReadonlyArray<LocalVolume>
   volumeFiles(name: string): Entry
   hostEntry(path: string): Entry | undefined
+  hostFacts(path: string): FolderFacts
 }
 
 function holdsFiles(entry: Entry | undefined): boolean {
@@ -21,7 +22,14 @@ function holdsFiles(entry: Entry | undefined): boolean {
   return [...entry.entries].some(([name, inner]) => !placeholderNames.includes(name) && holdsFiles(inner))
 }
 
-export function inspectFolder(engine: EngineFiles, job: VolumeJob): Inspected {
+/** Grows with each file and each byte. */
+function sizeOf(entry: Entry | undefined): number {
+  if (entry?.type === "folder") return [...entry.entries.values()].reduce((sum, inner) => sum + sizeOf(inner), 1)
+  return entry?.type === "file" ? 1 + entry.data.length : 1
+}
+
+export function inspectFolder(engine: EngineFiles, job: FolderJob): Inspected {
+  const { path = job.name } = job
   const mounts = engine.containers().flatMap(({ Name: name, State, Request: { spec, labels } }) => {
     const { Image: image = "", Mounts = [] } = spec.ContainerSpec ?? {}
     return Mounts.map((mount) => useOf(mount)).flatMap(({ folder, target, isWritable }) =>
@@ -31,12 +39,15 @@ export function inspectFolder(engine: EngineFiles, job: VolumeJob): Inspected {
   const writers = mounts.filter(({ writes }) => writes)
 
   // A simulated volume with `o: bind` keeps its files to itself.
-  const bound = engine.volumes().filter(({ Options }) => boundDevice(Options) === job.name)
-  const entries = [engine.hostEntry(bytesOf(job.name)), ...bound.map(({ Name }) => engine.volumeFiles(Name))]
-  if (entries.some(holdsFiles)) return inspectedFolder(job, "filled", writers)
+  const bound = engine.volumes().filter(({ Options }) => boundDevice(Options) === path)
+  const entries = [engine.hostEntry(bytesOf(path)), ...bound.map(({ Name }) => engine.volumeFiles(Name))]
+  if (entries.some(holdsFiles)) {
+    const listing = job.wants === "listing" ? entries.map(sizeOf).join() : undefined
+    return inspectedFolder(job, { state: "filled", facts: engine.hostFacts(path), listing }, writers)
+  }
   // A mounted folder is created only when a program first looks at it.
-  const exists = entries.some(Boolean) || mounts.some(({ folder }) => folder === job.name)
-  return inspectedFolder(job, exists ? "empty" : "missing", writers)
+  const exists = entries.some(Boolean) || mounts.some(({ folder }) => folder === path)
+  return inspectedFolder(job, { state: exists ? "empty" : "missing" }, writers)
 }
 
 /** Whether a created container has init scripts and no data. */

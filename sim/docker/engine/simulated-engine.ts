@@ -1,6 +1,9 @@
+import { bytesOf } from "../../../core/files/bytes.ts"
 import { type Entry, type Folder, folder } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
+import type { FolderFacts } from "../../../core/model/folders.ts"
+import { pathKey } from "../../../core/model/project-files.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import type { Random } from "../../../core/random.ts"
 import type { StateMachine, Wake } from "../../../core/state-machine.ts"
@@ -132,6 +135,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly #requests: RequestHandler
   readonly #lifecycle: ContainerLifecycle
   readonly #disks: Disks
+  readonly #hostname: string
   readonly #attachments: OverlayAttachments
   readonly servers: ContainerServers
   #now: Instant
@@ -154,6 +158,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       restored?.layers,
       budget.layers,
     )
+    this.#hostname = options.hostname ?? "localhost"
     this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files)
     this.#latency = new LatencyModel(options.random, options.latencies)
     const at = toRfc3339(options.now)
@@ -180,7 +185,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       view: options.view ?? (() => undefined),
       wakeAt: (at: Instant) => void this.#timers.add(at, { kind: "attach-timeout" }),
       connectToHost: options.connectToHost,
-      hostname: options.hostname ?? "localhost",
+      hostname: this.#hostname,
       host: (container: SimulatedContainer): HostAccess => hostAccess(parts, container),
       now: () => this.#now,
       clock,
@@ -443,6 +448,30 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   /** What a bind mount of this path would show. */
   hostEntry(path: string): Entry | undefined {
     return this.#disks.host.get(path)
+  }
+
+  /** A folder is on the host's own disk, unless `putHostFolder` has said otherwise. */
+  hostFacts(path: string): FolderFacts {
+    return {
+      RealPath: path,
+      ...(this.#disks.hostFacts.get(path) ?? { Inode: pathKey(`${this.#hostname} ${path}`), Storage: "local" }),
+    }
+  }
+
+  /** Replaces or removes a folder of the host. With `facts`, it is on a disk or a share that is mounted there. */
+  putHostFolder(path: string, files: Entry | undefined, facts?: FolderFacts): void {
+    const { host, hostFacts } = this.#disks
+    host.makeFolders(bytesOf(path))
+    if (files) host.set(bytesOf(path), files)
+    else host.delete(bytesOf(path))
+    if (facts) hostFacts.set(path, facts)
+    else hostFacts.delete(path)
+  }
+
+  /** The files at a path of the host, which later writes do not change. */
+  copyHostFolder(path: string): Entry | undefined {
+    this.#disks.host.snapshot()
+    return this.hostEntry(bytesOf(path))
   }
 
   /** Creates a volume with these files, or replaces its files. */

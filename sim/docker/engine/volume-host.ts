@@ -10,6 +10,7 @@ import { manifestFile } from "../../../nodes/engine/kept/manifest.ts"
 import { packAside, unpackAside } from "../../../nodes/engine/kept/set-aside.ts"
 import { mergeStray } from "../../../nodes/engine/kept/strays.ts"
 import {
+  type FolderJob,
   type Inspected,
   type MarksListed,
   mountingContainer,
@@ -297,8 +298,9 @@ export class SimulatedVolumes {
   }
 }
 
-export function inspect(engine: SimulatedEngine, { name, id }: VolumeJob): Inspected {
-  if (isFolderName(name)) return inspectFolder(engine, { name, id })
+export function inspect(engine: SimulatedEngine, job: FolderJob): Inspected {
+  const { name, id } = job
+  if (isFolderName(name)) return inspectFolder(engine, job)
   const volume = engine.volumes().find(({ Name }) => Name === name)
   const isPlain = volume?.Driver === "local" && Object.keys(volume.Options).length === 0
   const containers = engine

@@ -1,4 +1,5 @@
 import { type Folder, folder } from "../../../core/files/entry.ts"
+import type { FolderFacts } from "../../../core/model/folders.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
 import { defaultLimits, FileTree, type TreeLimits } from "./file-tree.ts"
 import type { Quota } from "./quota.ts"
@@ -8,6 +9,7 @@ export interface StoredFiles {
   readonly containers: ReadonlyMap<string, Folder>
   readonly volumes: ReadonlyMap<string, Folder>
   readonly host: Folder
+  readonly hostFacts?: ReadonlyMap<string, FolderFacts>
 }
 
 /** An engine's writable files. The tree of a container or volume is created on first access. */
@@ -18,11 +20,14 @@ export class Disks {
   readonly #limits: TreeLimits
   /** What bind mounts show. */
   readonly host: FileTree
+  /** By path: the folders that are not on the host's own disk. */
+  readonly hostFacts: Map<string, FolderFacts>
 
   /** `imageFiles`: the files of an image, by its ID. */
   constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles, quota?: Quota) {
     this.#limits = quota ? { ...defaultLimits, quota } : defaultLimits
     this.imageFiles = imageFiles
+    this.hostFacts = new Map(stored?.hostFacts)
     for (const [id, root] of stored?.containers ?? []) this.#containers.set(id, new FileTree(root, this.#limits))
     for (const [name, root] of stored?.volumes ?? []) this.#volumes.set(name, new FileTree(root, this.#limits))
     this.host = new FileTree(stored?.host ?? folder(), { ...this.#limits, bytes: 2 * defaultLimits.bytes })
@@ -58,7 +63,12 @@ export class Disks {
   }
 
   stored(): StoredFiles {
-    return { containers: snapshots(this.#containers), volumes: snapshots(this.#volumes), host: this.host.snapshot() }
+    return {
+      containers: snapshots(this.#containers),
+      volumes: snapshots(this.#volumes),
+      host: this.host.snapshot(),
+      ...(this.hostFacts.size > 0 && { hostFacts: new Map(this.hostFacts) }),
+    }
   }
 
   #made(trees: Map<string, FileTree>, key: string, root: () => Folder): FileTree {

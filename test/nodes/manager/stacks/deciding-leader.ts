@@ -10,7 +10,7 @@ import { ReleaseSupervisor } from "../../../../nodes/manager/stacks/supervisor.t
 import type { ControlPlane } from "../../../../scheduler/control-plane.ts"
 import { foldersOfTask } from "../../../../scheduler/data/folders.ts"
 import { claimsOfTask } from "../../../../scheduler/volumes/claims.ts"
-import { applyFolderReport, folderOrders } from "../../../../scheduler/volumes/folder-survey.ts"
+import { applyFolderReport, folderOrders } from "../../../../scheduler/volumes/folder-orders.ts"
 import { applyVolumeReport } from "../../../../scheduler/volumes/reports.ts"
 import { finishSurvey } from "../../../../scheduler/volumes/survey.ts"
 import type { Leader } from "../../../scheduler/world.ts"

@@ -1,0 +1,47 @@
+import { checkoutOf } from "../../core/model/in-place.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+import type { VolumeController } from "./volumes/controller.ts"
+
+type Verdict =
+  | { readonly type: "go" }
+  | { readonly type: "wait"; readonly reason?: string }
+  | { readonly type: "fail"; readonly reason: string }
+
+/**
+ * Looks at a task's checkout and data folders just before the engine would create them. A service waits for its checkout.
+ * A job fails, so that it holds up no deploy. So does a database without its files: the leader makes the next task wait.
+ */
+export class NeededFolders {
+  /** How many are known to have files. */
+  #found = 0
+  #isLooking = false
+  #isBlank = false
+
+  /** After "wait" it has to be called again. The task is resumed as soon as there is news. */
+  check(volumes: VolumeController | undefined, { task, serviceLabels, neededFolders = [] }: Assignment): Verdict {
+    const checkout = checkoutOf(serviceLabels)?.Folder
+    const name = [...(checkout ? [checkout] : []), ...neededFolders][this.#found]
+    if (volumes === undefined || name === undefined) return { type: "go" }
+
+    const fact = `its ${name === checkout ? "checkout" : "data folder"} ${name}`
+    if (this.#isBlank && (name !== checkout || task.JobIteration))
+      return { type: "fail", reason: `${fact} is missing or empty` }
+    if (!this.#isLooking) this.#look(volumes, task.ID, name)
+    if (!this.#isBlank) return { type: "wait" }
+    const remedy = "If you have moved it, run 'drydock deploy --in-place' in its new place"
+    return { type: "wait", reason: `waiting for ${fact}, which is missing or empty. ${remedy}` }
+  }
+
+  #look(volumes: VolumeController, taskId: string, name: string): void {
+    this.#isLooking = true
+    volumes.inspectFolder(taskId, { name }, (answer) => {
+      this.#isLooking = false
+      // A look that has timed out does not show that the files are back.
+      const wasBlank = this.#isBlank
+      if (answer === undefined || (wasBlank && answer.found === "not-local")) return false
+      this.#isBlank = answer.found === "absent" || answer.isEmpty === true
+      if (!this.#isBlank) this.#found++
+      return !(wasBlank && this.#isBlank)
+    })
+  }
+}

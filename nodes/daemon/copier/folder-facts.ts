@@ -1,0 +1,44 @@
+// What tells a host folder from its copies. Nothing is written into the folder.
+
+import { readFile, realpath, stat } from "node:fs/promises"
+import { isWithin } from "../../../core/model/databases.ts"
+import type { FolderFacts } from "../../../core/model/folders.ts"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
+
+/** By the type of the file system. Of any other, such as most of FUSE's, nothing is known. */
+const storages = [
+  ["local", /^(ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|jfs|reiserfs|nilfs2|overlay|ntfs3?|vfat|exfat|fuseblk)$/],
+  ["memory", /^(tmpfs|ramfs)$/],
+  ["network", /^(nfs4?|cifs|smb3|ceph|lustre|gpfs|beegfs|gfs2|ocfs2|afs|9p|virtiofs)$/],
+  ["network", /^fuse\.(glusterfs|ceph(-fuse)?|sshfs|juicefs|seaweedfs|mfs|s3fs|gcsfuse|rclone)$/],
+] as const
+
+/** `mounts`: the text of /proc/self/mounts, in which a later mount covers an earlier one. */
+export function storageOf(realPath: string, mounts: string): FolderFacts["Storage"] {
+  const rows = mounts.split("\n").map((line) => {
+    const [, point = "", type = ""] = line.split(" ")
+    return { type, point: point.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8))) }
+  })
+  const mount =
+    rows.findLast(({ point }) => point.length > 1 && isWithin(realPath, point)) ??
+    rows.findLast(({ point }) => point === "/")
+  return storages.find(([, types]) => types.test(mount?.type ?? ""))?.[0]
+}
+
+/** Only for a folder that has just responded. Unlike `statfs`, these calls then need no NFS server. */
+export async function readFolderFacts(path: string): Promise<FolderFacts | undefined> {
+  try {
+    const RealPath = await realpath(path)
+    const { ino, birthtimeNs } = await stat(RealPath, { bigint: true })
+    const Storage = storageOf(RealPath, await readFile("/proc/self/mounts", "utf8"))
+    return {
+      RealPath,
+      Inode: String(ino),
+      ...(birthtimeNs > 0n && { Birth: String(birthtimeNs) }),
+      ...(Storage && { Storage }),
+    }
+  } catch (error) {
+    reportUnless("cannot read the facts of a host folder", error, ...unreadable, "ENOENT", "ESTALE")
+    return undefined
+  }
+}

@@ -1,0 +1,173 @@
+// What nodes are asked about host folders, and where their answers go.
+
+import {
+  type FolderHome,
+  type FolderLook,
+  type FolderState,
+  type FolderSurvey,
+  isReportablePath,
+  kinshipOf,
+} from "../../core/model/folders.ts"
+import { checkoutOf } from "../../core/model/in-place.ts"
+import { pathKey } from "../../core/model/project-files.ts"
+import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
+import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
+import type { Applied } from "../../core/store/change.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { putFolderHome } from "../data/folder-homes.ts"
+import {
+  canAnswer,
+  databaseFoldersOf,
+  factsOn,
+  folderHomeOf,
+  guardedFolders,
+  homeFacts,
+  mountingSpec,
+  stateOn,
+} from "../data/folders.ts"
+import { isEqualSpec } from "../spec-equality.ts"
+import { isDesiredRunning } from "../tasks.ts"
+import { copies_max } from "./records.ts"
+
+/**
+ * - `first`: a new task's survey. It stands until the task has a node, so a node that joins meanwhile answers too.
+ * - `again`: while a database waits, so that it starts when its files are back.
+ * - `watch`: while a task runs. Its node reports the first files. For a database the others report too, for dry runs.
+ */
+interface Question {
+  readonly task: Task
+  readonly path: string
+  readonly purpose: "first" | "again" | "watch"
+}
+
+function questionsOf(reader: Reader, task: Task, nodeId: string): ReadonlyArray<Question> {
+  const ask = (purpose: Question["purpose"], paths: ReadonlyArray<string>): ReadonlyArray<Question> =>
+    paths.flatMap((path) => (canAnswer(reader.get("nodes", nodeId), path) ? { task, path, purpose } : []))
+
+  if (isBeingSurveyed(task)) {
+    const open = Object.keys(task.Folders?.Answers ?? {}).filter((path) => !stateOn(task, path, nodeId))
+    const awaited = task.Status.State === "pending" && !task.Folders?.IsOpen ? guardedFolders(reader, task) : []
+    return [
+      ...ask("first", open),
+      ...ask(
+        "again",
+        awaited.filter((path) => !open.includes(path)),
+      ),
+    ]
+  }
+
+  const home = isWatched(task) ? folderHomeOf(reader, task) : undefined
+  if (home === undefined || home.Node !== task.NodeID) return []
+  if (nodeId === home.Node)
+    return ask(
+      "watch",
+      home.Paths.filter((path) => !home.Filled?.[path]?.Inode),
+    )
+  const spec = mountingSpec(reader, task)
+  return checkoutOf(spec?.Labels) ? [] : ask("watch", databaseFoldersOf(spec))
+}
+
+const isWatched = (task: Task | undefined): boolean => task?.Status.State === "running" && isDesiredRunning(task)
+
+const orderFor = ({ task, path, purpose }: Question): VolumeOrder => ({
+  type: "look",
+  ...(isReportablePath(path) ? { name: path } : { name: `/${pathKey(path)}`, path }),
+  id: purpose === "first" ? task.ID : `${task.ID} ${purpose}`,
+  repeats: purpose !== "first",
+  ...(purpose === "again" && { awaitsRest: true }),
+})
+
+export function folderOrders(reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> {
+  const services = [nodeId, "all"].flatMap((key) => reader.find("services", "folder", key))
+  const running = services.flatMap(({ ID: ServiceID, FolderHomes = {} }) =>
+    Object.keys(FolderHomes).flatMap((slot) =>
+      reader.find("tasks", "slot", slotKey({ ServiceID, Slot: Number(slot) })),
+    ),
+  )
+  return [...reader.find("tasks", "state", "surveying"), ...running.filter(isWatched)]
+    .flatMap((task) => questionsOf(reader, task, nodeId))
+    .map(orderFor)
+}
+
+/** Whether a change may give any node other orders. */
+export function changesFolderOrders(reader: Reader, { table, before, after }: Applied): boolean {
+  if (table === "services") return Boolean(before?.FolderHomes ?? after?.FolderHomes)
+  if (table !== "tasks") return false
+  if ((before && isBeingSurveyed(before)) || (after && isBeingSurveyed(after))) return true
+  const task = after ?? before
+  return isWatched(before) !== isWatched(after) && task !== undefined && folderHomeOf(reader, task) !== undefined
+}
+
+/** What a report changes. Undefined if it was not asked for, or is no news: nodes repeat theirs. */
+function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: Transaction) => void) | undefined {
+  const task = reader.get("tasks", report.id.split(" ")[0] ?? "")
+  const isAnswered = ({ name, id }: VolumeOrder): boolean => name === report.name && id === report.id
+  const question = task && questionsOf(reader, task, nodeId).find((asked) => isAnswered(orderFor(asked)))
+  if (task === undefined || question === undefined) return undefined
+
+  const { path, purpose } = question
+  const State = folderStateOf(report.state, report.isEmpty)
+  const look = { State, ...(State === "filled" && report.facts && { Facts: report.facts }) }
+  const home = folderHomeOf(reader, task)
+  if (purpose === "watch") {
+    const seen = home && homeWith(home, path, nodeId, look)
+    return seen && ((tx) => putFolderHome(tx, task, seen))
+  }
+
+  if (purpose === "again") {
+    const isSame =
+      State === stateOn(task, path, nodeId) && isEqualSpec(look.Facts ?? {}, factsOn(task, path, nodeId) ?? {})
+    // Files that appear on another node are somebody's copy, unless the facts say otherwise.
+    const isUnproven =
+      State === "filled" &&
+      home &&
+      home.Node !== nodeId &&
+      kinshipOf(homeFacts(task, home, path), look.Facts) === "unknown"
+    if (isSame || isUnproven || State === "unknown") return undefined
+  }
+  const Folders = withLooks(task.Folders ?? { Answers: {} }, path, [[nodeId, look]])
+  return (tx) => void tx.update("tasks", { ...task, Folders })
+}
+
+/** Undefined if the record stays as it is. The home's files are not forgotten when they vanish. */
+function homeWith(home: FolderHome, path: string, nodeId: string, look: FolderLook): FolderHome | undefined {
+  if (nodeId === home.Node) {
+    const isNews = look.State === "filled" && (home.Filled?.[path] === undefined || look.Facts?.Inode !== undefined)
+    return isNews ? { ...home, Filled: { ...home.Filled, [path]: look.Facts ?? {} } } : undefined
+  }
+
+  const { [nodeId]: known, ...others } = home.Elsewhere?.[path] ?? {}
+  if (isEqualSpec(known ?? { State: "missing" }, look)) return undefined
+  if (known ? look.State === "unknown" : Object.keys(others).length >= copies_max) return undefined
+  const looks = look.State === "missing" ? others : { ...others, [nodeId]: look }
+  return { ...home, Elsewhere: { ...home.Elsewhere, [path]: looks } }
+}
+
+export function withLooks(
+  survey: FolderSurvey,
+  path: string,
+  looks: ReadonlyArray<readonly [nodeId: string, FolderLook]>,
+): FolderSurvey {
+  const states = { ...survey.Answers[path] }
+  const facts = { ...survey.Facts?.[path] }
+  for (const [nodeId, { State, Facts }] of looks) {
+    states[nodeId] = State
+    if (Facts) facts[nodeId] = Facts
+    else delete facts[nodeId]
+  }
+  return { ...survey, Answers: { ...survey.Answers, [path]: states }, Facts: { ...survey.Facts, [path]: facts } }
+}
+
+export const isFolderNews = (reader: Reader, nodeId: string, report: VolumeReport): boolean =>
+  effectOf(reader, nodeId, report) !== undefined
+
+export function applyFolderReport(tx: Transaction, nodeId: string, report: VolumeReport): void {
+  effectOf(tx, nodeId, report)?.(tx)
+}
+
+export function folderStateOf(state: VolumeReport["state"], isEmpty = false): FolderState {
+  if (state === "plain") return isEmpty ? "empty" : "filled"
+  return state === "absent" ? "missing" : "unknown"
+}
