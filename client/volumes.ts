@@ -2,12 +2,17 @@
 
 import type { Readable } from "node:stream"
 import { cleanPath } from "../core/go/path.ts"
+import { usesOf } from "../core/model/mounts.ts"
+import { isOfProject } from "../core/model/project-labels.ts"
+import type { ServiceSpec } from "../core/model/service.ts"
+import { stackNameOf } from "../core/model/stack.ts"
 import { shownLine } from "../core/shown-text.ts"
 import type { ClusterVolumes, ShownVolume } from "../scheduler/volumes/view.ts"
 import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
-import { CliError, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
+import { CliError, ifAnswered, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
 import { needing } from "./missing-routes.ts"
+import { linesOf } from "./output.ts"
 
 const poll_ms = 250
 /** Requests that may fail in a row, as during an election. */
@@ -98,4 +103,23 @@ export async function awaitImport(
     const reason = LastImport?.ID === id ? LastImport.Error : advice
     throw new CliError(shownLine(`The data of ${name} was not replaced: ${reason}`))
   }
+}
+
+/** For a command that has started these services. */
+export const resetWarnings = (
+  known: ClusterVolumes | undefined,
+  services: ReadonlyArray<string>,
+): ReadonlyArray<string> =>
+  (known?.Folders ?? [])
+    .filter(({ Service, WasReset }) => WasReset && services.includes(Service))
+    .map(({ Service, Path, Node }) =>
+      shownLine(
+        `Warning: ${Service} has started on an empty folder: ${Path} on ${Node} had files before it was stopped`,
+      ),
+    )
+
+/** Call it when a service runs that was stopped, or scaled to 0. */
+export async function warnOfReset(caller: Pick<Caller, "engine" | "err">, spec: ServiceSpec): Promise<void> {
+  if (!isOfProject(spec.Labels) || !usesOf(spec).some(({ folder }) => folder)) return
+  caller.err(linesOf(resetWarnings(await ifAnswered(volumesIfKnown(caller, stackNameOf(spec))), [spec.Name])))
 }

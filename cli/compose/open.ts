@@ -102,6 +102,6 @@ export async function openOnEngine(
 
 export function notOnEngine(opened: OpenProject): CliError {
   return new CliError(
-    `project ${opened.project.name} is deployed on the cluster, where this command does not work. These do: ps, logs, exec, run, cp, port, restart, stop, start and down. See also 'drydock stack --help'`,
+    `project ${opened.project.name} is deployed on the cluster, where this command does not work. These do: ps, top, logs, exec, run, cp, port, restart, stop, start and down. See also 'drydock stack --help'`,
   )
 }

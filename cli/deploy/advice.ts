@@ -11,6 +11,7 @@ import { templatedVariables } from "../../client/deploy/variables.ts"
 import { cleanPath } from "../../core/go/path.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { checksOverTcp, initFolder, isWithin } from "../../core/model/databases.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
@@ -54,10 +55,23 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
     ...hostRows(deployment, news),
     ...serviceRows(deployment, news),
     ...restartRows(deployment),
+    ...rowFor(
+      "warning",
+      news.where(isHealthyDuringImport),
+      "pg_isready passes during the first import. To wait for its end, add -h 127.0.0.1",
+    ),
     ...scheduleRows(deployment),
     ...settingRows(deployment, news),
     ...rangeRows(deployment, news),
   ]
+}
+
+function isHealthyDuringImport(spec: ServiceSpec): boolean {
+  const { ContainerSpec = {} } = spec.TaskTemplate
+  const targets = [...mountPointsOf(spec), ...(ContainerSpec.Configs ?? []).flatMap(({ File }) => File?.Name ?? [])]
+  const usesSocket =
+    /\bpg_isready\b/.test(ContainerSpec.Healthcheck?.Test?.join(" ") ?? "") && !checksOverTcp(ContainerSpec)
+  return usesSocket && targets.some((target) => isWithin(target, initFolder))
 }
 
 /** Whoever asks again for a seeded or empty volume has to hear that it keeps its content. */

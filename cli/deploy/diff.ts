@@ -1,6 +1,7 @@
 import { planDeploy } from "../../client/deploy/deploy.ts"
 import { CliError } from "../../client/errors.ts"
 import { linesOf } from "../../client/output.ts"
+import { sourcesLabel } from "../../core/model/in-place.ts"
 import { containerNameLabel } from "../../core/model/project-labels.ts"
 import { changesStack, type ShownStep } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"
@@ -27,9 +28,12 @@ export async function diffProject(
   throw new CliError("")
 }
 
-/** A service from before 0.9.0 lacks the label of its `container_name`, although its file has not changed. */
+/** A service from an earlier release lacks these labels, although its files have not changed. */
+const addedLabels = [containerNameLabel, sourcesLabel].map((label) => `Labels.${label}`)
+
 function isDifference(step: ShownStep): boolean {
-  const [first, ...others] = step.Changes ?? []
-  const addsName = first?.path === `Labels.${containerNameLabel}` && first.before === undefined
-  return changesStack(step) && (!addsName || others.length > 0)
+  const { Changes = [] } = step
+  const onlyAddsLabels =
+    Changes.length > 0 && Changes.every(({ path, before }) => addedLabels.includes(path) && before === undefined)
+  return changesStack(step) && !onlyAddsLabels
 }

@@ -1,5 +1,6 @@
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { runOnceLabel } from "../../core/model/carried/dependencies.ts"
+import { sourcesLabel } from "../../core/model/in-place.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
 import { imageNameLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -53,5 +54,7 @@ export function newsOf(
 function isRoutine({ path }: Change): boolean {
   const container = "TaskTemplate.ContainerSpec"
   if (path === `${container}.Image` || path.startsWith(`${container}.Env.`)) return true
-  return [imageLabel, imageNameLabel, filesLabel, runOnceLabel].some((label) => path.endsWith(`Labels.${label}`))
+  return [imageLabel, imageNameLabel, filesLabel, runOnceLabel, sourcesLabel].some((label) =>
+    path.endsWith(`Labels.${label}`),
+  )
 }

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Service } from "../../client/types.ts"
+import { warnOfReset } from "../../client/volumes.ts"
 import { parseInteger } from "../../core/go/strconv.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -19,15 +20,15 @@ export const command = define({
   async run(cli, { flags, args }) {
     const targets = args.map(readSpecifier)
     const errors: string[] = []
-    const scaled: string[] = []
+    const scaled: Array<readonly [name: string, before: Service]> = []
     for (const { name, replicas } of targets) {
-      const outcome = await attempt(() => scale(cli, name, replicas))
-      if (outcome === undefined) scaled.push(name)
-      else errors.push(`${name}: ${outcome}`)
+      const outcome = await attempt(async () => void scaled.push([name, await scale(cli, name, replicas)]))
+      if (outcome !== undefined) errors.push(`${name}: ${outcome}`)
     }
-    for (const name of flags.detach ? [] : scaled) {
+    for (const [name, { Spec }] of flags.detach ? [] : scaled) {
       const outcome = await attempt(() => waitOnService(cli, name))
       if (outcome !== undefined) errors.push(`${name}: ${outcome}`)
+      else if (Spec.Mode?.Replicated?.Replicas === 0) await warnOfReset(cli, Spec)
     }
     if (errors.length > 0) throw new CliError(errors.join("\n"))
   },
@@ -43,7 +44,8 @@ function readSpecifier(specifier: string): { readonly name: string; readonly rep
   )
 }
 
-async function scale(cli: Cli, name: string, text: string): Promise<void> {
+/** Returns the service as it was. */
+async function scale(cli: Cli, name: string, text: string): Promise<Service> {
   const count = Result.map(parseInteger("ParseUint", text), Number)
   if (Result.isFailure(count)) throw new CliError(`invalid replicas value ${text}: ${count.failure}`)
   const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
@@ -53,6 +55,7 @@ async function scale(cli: Cli, name: string, text: string): Promise<void> {
   })
   for (const warning of updated.Warnings ?? []) cli.err(`${warning}\n`)
   cli.out(`${name} scaled to ${count.success}\n`)
+  return service
 }
 
 function scaledMode(service: Service, count: number) {

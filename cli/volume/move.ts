@@ -4,11 +4,18 @@ import { CliError, interrupted, isTemporary } from "../../client/errors.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { nodeReference } from "../../client/node-reference.ts"
 import { findVolume } from "../../client/volumes.ts"
+import { listed } from "../../core/counted.ts"
+import { cleanPath } from "../../core/go/path.ts"
+import { isWithin } from "../../core/model/databases.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
+import { isOnNode } from "../../core/model/task-state.ts"
 import { shownLine } from "../../core/shown-text.ts"
+import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define } from "../command.ts"
+import { confirmed } from "../confirm.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { MoveNews } from "./move-news.ts"
@@ -45,11 +52,35 @@ export const command = define({
     }
     // The same command again follows the move that it has started.
     const running = before?.Move?.State === "waiting" ? undefined : before?.Move
-    if (running === undefined || flags.verify || (node ?? running.To) !== running.To) await request(cli)
+    if (running === undefined || flags.verify || (node ?? running.To) !== running.To) {
+      if (before?.HostFolder) await warnOfWriters(cli, before)
+      await request(cli)
+    }
     if (flags.detach) return cli.out(`${shownLine(name)}\n`)
     await follow(cli, name, before?.LastMove?.EndedAt)
   },
 })
+
+/** What a service writes to its host folder after the user has copied that stays behind. */
+async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: ShownVolume): Promise<void> {
+  const path = cleanPath(HostFolder)
+  const writing = (await api.listTasks(cli.engine)).filter(
+    ({ NodeID, Status, Spec }) =>
+      NodeID === HomeID &&
+      isOnNode(Status.State) &&
+      dataFoldersIn(Spec.ContainerSpec?.Mounts).some((folder) => isWithin(folder, path)),
+  )
+  if (writing.length === 0) return
+
+  const services = (await api.listServices(cli.engine)).filter(({ ID }) =>
+    writing.some(({ ServiceID }) => ServiceID === ID),
+  )
+  const warning = shownLine(
+    `Warning: ${path} on ${Home} is still in use by ${listed(services.map(({ Spec }) => Spec.Name))}. This command copies no files, so what was written since your copy stays behind. To lose nothing, run 'drydock compose stop' before you copy the folder.`,
+  )
+  if (!cli.console?.isTerminal) cli.err(`${warning}\n`)
+  else if (!(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
+}
 
 /** `earlier`: when the volume's last move before this one ended. */
 async function follow(cli: Cli, name: string, earlier: string | undefined): Promise<void> {
@@ -84,11 +115,17 @@ async function finish(cli: Cli, name: string, volume: ShownVolume | undefined): 
     throw new CliError(shownLine(`${outcome}. Its home is ${volume.Home ?? "gone"}`))
   }
   const lines = [
-    `${name} has moved to ${To}. The copy on ${From} is kept until you remove it there.`,
+    volume.HostFolder
+      ? `The services of ${volume.HostFolder} now use that folder on ${To}. Its files were neither copied nor compared.`
+      : `${name} has moved to ${To}. The copy on ${From} is kept until you remove it there.`,
     ...(SetAside ? [`The volume of that name that ${To} had before is now ${SetAside}.`] : []),
     ...(await api.listServices(cli.engine))
       .filter(({ Spec }) => volume.Services.includes(Spec.Name) && Spec.Mode?.Replicated?.Replicas)
-      .map(({ Spec }) => `${Spec.Name} is starting there. To check: drydock service ps ${Spec.Name}`),
+      .map(({ Spec }) =>
+        isStopped(Spec)
+          ? `${Spec.Name} is stopped. To start it there: drydock compose start`
+          : `${Spec.Name} is starting there. To check: drydock service ps ${Spec.Name}`,
+      ),
   ]
   cli.out(`${lines.map(shownLine).join("\n")}\n`)
 }

@@ -6,6 +6,7 @@ import type { Restored } from "../../nodes/node/backup/restore.ts"
 import type { History, Why } from "../../nodes/protocol/history.ts"
 import type { NodeFolder } from "../../nodes/protocol/node-folder.ts"
 import type { NodeImage } from "../../nodes/protocol/node-image.ts"
+import type { NodeProcesses } from "../../nodes/protocol/node-processes.ts"
 import type { NodeVolume, VolumeContent } from "../../nodes/protocol/node-volumes.ts"
 import type { Deployed, StackHistory } from "../../nodes/protocol/release.ts"
 import type { HostOutages } from "../../nodes/protocol/status.ts"
@@ -150,3 +151,6 @@ export const importVolume = (
 
 export const inspectNodeFolder = (engine: Engine, nodeId: string, path: string): Promise<NodeFolder> =>
   postObject(engine, at("drydock/nodes", nodeId, "/folder"), { query: { path } })
+
+export const listNodeProcesses = (engine: Engine, nodeId: string, container: string): Promise<NodeProcesses> =>
+  postObject(engine, at("drydock/nodes", nodeId, "/top"), { query: { container } })

@@ -116,6 +116,8 @@ export interface FoundFile {
   /** Below the walked path, with slashes; "" for that path itself. */
   readonly name: string
   readonly size: number
+  /** When it was last written, renamed or copied here. */
+  readonly changedAt: number
   /** Undefined for sockets, pipes and devices. */
   readonly read: () => Entry | undefined
 }
@@ -125,7 +127,7 @@ export function* walk(root: string, skips: (name: string) => boolean, name = "")
   if (name !== "" && skips(name)) return
   const path = join(root, name)
   const stats = name === "" ? statSync(path) : lstatSync(path)
-  yield { name, size: stats.isFile() ? stats.size : 0, read: () => entryOf(path, stats) }
+  yield { name, size: stats.isFile() ? stats.size : 0, changedAt: stats.ctimeMs, read: () => entryOf(path, stats) }
   if (!stats.isDirectory()) return
   for (const inner of readdirSync(path).sort()) yield* walk(root, skips, name === "" ? inner : `${name}/${inner}`)
 }

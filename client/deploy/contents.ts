@@ -134,7 +134,7 @@ function shippedOwners(
 }
 
 /** Programs leave these behind, so a checkout without them is complete. */
-const litter = /(^|\/)(__pycache__|\.DS_Store|\.\w+_cache)(\/|$)|\.(log|pyc|swp)$/
+export const litter = /(^|\/)(__pycache__|\.DS_Store|\.\w+_cache)(\/|$)|\.(log|pyc|swp)$/
 
 /** A label holds the names, and a sample is enough to notice a fresh clone. */
 const remembered_names_max = 50
@@ -170,7 +170,7 @@ function emptyFile(path: ProjectPath): Contents {
   return packed(path, new Map([["", file("", { mode: mode & 0o777, uid, gid })]]), [])
 }
 
-function checkLimits({ name }: ProjectPath, bytes: number, entries: number): void {
+export function checkLimits({ name }: Pick<ProjectPath, "name">, bytes: number, entries: number): void {
   if (bytes <= pathLimits.bytes && entries <= pathLimits.entries) return
   const limit = bytes > pathLimits.bytes ? humanSize(pathLimits.bytes) : `${pathLimits.entries} files`
   throw new PathError(

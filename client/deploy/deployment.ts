@@ -49,6 +49,8 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly returning: ReadonlyArray<ServiceSpec>
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */
   readonly leakedSecrets: ReadonlyArray<string>
+  /** In place: the label with the digests of their files, by the names of jobs. */
+  readonly jobSources: ReadonlyMap<string, string>
   /** With placeholders for what is not built yet. */
   readonly draft: StackSpecs
   readonly ignored: ConvertedProject["ignored"]

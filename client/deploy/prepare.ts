@@ -1,6 +1,7 @@
 // Compares a project with its cluster, and finds every refusal before anything is built.
 
 import type { StackSpecs } from "../../compose/convert.ts"
+import { labels } from "../../compose/engine/labels.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { releaseFor } from "../../core/model/features.ts"
@@ -8,7 +9,7 @@ import { isSameCheckout } from "../../core/model/in-place.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import * as worked from "../../core/model/worked.ts"
-import { versionOfLabel } from "../../nodes/protocol/release.ts"
+import { type StackPlan, versionOfLabel } from "../../nodes/protocol/release.ts"
 import { takesData } from "../../scheduler/data/finding.ts"
 import { dataFindings } from "../../scheduler/data/findings.ts"
 import * as api from "../api/index.ts"
@@ -29,6 +30,7 @@ import { Unanswered, withAnswers } from "./answers.ts"
 import { singleFile } from "./contents.ts"
 import { type ConvertedProject, convertProject, imageOf, type ProjectOptions } from "./convert.ts"
 import { sortOutEmptyVolumes } from "./data/empty-volumes.ts"
+import { liveSeedRefusals } from "./data/live-seeds.ts"
 import { dataQuestions } from "./data/questions.ts"
 import type { Deployment } from "./deployment.ts"
 import type { Deployer } from "./events.ts"
@@ -37,8 +39,14 @@ import { announceNewVersions, withoutOwnImages } from "./images/moved-tags.ts"
 import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
 import { planImages } from "./images/sources.ts"
 import { findCheckout } from "./in-place/find-checkout.ts"
+import { hashJobSources, withJobSources } from "./in-place/job-sources.ts"
 import { withPathsInPlace } from "./in-place/mounts.ts"
-import { partialSwitchRefusals, placementRefusals, switchQuestions } from "./in-place/refusals.ts"
+import {
+  emptyDatabaseRefusals,
+  partialSwitchRefusals,
+  placementRefusals,
+  switchQuestions,
+} from "./in-place/refusals.ts"
 import type { DeployableProject } from "./load.ts"
 import type { ShippedFiles } from "./mounts.ts"
 import { ownerLabels } from "./mounts.ts"
@@ -118,7 +126,11 @@ async function prepare(
   const nodes = await api.listNodes(caller.engine)
   const present = await presentServices(caller, namespace)
   const deployed = present.map(({ spec }) => spec)
-  const { Volumes: volumes = [], Unrecorded: unrecorded = [] } = (await volumesIfKnown(caller, namespace)) ?? {}
+  const {
+    Volumes: volumes = [],
+    Unrecorded: unrecorded = [],
+    Folders = [],
+  } = (await volumesIfKnown(caller, namespace)) ?? {}
 
   const checkout = await findCheckout(caller, given, {
     inPlace,
@@ -144,6 +156,7 @@ async function prepare(
   // Other questions about these paths would not mention the data at stake, so they come afterwards.
   const planned = await planPaths(caller, pathFacts, switching.length > 0 ? [] : refusals)
   const images = await planImages(caller, { ...facts, buildOn, nodesEmulate }, refusals)
+  refusals.push(...(await liveSeedRefusals(caller, { ...facts, ...planned, images })))
 
   const target = stackTarget(nodes, deployed)
   const options = {
@@ -185,6 +198,7 @@ async function prepare(
       ...selectionRefusals(loaded, specs, planned.paths, deployed),
       ...partialSwitchRefusals(pathFacts, specs, staying),
       ...placementRefusals(pathFacts, specs),
+      ...(await emptyDatabaseRefusals(caller, pathFacts, specs, Folders)),
       ...(await clusterRefusals(deadline, specs, prune)),
     )
   if (specs === undefined || messages.length > 0) {
@@ -211,6 +225,7 @@ async function prepare(
     returning,
     leakedSecrets,
     ranges,
+    jobSources: hashJobSources(facts, specs),
     draft: specs,
     ignored,
   }
@@ -271,7 +286,7 @@ function convertSelected(options: Conversion, shipped: Shipments): ConvertedProj
 export function specsOf(deployment: Deployment, shipped: Shipments): StackSpecs {
   const { specs, refusals } = convertSelected(deployment, shipped)
   if (specs === undefined || refusals.length > 0) throw new CliError(renderErrors(refusals, "deploy"))
-  return specs
+  return withJobSources(specs, deployment.jobSources)
 }
 
 export const shippedFiles = ({ kind }: ProjectPath, image: string): ShippedFiles => ({
@@ -290,8 +305,23 @@ async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boo
   const refusals = plan.Refusals.map(({ Message }) => Message)
   // Its volumes have the same names, so two databases could write to one folder.
   const own = await projectContainers(deadline.caller, specs.namespace)
-  if (!own.some(({ State }) => State === "running")) return refusals
+  if (!own.some(({ State }) => State === "running"))
+    return [...refusals, ...(await leftNetworkAdvice(deadline, specs, plan))]
   const advice =
     "Stop it with 'docker compose down', move it with 'drydock migrate', or deploy under another name with -p"
   return [...refusals, `docker compose runs the project ${specs.namespace} on the manager's engine. ${advice}`]
+}
+
+/** `docker compose stop` leaves the project's networks, whose names the stack needs. */
+async function leftNetworkAdvice(
+  { caller }: Deadline,
+  { namespace }: StackSpecs,
+  { Refusals }: StackPlan,
+): Promise<ReadonlyArray<string>> {
+  const refused = Refusals.flatMap(({ Step }) => (Step?.Kind === "network" ? Step.Name : []))
+  const networks = refused.length > 0 ? await api.listNetworks(caller.engine) : []
+  if (!networks.some(({ Name, Labels }) => refused.includes(Name) && Labels?.[labels.project] === namespace)) return []
+  return [
+    `docker compose has left the project ${namespace} on the manager's engine. Remove it with 'docker compose down', which keeps named volumes and mounted folders, or move it with 'drydock migrate'`,
+  ]
 }

@@ -4,12 +4,12 @@ import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { rulesOf } from "../../core/model/service-kind.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
+import { changesStack, type Deployed, type ShownRelease } from "../../nodes/protocol/release.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import * as api from "../api/index.ts"
 import { CliError, ifAnswered } from "../errors.ts"
 import { linesOf } from "../output.ts"
-import { volumesIfKnown } from "../volumes.ts"
+import { resetWarnings, volumesIfKnown } from "../volumes.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import { exitCodes, failsOnlyChecks, notTheCause, type Verdict, worst } from "./exit-codes.ts"
 import type { Followed, FollowOptions } from "./follow.ts"
@@ -35,7 +35,13 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
   const verdict = await conclude(deadline, options, specs, followed, release)
-  if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(caller, stack, specs)
+  if (verdict !== "interrupted" && verdict !== "unknown")
+    await warnOfLeftData(
+      caller,
+      stack,
+      specs,
+      deployed.Steps.filter(changesStack).map(({ Name }) => Name),
+    )
   if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
 
@@ -117,10 +123,17 @@ function isUnstartedCheck({ isCheck, verdict, condition }: Followed, release: Sh
 }
 
 /** Warns of the stack's services that run on another node than their data. */
-async function warnOfLeftData(caller: ReleaseCaller, stack: string, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
+async function warnOfLeftData(
+  caller: ReleaseCaller,
+  stack: string,
+  specs: ReadonlyArray<ServiceSpec>,
+  started: ReadonlyArray<string> = [],
+): Promise<void> {
   if (specs.every((spec) => claimsOfSpec(spec).length === 0 && !isOfProject(spec.Labels))) return
   try {
-    const { Volumes: volumes = [], Warnings = [] } = (await volumesIfKnown(caller, stack)) ?? {}
+    const known = await volumesIfKnown(caller, stack)
+    const { Volumes: volumes = [], Warnings = [] } = known ?? {}
+    for (const line of resetWarnings(known, started)) caller.err(`${line}\n`)
     for (const warning of Warnings) caller.err(`Warning: ${shownLine(warning)}\n`)
     for (const { Service, Message } of volumes.flatMap(({ WithoutData = [] }) => WithoutData))
       if (specs.some(({ Name }) => Name === Service)) caller.err(`Warning: ${shownLine(Message)}\n`)

@@ -80,3 +80,12 @@ export const initFolder = "/docker-entrypoint-initdb.d"
 /** Where a container's init scripts would put their data. `targets`: those of its mounts, and of its image's volumes. */
 export const importFolderOf = (container: ContainerSpec, targets: ReadonlyArray<string>): string | undefined =>
   chosenFolder(container) ?? targets.map(cleanPath).find(isUsualDataFolder)
+
+/** During its first import a database listens only on its socket, so a health check that uses TCP waits for the end. */
+export function checksOverTcp({ Healthcheck }: ContainerSpec = {}): boolean {
+  const test = Healthcheck?.Test?.join(" ") ?? ""
+  const host = /\s(?:-h\s*|--host[= ])["']?([^\s"']+)/.exec(test)?.[1]
+  if (host === undefined) return /postgres(ql)?:\/\/[^/]|--protocol[= ]tcp|healthcheck\.sh.* --connect/i.test(test)
+  // To MySQL's clients, localhost means the socket.
+  return !host.startsWith("/") && (host !== "localhost" || /pg_isready|psql/.test(test))
+}

@@ -344,6 +344,18 @@ export const features = {
     shownBy: "release",
     what: "[telling a database's folder from a copy, and waiting for an emptied one](volumes.md#bind-mounts)",
   },
+  "job-sources": {
+    since: "0.11.0",
+    on: "the client and the managers",
+    shownBy: "release",
+    what: "running a [changed migration in place](in-place.md#migrations)",
+  },
+  processes: {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "response",
+    what: "the processes in `compose top`",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

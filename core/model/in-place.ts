@@ -1,7 +1,7 @@
 // A project that runs in place has its relative paths as bind mounts of one folder on one node.
 
 import type { Labels } from "./common.ts"
-import type { Service } from "./service.ts"
+import type { Service, ServiceSpec } from "./service.ts"
 
 export interface Checkout {
   readonly NodeID: string
@@ -34,3 +34,20 @@ export const otherCheckoutError = (stack: string, checkout: Checkout): string =>
 /** Whether a service's last update has moved it into or out of a checkout, so that a rollback would give it other data. */
 export const hasSwitchedCheckout = ({ Spec, PreviousSpec = Spec }: Service): boolean =>
   Spec.Labels?.[inPlaceLabel] !== PreviousSpec.Labels?.[inPlaceLabel]
+
+/** On a job: a digest for each path of the checkout that it or a waiting service mounts, as "KEY=DIGEST KEY=DIGEST". */
+export const sourcesLabel = "drydock.sources"
+
+export const sourcesOf = (spec: ServiceSpec | undefined): ReadonlyMap<string, string> =>
+  new Map(
+    Array.from(spec?.Labels?.[sourcesLabel]?.matchAll(/([^\s=]{1,64})=(\w+)/g) ?? [], ([, key = "", digest = ""]) => [
+      key,
+      digest,
+    ]),
+  )
+
+/** A path that gets its first digest is only recorded. */
+export function haveOtherSources(before: ServiceSpec, after: ServiceSpec): boolean {
+  const known = sourcesOf(before)
+  return [...sourcesOf(after)].some(([key, digest]) => (known.get(key) ?? digest) !== digest)
+}

@@ -1,5 +1,6 @@
 // Service labels that `drydock deploy` adds by itself, as notes for later commands or to turn on a default.
 
+import { sourcesLabel } from "./in-place.ts"
 import { checkoutOwnerLabel, dataFolderLabel } from "./kept-volumes.ts"
 import { detailsLabel } from "./path-details.ts"
 import {
@@ -33,6 +34,7 @@ const descriptiveLabels: ReadonlySet<string> = new Set([
   mayStopFirstLabel,
   pulledLabel,
   rotateLogsLabel,
+  sourcesLabel,
   umaskLabel,
 ])
 

@@ -50,7 +50,7 @@ export interface TaskStatus {
   readonly Spared?: Sparing
   /** Such a replica has ended before its health check had passed (not shown by the Engine API). */
   readonly NeverHealthy?: true
-  /** A project's database has begun on empty data with init scripts, and has not been healthy since. */
+  /** A project's database has begun on empty data with init scripts, and nothing has shown that they have finished. */
   readonly ImportingSince?: string
   /** When the kernel last killed one of its processes for memory, to a minute (not shown by the Engine API). */
   readonly OutOfMemoryAt?: string

@@ -5,7 +5,7 @@ import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
 import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
 import { movedLabel } from "../../core/model/migration-labels.ts"
 import { serviceNetworks } from "../../core/model/network.ts"
-import { withCreatedPaths } from "../../core/model/project-labels.ts"
+import { containerNameLabel, withCreatedPaths } from "../../core/model/project-labels.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { ContainerNetwork, ContainerRequest } from "../engine/engine.ts"
@@ -54,6 +54,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
   if (lost) return Result.fail(`network ${lost.Target} not found`)
 
   const rotatesLog = !LogDriver && assignment.rotatesLog
+  const givenName = assignment.serviceLabels?.[containerNameLabel]
   const kept = keptVolumes(assignment)
   return Result.succeed({
     name,
@@ -64,6 +65,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
     labels: {
       ...containerSpec.Labels,
       ...(assignment.serviceLabels?.[movedLabel] && { [movedLabel]: "true" }),
+      ...(givenName && { [containerNameLabel]: givenName }),
       "com.docker.swarm.node.id": node.id,
       [serviceIdLabel]: task.ServiceID,
       "com.docker.swarm.service.name": serviceName,

@@ -330,7 +330,7 @@ export class TaskController implements LocalTask {
           ports: reply.ports,
           isRevived: false,
         })
-        if (reply.isImporting && this.#health.delaysStart) this.#progress.showImport(now)
+        if (reply.isImporting) this.#health.importBegan(now)
         break
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode, isRevived: false })
@@ -628,7 +628,11 @@ export class TaskController implements LocalTask {
     const hasNotPassed = container.health === "starting" || container.health === "unhealthy"
     this.#progress.wasNeverHealthy = this.status.State === "starting" && hasNotPassed && this.hasData
     const error = exitError(container, this.#needAssignment(), this.#progress.gap !== undefined)
-    if (error !== undefined) return this.#fail(now, error)
+    if (error !== undefined) {
+      this.#fail(now, error)
+      this.#health.containerFailed(now)
+      return undefined
+    }
     if (this.status.State === "starting") this.#move(now, "running", "started")
     return this.#move(now, "complete", "finished")
   }

@@ -1,11 +1,15 @@
-import type { Instant } from "../../core/instant.ts"
+import { hours, type Instant } from "../../core/instant.ts"
 import { checkKindOfTask } from "../../core/model/check.ts"
+import { checksOverTcp } from "../../core/model/databases.ts"
 import type { EngineCommand, EngineReply } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { checkResultOf } from "./check-result.ts"
 import type { Container } from "./container.ts"
 import { Reprieve } from "./reprieve.ts"
 import type { TaskProgress } from "./task-progress.ts"
+
+/** A container that fails later than this is not suspected of having been importing. */
+const import_ms_max = hours(24)
 
 interface WatchedTask {
   readonly assignment: Assignment | undefined
@@ -22,6 +26,7 @@ export class TaskHealth {
   #isUnhealthy: boolean
   /** The health of a watching check when its output was last read. */
   #readHealth: Container["health"]
+  #importBeganAt: Instant | undefined
 
   constructor(task: WatchedTask, progress: TaskProgress) {
     this.#task = task
@@ -43,6 +48,19 @@ export class TaskHealth {
   /** Drains and updates wait for a task to run, and must not wait for a watching check to pass. */
   get delaysStart(): boolean {
     return this.#task.container?.health === "starting" && !this.#isWatchingCheck
+  }
+
+  /** The container has started on empty data, with init scripts. */
+  importBegan(now: Instant): void {
+    this.#importBeganAt = now
+    if (this.delaysStart) this.#progress.showImport(now)
+  }
+
+  /** Most health checks pass during the import, so that may be what has failed. */
+  containerFailed(now: Instant): void {
+    const since = this.#importBeganAt
+    if (since === undefined || now - since > import_ms_max) return
+    if (!checksOverTcp(this.#task.assignment?.spec.ContainerSpec)) this.#progress.showImport(since)
   }
 
   nextWake(): Instant | undefined {

@@ -19,6 +19,7 @@ import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { NodeFolder } from "../protocol/node-folder.ts"
 import type { NodeImage } from "../protocol/node-image.ts"
+import type { NodeProcesses } from "../protocol/node-processes.ts"
 import type { NodeVolume, VolumeContent } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
@@ -148,6 +149,8 @@ export interface NodeAccess {
   readonly image: (nodeId: string, name: string) => Effect.Effect<NodeImage, ApiError>
   /** Fails if the node runs a release before 0.10.0. */
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
+  /** Fails if the node runs a release before 0.11.0. */
+  readonly processes: (nodeId: string, containerId: string) => Effect.Effect<NodeProcesses, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>

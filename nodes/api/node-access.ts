@@ -45,6 +45,15 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
           : Effect.fail(apiError(400, "path must be absolute"))
       }),
     ),
+    // The same holds for command lines, which may have secrets.
+    route("POST", "/drydock/nodes/:id/top", (call) =>
+      onManager(() => {
+        const containerId = call.query("container") ?? ""
+        return /^\w{1,64}$/.test(containerId)
+          ? nodes.processes(call.param("id"), containerId)
+          : Effect.fail(apiError(400, "container must be an ID"))
+      }),
+    ),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
     route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
       onManager(() => {

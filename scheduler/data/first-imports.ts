@@ -39,7 +39,7 @@ export class ImportRecorder implements ControlLoop {
 
 export const cutImportWarning = (service: string): DataWarning => ({
   key: "import",
-  cause: `the first import of ${service} may be incomplete: it was stopped before it was healthy, and later starts skip ${initFolder}`,
+  cause: `the first import of ${service} may be incomplete: its first container failed or was stopped, and later starts skip ${initFolder}`,
   advice: "check its data. To import again, start it on an empty volume or folder",
 })
 

@@ -1,7 +1,9 @@
 // What a user is told about files that stay behind in a host folder, and how they accept that.
 
 import type { FolderFacts, FolderHome } from "../../core/model/folders.ts"
-import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
+import { checkoutOf } from "../../core/model/in-place.ts"
+import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"
@@ -87,24 +89,31 @@ export interface ShownFolder {
   readonly WasReset: boolean
 }
 
+/** Jobs and global services have no record, but in place their node is known. */
+function homesOf({ Spec, FolderHomes }: Service): ReadonlyArray<FolderHome> {
+  if (FolderHomes) return Object.values(FolderHomes)
+  const Node = isOfProject(Spec.Labels) && checkoutOf(Spec.Labels)?.NodeID
+  return Node ? [{ Node, Paths: usesOf(Spec).flatMap(({ folder }) => folder ?? []), Left: {} }] : []
+}
+
 /** Those that a service writes to. */
-export const showFolders = (reader: Reader, { Spec, FolderHomes = {} }: Service): ReadonlyArray<ShownFolder> =>
-  Object.values(FolderHomes).flatMap(({ Node, Paths, Filled, Reset = [], WasRemoved, WasStopped }) =>
-    foldersOf(Spec)
-      .filter(({ folder, isWritable }) => isWritable && Paths.includes(folder))
-      .map(({ folder, volume = "" }) => ({
+export const showFolders = (reader: Reader, service: Service): ReadonlyArray<ShownFolder> =>
+  homesOf(service).flatMap(({ Node, Paths, Filled, Reset = [], WasRemoved, WasStopped }) =>
+    usesOf(service.Spec)
+      .filter(({ folder = "", isWritable }) => isWritable && Paths.includes(folder))
+      .map(({ folder = "", volume = "" }) => ({
         Path: folder,
-        Service: Spec.Name,
+        Service: service.Spec.Name,
         Node: hostOf(reader, Node),
         ...(Filled?.[folder] && { Facts: Filled[folder] }),
-        HasAnchor: mountsOf(Spec).some(({ Target }) => Target === anchorTarget(volume)),
+        HasAnchor: mountsOf(service.Spec).some(({ Target }) => Target === anchorTarget(volume)),
         WasReset: Reset.includes(folder) && !WasRemoved && !WasStopped,
       })),
   )
 
 const waitPrefix = "waiting for its data in "
 
-export const waitsForFolder = ({ Status }: Task): boolean =>
+export const waitsForFolder = ({ Status }: Pick<Task, "Status">): boolean =>
   Status.State === "pending" && (Status.Err?.startsWith(waitPrefix) ?? false)
 
 /** Whether a database waits because the folder on its own node has lost its files. */

@@ -1,5 +1,6 @@
 import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { haveOtherSources, sourcesLabel } from "../../core/model/in-place.ts"
 import { rollbackLabel } from "../../core/model/rollback-label.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
@@ -44,13 +45,11 @@ export const isRunSkipped = (reader: Reader, job: Service): boolean =>
 export const isRunByRollback = (reader: Reader, name: string): boolean =>
   reader.find("services", "name", name).some(hasRollbackRun)
 
-function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): boolean {
-  const withoutLabel = (spec: ServiceSpec): ServiceSpec => ({
-    ...spec,
-    Labels: { ...spec.Labels, [rollbackLabel]: "" },
-  })
-  const isChanged = before.Labels?.[rollbackLabel] !== after.Labels?.[rollbackLabel]
-  return isChanged && isEqualSpec(withoutLabel(before), withoutLabel(after))
+export function changesOnlyLabels(before: ServiceSpec, after: ServiceSpec, ...labels: ReadonlyArray<string>): boolean {
+  const blanks = Object.fromEntries(labels.map((label) => [label, ""]))
+  const withoutLabels = (spec: ServiceSpec): ServiceSpec => ({ ...spec, Labels: { ...spec.Labels, ...blanks } })
+  const isChanged = labels.some((label) => before.Labels?.[label] !== after.Labels?.[label])
+  return isChanged && isEqualSpec(withoutLabels(before), withoutLabels(after))
 }
 
 /**
@@ -59,8 +58,9 @@ function changesOnlyRollbackLabel(before: ServiceSpec, after: ServiceSpec): bool
  */
 export function keepsRun(reader: Reader, before: Service, after: Service): boolean {
   if (hasTriggers(after.Spec)) return true
-  // The label is added to protect a dump, which another run would overwrite.
-  if (policyOf(reader).honoursComposeKeys && changesOnlyRollbackLabel(before.Spec, after.Spec))
+  if (haveOtherSources(before.Spec, after.Spec)) return false
+  // The rollback label is added to protect a dump, which another run would overwrite.
+  if (policyOf(reader).honoursComposeKeys && changesOnlyLabels(before.Spec, after.Spec, rollbackLabel, sourcesLabel))
     return !hasJobFailed(reader, before)
   return (
     runsOnce(reader, after) &&

@@ -32,6 +32,6 @@ export function hostFolderAdvice(folders: ReadonlyArray<HostFolder>, target = "N
   const [first] = folders
   if (first === undefined) return undefined
   const paths = folders.map(({ path }) => path).join(", ")
-  const remedy = `Copy the files yourself, and then run 'drydock volume move ${first.anchor} ${target}'`
+  const remedy = `First stop its services with 'drydock compose stop'. Then copy the files yourself, run 'drydock volume move ${first.anchor} ${target}', and start them again`
   return `it belongs with ${paths} on its node, which no move copies. ${remedy}`
 }

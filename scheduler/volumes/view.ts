@@ -170,7 +170,12 @@ export function volumesForStatus(reader: Reader): { readonly volumes?: ReadonlyA
   return records.size === 0 ? {} : { volumes: [...records].map((record) => showVolume(reader, record)) }
 }
 
-function describeMove({ State, To, Error: error, Progress }: ShownMove, { Move, Stuck }: VolumeRecord): string {
+function describeMove(
+  { State, To, Error: error, Progress }: ShownMove,
+  { Move, Stuck, HostFolder }: VolumeRecord,
+): string {
+  if (HostFolder && (State === "copying" || State === "finishing"))
+    return `pinning the services of ${HostFolder} to ${To}`
   switch (State) {
     case "waiting":
       if (error === undefined) return "waiting for a node to move to"

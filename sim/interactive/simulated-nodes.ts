@@ -14,6 +14,7 @@ import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
 import { replicaHost } from "../docker/api/containers.ts"
 import type { LinkedEngine, SimulatedGateway } from "../docker/api/local-engine.ts"
+import { listProcesses } from "../docker/api/processes.ts"
 import { measureTasks } from "../docker/api/stats.ts"
 import { removeVolume } from "../docker/api/volumes.ts"
 import { plainVolume } from "../docker/engine/mounts.ts"
@@ -61,6 +62,8 @@ export class SimulatedNodes {
           Effect.map(({ host }) => inspect(host.engine, { name, id: "" })),
           Effect.map(({ found, isEmpty }) => ({ State: folderStateOf(found, isEmpty), IsSimulated: true as const })),
         ),
+      processes: (nodeId, containerId) =>
+        Effect.flatMap(linkTo(nodeId), ({ engine }) => listProcesses(engine, containerId)),
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
       volume: (nodeId, name) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(

@@ -1,18 +1,31 @@
 import * as api from "../../../client/api/index.ts"
 import { takeDown, takeDownAll } from "../../../client/compose/down.ts"
 import { execute } from "../../../client/compose/execute.ts"
-import { chosenContainers } from "../../../client/compose/open.ts"
-import { allContainers, isUp, serviceOf } from "../../../client/compose/state.ts"
+import { chosenContainers, type OpenProject } from "../../../client/compose/open.ts"
+import { allContainers, isUp, nameOf, serviceOf } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
 import { planned } from "../../../compose/engine/operation.ts"
 import { planStop } from "../../../compose/engine/plan.ts"
 import { bool, text } from "../../args/flag.ts"
+import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, hidden, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
 import { noteTimeout, refuseFlags, yesFlag } from "../deployed/checks.ts"
 import { takeDownDeployed } from "../deployed/down.ts"
-import { findDeployed } from "../deployed/find.ts"
-import { openNamed, openOnEngine } from "../open.ts"
+import { findDeployed, isStillDeployed } from "../deployed/find.ts"
+import { notOnEngine, openNamed, openOnEngine } from "../open.ts"
+
+/** The user may have meant the deployed project, and would take it for gone. */
+async function failIfDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray<string>): Promise<void> {
+  if (!(await isStillDeployed(cli, opened, keys))) return
+  const { name } = opened.project
+  const left = (await allContainers(cli, name)).map(nameOf)
+  const first = left.length > 0 ? `run 'drydock rm --force ${left.join(" ")}', and then ` : "run "
+  const command = ["drydock compose down", ...keys].join(" ")
+  throw new CliError(
+    `project ${name} is still deployed on the cluster: this command was only for its containers on the engine. To remove the deployed services too, ${first}'${command}'`,
+  )
+}
 
 export const down = composeCommand({
   usage: "[OPTIONS] [SERVICES]",
@@ -39,7 +52,7 @@ export const down = composeCommand({
       throw new CliError(`invalid value for --rmi: ${JSON.stringify(rmi)}`)
     const opened = await openNamed(cli, flags, args)
     const volumes = flags.volumes || flags.volume
-    const deployed = await findDeployed(cli, opened, { removesVolumes: volumes })
+    const deployed = await findDeployed(cli, opened, { removes: true, removesVolumes: volumes })
     if (deployed) {
       refuseFlags(input.changed, ["rmi"])
       noteTimeout(cli, input.changed)
@@ -51,6 +64,7 @@ export const down = composeCommand({
       })
     }
     await takeDown(cli, opened, { services: args, rmi, timeout, volumes, withOrphans: removesOrphans(opened, input) })
+    await failIfDeployed(cli, opened, args)
   },
 })
 
@@ -65,11 +79,15 @@ export const rm = composeCommand({
   },
   examples: [["drydock compose rm --stop web", "Remove the containers of a service"]],
   async run(cli, { flags, args }) {
-    const opened = await openOnEngine(cli, flags, args)
+    const opened = await openNamed(cli, flags, args)
+    if (await findDeployed(cli, opened, { removes: true })) throw notOnEngine(opened)
     const all = await chosenContainers(cli, opened, args)
     if (flags.stop) await execute(cli, opened, planStop(opened.project, all))
     const chosen = all.filter(({ isRunning }) => flags.stop || !isRunning)
-    if (chosen.length === 0) return cli.err("No stopped containers\n")
+    if (chosen.length === 0) {
+      cli.err("No stopped containers\n")
+      return failIfDeployed(cli, opened, args)
+    }
     const question = `Going to remove ${chosen.map(({ name }) => name).join(", ")}`
     if (flags.force) cli.out(`${question}\n`)
     else if (!(await cli.confirm(question))) return
@@ -77,6 +95,7 @@ export const rm = composeCommand({
       chosen.map(({ name, id }) => add(name, { op: "remove", name, id, volumes: flags.volumes })),
     )
     await execute(cli, opened, plan)
+    await failIfDeployed(cli, opened, args)
   },
 })
 

@@ -4,6 +4,7 @@ import { checkServices, onEach, startServices } from "../../../client/compose/li
 import { chosenContainers, type OpenProject } from "../../../client/compose/open.ts"
 import { allContainers, stateOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
+import { ifAnswered } from "../../../client/errors.ts"
 import type { Service } from "../../../client/types.ts"
 import { planStop } from "../../../compose/engine/plan.ts"
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
@@ -14,7 +15,7 @@ import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
 import { askFirst, noteTimeout, refuseFlags, yesFlag } from "../deployed/checks.ts"
-import { chosenServices, findDeployed, keyOf, serviceNamed } from "../deployed/find.ts"
+import { chosenServices, findDeployed, isStillDeployed, keyOf, serviceNamed } from "../deployed/find.ts"
 import { cancelJob } from "../deployed/jobs.ts"
 import {
   finishedAmong,
@@ -77,6 +78,10 @@ export const stop = composeCommand({
     }
     const plan = planStop(opened.project, await chosenContainers(cli, opened, args))
     await execute(cli, opened, plan, { timeout: flags.timeout })
+    if (await ifAnswered(isStillDeployed(cli, opened, args)))
+      cli.err(
+        `Warning: project ${opened.project.name} is also deployed on the cluster. Only its containers on the engine were stopped\n`,
+      )
   },
 })
 

@@ -29,7 +29,7 @@ import { drawn } from "../../written.ts"
 import { composeCommand } from "../command.ts"
 import { findDeployed } from "../deployed/find.ts"
 import { deployedAddress } from "../deployed/port.ts"
-import { deployedContainers, type PlacedContainer } from "../deployed/tasks.ts"
+import { deployedContainers, type PlacedContainer, processesOfTask } from "../deployed/tasks.ts"
 import { openNamed, openOnEngine } from "../open.ts"
 
 const { short: _, ...filterFlag } = filters("Filter services by a property (supported filters: status)")
@@ -138,18 +138,30 @@ export const top = composeCommand({
   flags: {},
   examples: [["drydock compose top", "List the processes of a project's containers"]],
   async run(cli, { flags, args }) {
-    const { project } = await openOnEngine(cli, flags)
-    const running = (await allContainers(cli, project.name)).filter(
+    const opened = await openNamed(cli, flags)
+    const deployed = await findDeployed(cli, opened)
+    const all: ReadonlyArray<PlacedContainer> = await (deployed
+      ? deployedContainers(cli, deployed)
+      : allContainers(cli, opened.project.name))
+    const running = all.filter(
       (container) => isUp(container.State) && (args.length === 0 || args.includes(serviceOf(container))),
     )
-    const listed = await Promise.all(running.map(({ Id }) => api.listProcesses(cli.engine, Id)))
+    const listed = await Promise.all(
+      running.map((container) =>
+        deployed ? processesOfTask(cli, container) : api.listProcesses(cli.engine, container.Id),
+      ),
+    )
     const titles = [...new Set(listed.flatMap(({ Titles }) => Titles))]
     const rows = listed.flatMap(({ Titles, Processes }, i) =>
       (Processes ?? []).map((cells) => {
         const container = running[i]
         if (container === undefined) return []
         const cellOf = (title: string) => cells[Titles.indexOf(title)] ?? "-"
-        return [serviceOf(container), isOneOff(container) ? "-" : String(numberOf(container)), ...titles.map(cellOf)]
+        return [
+          serviceOf(container),
+          isOneOff(container) ? "-" : String(container.Slot ?? numberOf(container)),
+          ...titles.map(cellOf),
+        ]
       }),
     )
     if (rows.length === 0) return

@@ -31,23 +31,41 @@ export interface Deployed {
 interface Purpose {
   /** The command starts containers. */
   readonly starts?: boolean
+  /** The command removes containers, so it also means the engine's stopped ones. */
+  readonly removes?: boolean
   /** A stack of which only volumes are left counts too. */
   readonly removesVolumes?: boolean
 }
 
-/** Undefined if the command is for the engine. Containers of the project on the engine itself take precedence. */
+/** Undefined if the command is for the engine. Running containers of the project on the engine itself take precedence. */
 export async function findDeployed(
   cli: Cli,
   opened: OpenProject,
   purpose: Purpose = {},
 ): Promise<Deployed | undefined> {
-  const stack = opened.project.name
-  const own = await allContainers(cli, stack)
-  if (own.length > 0) {
-    if (purpose.starts && !own.some(({ State }) => isUp(State))) await refuseSecondWriter(cli, opened)
-    return undefined
-  }
+  const own = await allContainers(cli, opened.project.name)
+  if (own.length === 0) return findStack(cli, opened, purpose)
+  if (purpose.removes || own.some(({ State }) => isUp(State) || State === "restarting")) return undefined
 
+  const deployed = await findStackBeside(cli, opened)
+  if (purpose.starts && !deployed) await refuseSecondWriter(cli, opened)
+  return deployed
+}
+
+/** A project that only the engine has must also work without a quorum. */
+async function findStackBeside(cli: Cli, opened: OpenProject): Promise<Deployed | undefined> {
+  const tasks = await api.listContainers(cli.engine, { filters: [stackFilter(opened.project.name)] })
+  return tasks.length > 0 ? findStack(cli, opened, {}) : ifAnswered(findStack(cli, opened, {}))
+}
+
+/** For a command that has acted only on the engine's containers. `keys`: the services that it names. */
+export async function isStillDeployed(cli: Cli, opened: OpenProject, keys: ReadonlyArray<string>): Promise<boolean> {
+  const deployed = await findStackBeside(cli, opened)
+  return deployed?.services.some((service) => keys.length === 0 || keys.includes(keyOf(deployed, service))) ?? false
+}
+
+async function findStack(cli: Cli, opened: OpenProject, purpose: Purpose): Promise<Deployed | undefined> {
+  const stack = opened.project.name
   const filters = [stackFilter(stack)]
   if (!(await api.getInfo(cli.engine)).Swarm?.ControlAvailable) {
     if ((await api.listContainers(cli.engine, { filters })).length === 0) return undefined
@@ -71,7 +89,7 @@ export async function findDeployed(
 export const declaredVolumes = ({ whole }: OpenProject, isExternal = false): ReadonlyArray<string> =>
   [...whole.volumes].flatMap(([key, { external }]) => (Boolean(external) === isExternal ? volumeName(whole, key) : []))
 
-/** Stopped containers from before the deploy have the stack's volumes. */
+/** Stopped containers may have the volumes of a stack in Docker's own swarm. */
 async function refuseSecondWriter(cli: Cli, opened: OpenProject): Promise<void> {
   const { name } = opened.project
   const volumes = [...declaredVolumes(opened), ...declaredVolumes(opened, true)]

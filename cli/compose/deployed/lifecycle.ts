@@ -5,6 +5,7 @@ import { notAService } from "../../../client/compose/bring-up.ts"
 import { CliError, isOutOfSequence } from "../../../client/errors.ts"
 import { linesOf } from "../../../client/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
+import { warnOfReset } from "../../../client/volumes.ts"
 import { complete } from "../../../core/files/work.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isRetired, triggersOf } from "../../../core/model/carried/triggers.ts"
@@ -15,6 +16,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
 import { isOnNode, isTerminal, isToRun } from "../../../core/model/task-state.ts"
 import { conditionOf } from "../../../scheduler/condition/condition.ts"
+import { waitsForFolder } from "../../../scheduler/data/left-folders.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import type { Deployed } from "./find.ts"
@@ -225,6 +227,7 @@ async function startService(
   const isCurrent = ({ ID }: Task): boolean => !earlier.has(ID)
   await changeService(cli, service.ID, (spec) => change(withoutLabel(spec, stoppedLabel)))
 
+  const said = new Set<string>()
   const deadline = cli.now() + (timeout_s || startTimeout_s) * 1000
   for (; ; await cli.sleep(poll_ms)) {
     const tasks = await tasksOf(cli, service)
@@ -240,10 +243,15 @@ async function startService(
     const isRefused = /paused|rollback/.test(UpdateStatus?.State ?? "")
     const hasGivenUp = failed && awaited.length + running + completed === 0
 
+    for (const { Err = "" } of awaited.filter(waitsForFolder).map(({ Status }) => Status)) {
+      if (!said.has(Err)) cli.err(linesOf([`${Name} is ${Err}`]))
+      said.add(Err)
+    }
+
     if (isRefused || hasGivenUp || (awaited.length > 0 && cli.now() > deadline)) {
       const reason = failed?.Status.Err ?? awaited[0]?.Status.Err ?? UpdateStatus?.Message ?? "timed out"
       throw new NotStarted(Name, reason)
     }
-    if (awaited.length === 0) return
+    if (awaited.length === 0) return isStopped(service.Spec) ? warnOfReset(cli, service.Spec) : undefined
   }
 }

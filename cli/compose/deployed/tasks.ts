@@ -2,8 +2,9 @@
 
 import * as api from "../../../client/api/index.ts"
 import { engineNow } from "../../../client/engine-client.ts"
-import { CliError } from "../../../client/errors.ts"
+import { CliError, ifAnswered } from "../../../client/errors.ts"
 import { listLiveTasks } from "../../../client/find-target.ts"
+import { linesOf } from "../../../client/output.ts"
 import { stackFilter } from "../../../client/release/namespace.ts"
 import type { ContainerSummary, Service, Task } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
@@ -15,6 +16,7 @@ import { exportHint } from "../../../core/model/job-advice.ts"
 import { describeLastRun, describeNextRun } from "../../../core/model/job-runs.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
 import { isTerminal, isToRun } from "../../../core/model/task-state.ts"
+import type { NodeProcesses } from "../../../nodes/protocol/node-processes.ts"
 import type { Cli } from "../../cli.ts"
 import { type Deployed, keyOf, serviceNamed } from "./find.ts"
 
@@ -44,6 +46,16 @@ export async function runningTasks(
 export interface PlacedContainer extends ContainerSummary {
   /** The host name of its node, if it is a task. */
   readonly Node?: string
+  readonly NodeID?: string | undefined
+  readonly Slot?: number
+}
+
+/** A task whose node does not answer gets an empty row, because scripts take no rows for a stopped project. */
+export async function processesOfTask(cli: Cli, { Id, Node, NodeID = "" }: PlacedContainer): Promise<NodeProcesses> {
+  const listed = await ifAnswered(api.listNodeProcesses(cli.engine, NodeID, Id))
+  if (listed === undefined)
+    cli.err(linesOf([`Warning: ${Node} has not listed the processes of container ${Id.slice(0, 12)}`]))
+  return listed ?? { Titles: ["PID"], Processes: [["-"]] }
 }
 
 /** One container for each replica. */
@@ -76,6 +88,8 @@ export async function deployedContainers(cli: Cli, deployed: Deployed): Promise<
             Labels: { ...Labels, [labels.project]: deployed.stack, [labels.service]: keyOf(deployed, service) },
             Ports: ports,
             Node,
+            NodeID: task.NodeID,
+            Slot: task.Slot || 1,
             ...state,
           },
         ]

@@ -5,6 +5,7 @@ import { displayName } from "../../../core/image-name.ts"
 import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
+import { sourcesLabel } from "../../../core/model/in-place.ts"
 import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
@@ -76,6 +77,7 @@ function describeChange(change: Change, isRollback: boolean): string | undefined
 
   if (path === `Labels.${stoppedLabel}`) return after ? "is stopped" : "is started again"
   if (path === `Labels.${runOnceLabel}` && before && after) return isRollback ? undefined : "runs again"
+  if (path === `Labels.${sourcesLabel}` && before && after) return isRollback ? undefined : "mounted files changed"
   if (path === `Labels.${dependsOnLabel.name}`) return `depends_on ${verbOf(change)}`
   if (path === `Labels.${rollbackLabel}` || path === `Labels.${overlapLabel}`) return describeSetting(change)
   return /^Labels\.(drydock|com\.docker\.stack)\./.test(path) ? undefined : describeSetting(change)

@@ -1,7 +1,7 @@
 // Decides whether a project is deployed in place, and finds the node that has its folder.
 
 import { releaseFor, supports } from "../../../core/model/features.ts"
-import { type Checkout, otherCheckoutError } from "../../../core/model/in-place.ts"
+import { type Checkout, describeCheckout, otherCheckoutError } from "../../../core/model/in-place.ts"
 import { realpathSync, statSync } from "../../../core/platform/files.ts"
 import { folderId, type NodeFolder } from "../../../nodes/protocol/node-folder.ts"
 import * as api from "../../api/index.ts"
@@ -19,8 +19,8 @@ interface Facts {
   readonly managerId: string | undefined
 }
 
-/** Without either field, the node has no such folder. */
-type Identity = Pick<NodeFolder, "ID"> & { readonly error?: string }
+/** Without an ID or an error, the node has no such folder. */
+type Identity = Partial<Pick<NodeFolder, "ID" | "State">> & { readonly error?: string }
 
 const nameOf = ({ ID, Description }: Node): string => Description.Hostname || ID
 
@@ -51,7 +51,12 @@ export async function findCheckout(
     if (isOwn(found)) return former
     const elsewhere = otherCheckoutError(project.name, former)
     if (found.error) throw refusal(elsewhere, found.error)
-    if (found.ID) throw refusal(elsewhere)
+    // An engine leaves empty folders where it has looked for the mounts.
+    if (found.ID && found.State !== "empty")
+      throw refusal(
+        elsewhere,
+        `To move the project here, run 'drydock compose stop', copy the folder, rename ${describeCheckout(former)}, and run 'drydock deploy --in-place'`,
+      )
     if (!inPlace)
       throw refusal(
         elsewhere,

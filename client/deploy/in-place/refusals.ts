@@ -1,6 +1,7 @@
 // What a deploy asks or refuses when a project runs in place, begins to, or stops.
 
 import type { StackSpecs } from "../../../compose/convert.ts"
+import { isBlank } from "../../../core/model/folders.ts"
 import { constraintFor, describeCheckout, inPlaceLabel, isSameCheckout } from "../../../core/model/in-place.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import { detailsLabel } from "../../../core/model/path-details.ts"
@@ -9,9 +10,13 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { shellWord } from "../../../core/shell-word.ts"
+import { databaseFoldersOf } from "../../../scheduler/data/folders.ts"
+import type { ShownFolder } from "../../../scheduler/data/left-folders.ts"
 import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
+import * as api from "../../api/index.ts"
 import { kindOf } from "../checkout.ts"
 import type { Deployment } from "../deployment.ts"
+import type { Deployer } from "../events.ts"
 import { anchorOf } from "../host-folders.ts"
 import type { Bind } from "../load.ts"
 import { type PathError, type PathRefusal, undecided } from "../path-error.ts"
@@ -111,7 +116,33 @@ export function placementRefusals(
       ({ Name, Policy, HomeID = node.ID }) => mounted.includes(Name) && Policy === "stay" && HomeID !== node.ID,
     )
     if (apart === undefined) return []
-    const remedy = `${apart.HostFolder ? "copy that folder, and " : ""}run 'drydock volume move ${apart.Name} ${checkout.Hostname}'`
+    const remedy = `${apart.HostFolder ? "stop its services, copy that folder, and " : ""}run 'drydock volume move ${apart.Name} ${checkout.Hostname}'`
     return `${need}, but its data in ${apart.HostFolder ?? apart.Name} stays on ${apart.Home}. First ${remedy}`
   })
+}
+
+/** A fresh clone is not the checkout that was moved. `folders`: those that the deployed services write to. */
+export async function emptyDatabaseRefusals(
+  { engine }: Deployer,
+  { loaded: { checkout }, formerCheckout, namespace, deployed }: Facts,
+  { services }: StackSpecs,
+  folders: ReadonlyArray<ShownFolder>,
+): Promise<ReadonlyArray<string>> {
+  if (!checkout || !formerCheckout || isSameCheckout(checkout, formerCheckout)) return []
+  const refusals: Array<string> = []
+  for (const spec of services) {
+    const before = databaseFoldersOf(deployed.find(({ Name }) => Name === spec.Name))
+    const old = folders.find(
+      ({ Service, Path, Facts }) =>
+        Service === spec.Name && before.includes(Path) && Facts && Facts.Storage !== "memory",
+    )
+    if (old === undefined) continue
+    for (const path of databaseFoldersOf(spec)) {
+      const { State } = await api.inspectNodeFolder(engine, checkout.NodeID, path)
+      if (!isBlank(State)) continue
+      const fact = `${descope(namespace, spec.Name)} had its data in ${old.Path} on ${old.Node}, and ${path} on ${checkout.Hostname} is ${State}`
+      refusals.push(`${fact}. Put the data there. To start with an empty database, first run 'drydock compose down'`)
+    }
+  }
+  return refusals
 }

@@ -12,6 +12,7 @@ import { StreamLimitError } from "../../transport/link/stream-quota.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
 import { describeImage } from "./engine-image.ts"
+import { listProcesses } from "./engine-processes.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes } from "./engine-volumes.ts"
 import { describeFolder } from "./host-folder.ts"
@@ -26,6 +27,7 @@ import {
   imageAnswer,
   type NodeRequest,
   notAnswering,
+  processesAnswer,
   readAnswer,
   requestType,
   taskStatsAnswer,
@@ -76,6 +78,11 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? describeFolder(this.#options.runner, path)
       : this.#ask(nodeId, { op: "folder", path }, folderAnswer)
+
+  readonly processes: NodeAccess["processes"] = (nodeId, containerId) =>
+    this.#isSelf(nodeId)
+      ? listProcesses(this.#options.runner.address, containerId)
+      : this.#ask(nodeId, { op: "processes", containerId }, processesAnswer)
 
   readonly volumes: NodeAccess["volumes"] = (nodeId) =>
     this.#isSelf(nodeId)

@@ -17,6 +17,7 @@ import { replicaHost } from "../replica-host.ts"
 import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
 import { describeImage } from "./engine-image.ts"
+import { listProcesses } from "./engine-processes.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes, removeVolume } from "./engine-volumes.ts"
 import { describeFolder } from "./host-folder.ts"
@@ -109,6 +110,8 @@ export class NodeServer {
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
     else if (request.op === "image") sendAnswer(stream, describeImage(this.#options.runner.address, request.name))
     else if (request.op === "folder") sendAnswer(stream, describeFolder(this.#options.runner, request.path))
+    else if (request.op === "processes")
+      sendAnswer(stream, listProcesses(this.#options.runner.address, request.containerId))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))
     else if (request.op === "volume")
       sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))

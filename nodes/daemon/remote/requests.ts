@@ -26,6 +26,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("image"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("folder"), path: Schema.String }),
+  Schema.Struct({ op: Schema.Literal("processes"), containerId: Id }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("volume"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
@@ -111,6 +112,14 @@ export const imageAnswer = {
     Schema.Struct({ Volumes: Schema.Array(Schema.String), RepoDigests: Schema.Array(Schema.String) }),
   ),
   bytes_max: 2 ** 20,
+  timeout_ms: 30_000,
+}
+
+const Cells = Schema.Array(Schema.String)
+
+export const processesAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.Struct({ Titles: Cells, Processes: Schema.NullOr(Schema.Array(Cells)) })),
+  bytes_max: 16 * 2 ** 20,
   timeout_ms: 30_000,
 }
 

@@ -1,11 +1,14 @@
 import * as Result from "effect/Result"
 import type { Work } from "../../../core/files/work.ts"
+import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
+import { isOfProject } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Release, ReleaseRecord, Trial } from "../../../core/model/stack.ts"
 import { hasWorked } from "../../../core/model/worked.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
 import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
@@ -17,6 +20,7 @@ import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
 import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
+import { describeRun } from "./rollback-jobs.ts"
 import { completedScripts, skipScripts } from "./rollback-scripts.ts"
 import { copiesOfRollback, settleJobs } from "./settle-jobs.ts"
 import { refusalOf, type Step, servicesWith } from "./steps.ts"
@@ -104,6 +108,13 @@ function guardOf(
   return { UndoFor, ...(Skipped && { Skipped }) }
 }
 
+/** `docker compose up` would run it again. The plan names the unchanged jobs for which no service waits. */
+function isSkippedJob(tx: Transaction, job: Service, { Action }: Step): boolean {
+  const { Spec, JobStatus } = job
+  if (!JobStatus || !isOfProject(Spec.Labels) || hasTriggers(Spec) || isCheck(Spec)) return false
+  return !hasNewRun(tx, job) && (Action === "update" || (Action === "keep" && isRunOnce(Spec)))
+}
+
 /** Stops at the first step that is refused. */
 export function* takeSteps(
   context: ReleaseContext,
@@ -142,6 +153,8 @@ export function* takeSteps(
 
     const service = serviceOf(step)
     if (service === undefined) continue
+    if (request.op === "stack.deploy" && isSkippedJob(tx, service, step))
+      Warnings.push(describeRun(step.Name, "skipped"))
     if (!isCheck(service.Spec)) awaitMigrations(tx, service, before, running)
     else if (isChange && keepsReleases(tx)) holdCheck(tx, service, before)
     if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)

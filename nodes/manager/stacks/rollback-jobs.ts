@@ -4,6 +4,7 @@
 
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
+import { sourcesLabel } from "../../../core/model/in-place.ts"
 import { type RollbackChoice, rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {
@@ -13,6 +14,7 @@ import {
   outputsOf,
   writtenBy,
 } from "../../../scheduler/data/job-outputs.ts"
+import { changesOnlyLabels } from "../../../scheduler/dependencies/run-once.ts"
 import { mayBeOneShot } from "./one-shots.ts"
 
 export interface JobFacts {
@@ -41,6 +43,8 @@ export const hasInitJobs = (spec: ServiceSpec): boolean =>
 /** Decides for a job that a rollback changes. `job` is its restored spec. */
 export function runInRollback(job: ServiceSpec, { services, isWritten, left, released }: RollbackFacts): JobRun {
   const present = left.find(({ Name }) => Name === job.Name)
+  // A rollback does not bring back the files of a checkout.
+  if (present && changesOnlyLabels(present, job, sourcesLabel)) return "skipped"
   const choice = choiceFor(job, left)
   if (choice !== undefined) return choice === "rerun" ? "runs by its label" : "skipped"
 

@@ -6,9 +6,11 @@ import { apiError } from "../../../core/errors.ts"
 import { type Entry, partsOf } from "../../../core/files/entry.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { defaultStopGracePeriod } from "../../../core/model/defaults.ts"
+import { containerNameLabel } from "../../../core/model/project-labels.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
 import { type Gateway, guestHeader, type StopQuery } from "../../../nodes/api/backend.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
+import { withTaskNames } from "../../../nodes/api/name-filter.ts"
 import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { type ReplicaHost, startReplica } from "../../../nodes/api/replica-starts.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
@@ -81,9 +83,11 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
   const limit = yield* fromAnswer(limitOf(call))
   const all = call.flag("all") || limit > 0 || "status" in filters || "exited" in filters
   const newestFirst = [...engine.containers()].reverse()
+  const names = newestFirst.map(({ Name, Request }) => ({ name: Name, given: Request.labels[containerNameLabel] }))
+  const wanted = { ...filters, ...(filters.name && { name: withTaskNames(filters.name, names) }) }
   const found = newestFirst
     .filter(({ State }) => all || isUp(State) || State.Status === "restarting")
-    .filter((container) => containerMatches(container, filters, engine.containers()))
+    .filter((container) => containerMatches(container, wanted, engine.containers()))
   const { now, networks } = gateway.local()
   const around = { now, networks, level: yield* ApiLevel, size: call.flag("size") }
   const shown = limit > 0 ? found.slice(0, limit) : found

@@ -17,17 +17,18 @@ import { renderStats, type Sample, sampleEvery_ms, sampleOf } from "./stats.ts"
 /** `docker top` and `docker stats`. */
 export const processRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/containers/:name/top", (call) =>
-    Effect.gen(function* () {
-      const container = yield* findContainer(engine, call.param("name"))
-      if (!isUp(container.State)) return yield* Effect.fail(apiError(409, `container ${container.Id} is not running`))
-      const table = chosen(processesOf(engine, container), call.query("ps_args") ?? "")
-      if (!table.Titles.includes("PID"))
-        return yield* Effect.fail(apiError(500, "Couldn't find PID field in ps output"))
-      return json(table)
-    }),
+    Effect.map(listProcesses(engine, call.param("name"), call.query("ps_args")), (table) => json(table)),
   ),
   route("GET", "/containers/:name/stats", (call) => stats(gateway, engine, call)),
 ]
+
+export const listProcesses = Effect.fnUntraced(function* (engine: LocalEngine, name: string, psArgs?: string) {
+  const container = yield* findContainer(engine, name)
+  if (!isUp(container.State)) return yield* Effect.fail(apiError(409, `container ${container.Id} is not running`))
+  const table = chosen(processesOf(engine, container), psArgs ?? "")
+  if (!table.Titles.includes("PID")) return yield* Effect.fail(apiError(500, "Couldn't find PID field in ps output"))
+  return table
+})
 
 const columns = ["UID", "PID", "PPID", "C", "STIME", "TTY", "TIME", "CMD"]
 

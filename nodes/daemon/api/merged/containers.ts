@@ -1,7 +1,10 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
+import { containerNameLabel } from "../../../../core/model/project-labels.ts"
+import { taskNameLabel } from "../../../agent/container-request.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"
+import { withTaskNames } from "../../../api/name-filter.ts"
 import { ApiLevel, splitVersion } from "../../../api/protocol-version.ts"
 import { wordOf } from "../../../api/prune.ts"
 import { startReplica, successorOf } from "../../../api/replica-starts.ts"
@@ -42,7 +45,8 @@ const list = Effect.fnUntraced(function* (engine: UnixAddress, call: Call) {
     name,
     ...[...networks].map(([engineId, id]) => (id === name ? engineId : `${name}.${id}`)),
   ]
-  const wanted = { ...filters, ...(network && { network: network.flatMap(inEngine) }) }
+  const name = filters.name && withTaskNames(filters.name, yield* namedTasks(engine))
+  const wanted = { ...filters, ...(name && { name }), ...(network && { network: network.flatMap(inEngine) }) }
   // To the engine tasks are containers like others, but for their label. The last so many are counted among those that are wanted.
   const isTask = task && (yield* fromAnswer(wordOf({ "is-task": task }, "is-task", false)))
   const limit = yield* fromAnswer(limitOf(call))
@@ -60,6 +64,15 @@ const list = Effect.fnUntraced(function* (engine: UnixAddress, call: Call) {
   )
   return json((limit > 0 ? chosen.slice(0, limit) : chosen).map((one) => inClusterNames(one, networks)))
 })
+
+const namedTasks = (engine: UnixAddress) =>
+  Effect.map(
+    callEngine(engine, { path: "/containers/json", query: { all: true, filters: { label: [containerNameLabel] } } }),
+    (found) =>
+      (Array.isArray(found) ? found : [])
+        .map((container) => objectAt(container, "Labels"))
+        .map((labels) => ({ name: String(labels[taskNameLabel]), given: String(labels[containerNameLabel]) })),
+  )
 
 const starting = /^\/containers\/([^/?]+)\/(re)?start(\?.*)?$/
 
