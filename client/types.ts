@@ -36,6 +36,7 @@ export interface ContainerSummary {
     readonly Name?: string
     readonly Source?: string
     readonly Destination?: string
+    readonly RW?: boolean
     readonly Driver?: string
   }> | null
 }

@@ -2,6 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { digestWarnings, prepareImage, specWarnings } from "../../client/distribution.ts"
 import { CliError } from "../../client/errors.ts"
 import { registryAuth } from "../../client/registry-auth.ts"
+import { warnOfReset } from "../../client/volumes.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -59,7 +60,9 @@ export const command = define({
     if (plan) return showPlanOf(real, plan)
     for (const warning of [...digestWarnings(prepared), ...specWarnings(cli, spec, updated)]) cli.err(`${warning}\n`)
     cli.out(`${name}\n`)
-    if (!flags.detach) await waitOnService(cli, name, flags.quiet)
+    if (flags.detach) return
+    await waitOnService(cli, name, flags.quiet)
+    if (service.Spec.Mode?.Replicated?.Replicas === 0) await warnOfReset(cli, service.Spec)
   },
 })
 

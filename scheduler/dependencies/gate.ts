@@ -1,6 +1,7 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { sourcesLabel } from "../../core/model/in-place.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -13,6 +14,7 @@ import { withNewSpec } from "../orchestrator/spec-versions.ts"
 import { isSameTemplate } from "../orchestrator/update/dirty.ts"
 import { waitsOf } from "./conditions.ts"
 import { hold, isServing, keepWaiting, liftHold } from "./holds.ts"
+import { changesOnlyLabels } from "./run-once.ts"
 
 /** Services with a new spec or run, by ID, each as it was before; undefined if it is new. */
 type Rollouts = Map<string, Service | undefined>
@@ -139,6 +141,8 @@ function restartDependants(tx: Transaction, id: string, before: Service | undefi
   const service = tx.get("services", id)
   if (!service || !before) return
   if (!isNewRun(before, service) && isSameTemplate(before.Spec.TaskTemplate, service.Spec.TaskTemplate)) return
+  // An edited file of a checkout restarts no service.
+  if (changesOnlyLabels(before.Spec, service.Spec, sourcesLabel)) return
   for (const dependant of dependantsOf(tx, service)) {
     const { ID, Spec, Hold, JobStatus } = dependant
     const restarts = dependenciesOf(Spec).some(({ Service, Restart }) => Restart && Service === service.Spec.Name)

@@ -2,6 +2,7 @@ import { Random } from "../../../core/random.ts"
 import { operationsIn, type TimedOperation } from "../cluster/operation.ts"
 import { type ClusterPlan, drawPlan } from "../cluster/plan.ts"
 import { archiveSequences } from "./archives.ts"
+import { folderKinds } from "./folders.ts"
 import type { VolumeOperation } from "./operations.ts"
 import { writerVolumes } from "./services.ts"
 
@@ -87,7 +88,7 @@ export function drawVolumePlan(seed: number): ClusterPlan {
   // With all themes in every seed, most volumes would soon be waiting for the operator.
   const chosen: Array<ReadonlyArray<ReadonlyArray<Kind>>> = Object.values(themes).filter(() => random.chance(0.3))
   if (seed % 3 === 0) chosen.push(archiveSequences)
-  const step = (kind: Kind, n: number, run_ms: number): TimedOperation => ({
+  const step = (kind: string, n: number, run_ms: number): TimedOperation => ({
     act: { kind, n, m: random.int(1_000) },
     run_ms,
   })
@@ -116,5 +117,8 @@ export function drawVolumePlan(seed: number): ClusterPlan {
   // These come last, so that a saved seed still begins with the steps that it had.
   if (random.chance(0.5))
     steps.push(step("heal", 0, 5_000), ...drawSequence([restartSequences]), ...drawSequence([restartSequences]))
+  // Most pauses outlast a failover. The short ones meet a task that has its node, and has yet to start.
+  for (let left = random.chance(0.5) ? 10 : 0; left > 0; left--)
+    steps.push(step(random.pick(folderKinds) ?? "", random.int(1_000), random.int(random.chance(0.3) ? 6_000 : 40_000)))
   return { ...plan, steps }
 }

@@ -10,6 +10,7 @@ import { checkEventually } from "../cluster/settle.ts"
 import type { RunUntil } from "../property/target.ts"
 import type { ChaosSuite, Run } from "../suite.ts"
 import { assignedAtHome } from "./assigned-at-home.ts"
+import { folderKinds, runFolderSteps } from "./folders.ts"
 import { volumeOperations } from "./operations.ts"
 import { Operator } from "./operator.ts"
 import { drawVolumePlan } from "./plan.ts"
@@ -28,6 +29,7 @@ const counts = {
   exports: "exports",
   imports: "imports",
   followedAdvice: "printed commands run",
+  folderSteps: "steps on a bind mount",
 }
 type Count = keyof typeof counts
 
@@ -53,7 +55,9 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
     const pick = (choice: Choice) => operator && aim(choice, operator)
     return [kind, { weight: 1, pick }] as const
   })
-  const { failure, figures } = runPlan(plan, {
+  const ofFolder = plan.steps.filter(({ act }) => folderKinds.includes(act.kind))
+  const ofVolumes = { ...plan, steps: plan.steps.filter((step) => !ofFolder.includes(step)) }
+  const { failure, figures } = runPlan(ofVolumes, {
     ...options,
     operations: Object.fromEntries(operations),
     checkers: [...allCheckers(), assignedAtHome],
@@ -76,13 +80,15 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
   const protectedWrites = ledger?.protectedWrites ?? 0
   const installedCopies = ledger?.copies.installed ?? 0
   const ofHosts = operator?.hosts.counts ?? { olderDisks: 0, clones: 0, rejoins: 0 }
+  const folders = ofFolder.length > 0 && !failure ? runFolderSteps({ ...plan, steps: ofFolder }, options) : undefined
   return {
-    failure,
+    failure: failure ?? folders?.failure,
     figures: {
       ...figures,
       ...ofHosts,
       ...(operator?.archives.counts ?? { exports: 0, imports: 0 }),
       followedAdvice,
+      folderSteps: folders?.figures.steps ?? 0,
       writes,
       protectedWrites,
       installedCopies,

@@ -160,7 +160,7 @@ describe("on a deployed project, compose", () => {
     for (const line of ["stop", "down", "down -v"]) expect(await compose(line, 1)).toContain("--yes")
     for (const line of ["stop", "restart", "down -v", "run db ls"]) await compose(`--dry-run ${line}`)
     for (const line of ["up -d", "create", "scale web=3"]) expect(await compose(line, 1)).toContain("second copy")
-    for (const line of ["kill", "pause", "rm -f", "top", "images", "volumes"])
+    for (const line of ["kill", "pause", "rm -f", "images", "volumes"])
       expect(await compose(line, 1)).toContain("is deployed on the cluster")
     shop.input = { text: "n\n", isTerminal: true }
     expect(await compose("down -v", 1)).toContain("delete the data in shop_data")

@@ -55,6 +55,23 @@ describe("a database's first import", () => {
     expect(await shop.does("stack rm shop")).toContain(incomplete)
   })
 
+  it("is reported if it fails after its health check has passed, and the plan names -h", async () => {
+    const shop = importing(0, undefined, "pg_isready")
+    shop.write("init/import.sh", "sleep 60; exit 3")
+    expect(await shop.deploys(0, "--detach")).toContain("add -h 127.0.0.1")
+    shop.cluster.run("3m")
+    expect((await shop.run("why")).text).toContain(incomplete)
+  })
+
+  it("is not doubted after a crash if its health check has waited for its end", async () => {
+    const shop = importing(0)
+    expect(await shop.deploys()).not.toContain("add -h")
+    const containerId = shop.started("db")[0]?.Id ?? ""
+    shop.cluster.apply({ type: "engine", host: "manager1", request: { op: "kill", containerId, signal: "SIGKILL" } })
+    shop.cluster.run("1m")
+    expect((await shop.run("why")).text).not.toContain(incomplete)
+  })
+
   it("spares no database without scripts", async () => {
     const shop = importing(0, [named], "false")
     await shop.deploys(0, "--detach")

@@ -206,11 +206,10 @@ describe("a database on a host folder", () => {
     expect((await shop.run("why")).text).not.toContain("/srv/a")
   })
 
-  it("fails over to another node with files, and the first plan names both", async () => {
+  it("has a first plan that names all nodes with files", async () => {
     const shop = await shopWithFiles("worker1", "worker2")
     shop.save({ db: { image: "redis:7", restart: "always", volumes: [long("/data")] } })
     expect(await shop.deploys()).toContain("has files on worker1, worker2, which may differ")
-    await shop.drain("db")
     expect(shop.shell("db", "cat /data/row")).toBe("precious")
     expect((await shop.run("why")).text).not.toContain("/srv/a")
   })

@@ -1,6 +1,7 @@
 import { cpSync, realpathSync, renameSync, statSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
+import { file } from "../../../core/files/entry.ts"
 import { folderId } from "../../../nodes/protocol/node-folder.ts"
 import { Shop, server } from "../../support/shop.ts"
 
@@ -18,9 +19,15 @@ class OnWorker extends Shop {
       const { pathname, searchParams } = new URL(request.url)
       if (!pathname.endsWith("/folder")) return send()
       if (!pathname.includes(`/${worker?.ID}/`)) return Response.json({ ID: "a copy" })
-      const stats = statSync(searchParams.get("path") ?? "", { bigint: true, throwIfNoEntry: false })
-      return Response.json(stats ? { ID: folderId(stats) } : {})
+      const path = searchParams.get("path") ?? ""
+      const stats = statSync(path, { bigint: true, throwIfNoEntry: false })
+      if (stats) this.disk.putHostFolder(`${path}/compose.yaml`, file(""))
+      return Response.json(stats ? { ID: folderId(stats) } : { State: "missing" })
     }
+  }
+
+  get disk() {
+    return this.cluster.world.host("worker1")?.engine ?? expect.unreachable()
   }
 
   /** Later commands run in a copy of the project. */
@@ -254,5 +261,103 @@ describe("a project that is not in place", () => {
     shop.save({ app: { ...server, volumes: ["./src:/src:ro", "./src/.env:/src/.env:ro"] } })
     expect(await shop.deploys()).not.toContain("not shipped")
     expect(shop.shell("app", "cat /src/.env")).toBe("KEY=1")
+  })
+})
+
+describe.skipIf(process.platform !== "linux")("a database in place", () => {
+  async function database(): Promise<OnWorker> {
+    const shop = new OnWorker({ app, db: { ...server, volumes: ["./pg:/var/lib/postgresql/data"] } })
+    shop.enterClone("old")
+    shop.write("old/pg/rows", "1")
+    await shop.deploys(0, "--in-place")
+    shop.shell("db", "touch /var/lib/postgresql/data/rows")
+    shop.cluster.run("10s")
+    return shop
+  }
+
+  it("seeds a volume only once it is stopped", async () => {
+    const shop = await database()
+    const flags = ["--in-place=false", "--path", "./pg=seed", "--path", "./data=empty"]
+    expect(await shop.deploys(1, ...flags)).toContain("has the data of shop_db, which is running")
+    await shop.does("compose stop --yes")
+    await shop.deploys(0, ...flags)
+    expect(shop.shell("db", "cat /var/lib/postgresql/data/rows")).toBe("1")
+  })
+
+  it("does not create a moved checkout again, and takes only one that has its data", async () => {
+    const shop = await database()
+    const [old = "", moved = ""] = ["old", "moved"].map((name) => join(realpathSync(shop.folder), name))
+    renameSync(old, moved)
+    shop.lose("worker1")
+    shop.cluster.apply({ type: "start", host: "worker1" })
+    shop.disk.putHostFolder(moved, shop.disk.copyHostFolder(old))
+    shop.disk.putHostFolder(old, undefined)
+    shop.cluster.run("1m")
+    expect([shop.hosts("app"), shop.hosts("db"), shop.disk.hostEntry(old)]).toEqual([[], [], undefined])
+
+    shop.enterClone("clone")
+    expect((await shop.run("why")).text).toContain("waiting for its checkout")
+    const flags = ["--in-place", "--path", "../old/pg=detach", "--path", "../old/data=detach"]
+    expect(await shop.deploys(1, ...flags)).toContain("Put the data there")
+    shop.parts = { cwd: moved }
+    await shop.deploys(0, ...flags)
+    expect(shop.shell("db", "ls /var/lib/postgresql/data")).toContain("rows")
+  })
+})
+
+describe.skipIf(process.platform !== "linux")("a migration in place", () => {
+  const migrate = {
+    image: "alpine",
+    command: ["sh", "-c", "echo run >>/data/runs; test ! -e /data/broken"],
+    volumes: ["./migrations:/migrations:ro", "./data:/data"],
+    deploy: { labels: { "drydock.rollback": "rerun" } },
+  }
+  const depends_on = { migrate: { condition: "service_completed_successfully", restart: true } }
+  const services = { migrate, app: { ...server, volumes: ["./src:/src", "./data:/data"], depends_on } }
+  const runs = (shop: Shop): number => Number(shop.shell("app", "wc -l </data/runs"))
+
+  async function migrated(): Promise<OnWorker> {
+    const shop = new OnWorker(services)
+    for (const name of ["migrations/1.sql", "src/main.js", "README"]) shop.write(name, "1")
+    shop.write(".gitignore", "*.tmp")
+    shop.track(".")
+    await shop.deploys(0, "--in-place")
+    return shop
+  }
+
+  it.each([
+    ["migrations/2.sql", 2],
+    ["src/main.js", 2],
+    ["migrations/2.tmp", 1],
+    ["src/upload.png", 1],
+    ["data/dump.sql", 1],
+    ["README", 1],
+  ])("after a write to %s, has run %i times, and restarts nothing", async (name, count) => {
+    const shop = await migrated()
+    shop.write(name, "2")
+    const text = await shop.deploys()
+    expect(text.includes("job shop_migrate does not run again. To run it: --rerun-jobs"), text).toBe(count === 1)
+    expect([runs(shop), shop.started("app").length]).toEqual([count, 1])
+  })
+
+  it("only records its files if an earlier release has deployed it", async () => {
+    const shop = await migrated()
+    await shop.does("service update -d --label-rm drydock.sources shop_migrate")
+    for (const count of [1, 2]) {
+      shop.write("migrations/2.sql", String(count))
+      await shop.deploys()
+      expect(runs(shop)).toBe(count)
+    }
+  })
+
+  it("does not run in the rollback of its failure, but in the next deploy", async () => {
+    const shop = await migrated()
+    shop.shell("app", "touch /data/broken")
+    shop.write("migrations/2.sql", "2")
+    expect((await shop.run("deploy")).code).not.toBe(0)
+    expect(runs(shop)).toBe(2)
+    shop.shell("app", "rm /data/broken")
+    await shop.deploys()
+    expect([runs(shop), shop.started("app").length]).toEqual([3, 1])
   })
 })

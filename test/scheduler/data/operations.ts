@@ -13,6 +13,7 @@ import { overlapError } from "../../../scheduler/data/sharing.ts"
 import { coveredData, lossWarnings, mayCoverData, takenData } from "../../../scheduler/data/taken-data.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { rebalancing } from "../../../scheduler/rebalance.ts"
+import { answerOrders } from "../../../scheduler/volumes/planned.ts"
 import { showVolume } from "../../../scheduler/volumes/view.ts"
 import { commandsOf, problemsOf } from "../../nodes/diagnosis/diagnosed.ts"
 import { declaringImage, type Site, type Variant } from "./site.ts"
@@ -28,6 +29,16 @@ function orderOfUpdate(site: Site, variant: Variant) {
   const [stopped = Number.NaN] = site.times(ID, "shutdown", since)
   if (started < stopped) return "starts first"
   return stopped < started ? "stops first" : "hangs"
+}
+
+/** Where "db" runs once node1 is drained. Every copy of a volume succeeds. */
+function nodesAfterDrain(site: Site): ReadonlyArray<string | undefined> {
+  site.availability("node1", "drain")
+  for (let round = 0; round < 10; round++)
+    site.after(3).commit((tx) => {
+      for (const { ID } of tx.find("volumes", "state", "moving")) answerOrders(tx, ID)
+    })
+  return site.runningOf("db").map(({ NodeID }) => NodeID)
 }
 
 export const operations = {
@@ -110,7 +121,7 @@ export const operations = {
     return task.NodeID === "node1" ? "returns to it" : "starts anywhere"
   },
 
-  /** "refuses" is about a script. */
+  /** "refuses" is about a script. The plan must agree with the drain that follows it. */
   drain(site: Site) {
     const { store, now } = site.opened()
     const plan = complete(
@@ -120,10 +131,13 @@ export const operations = {
         ),
       ),
     )
+    const promised = plan.Steps.filter((step) => isDb(step) && step.Action === "start").map(({ NodeID }) => NodeID)
+    if (promised.join() !== nodesAfterDrain(site).join()) return "breaks its plan"
+
     const left = plan.LeftBehind?.find(isDb)
     if (left) return mayBeLeft(site.named("db").Spec, 1, left.Volume) ? "names it" : "refuses"
     if (plan.LeftFolders?.some(isDb)) return "names it"
-    if (!plan.Steps.some((step) => isDb(step) && step.Action === "start")) return "waits"
+    if (promised.length === 0) return "waits"
     return plan.Moves ? "takes it along" : "moves"
   },
 

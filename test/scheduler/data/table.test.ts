@@ -280,7 +280,7 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
     rollback: "asks",
     undo: "stops",
     prune: "returns to it",
-    drain: "names it",
+    drain: "waits",
     rebalance: "stays",
     lostNode: "waits",
     repair: "withheld",

@@ -50,8 +50,9 @@ export function decidingLeader(plane: ControlPlane, store: Reader): Leader {
   }
 }
 
-/** A node has a volume, or files in a folder, once a container has mounted it there. Nothing copies or removes volumes. */
+/** A node has a volume, or files in a folder, once a container has mounted it there. Nothing removes volumes, and only a test copies one. */
 function noteVolumes(tx: Transaction, disks: Set<string>): void {
+  for (const { ID, LastMove } of tx.all("volumes")) if (LastMove?.Result === "moved") disks.add(`${LastMove.To} ${ID}`)
   for (const task of tx.all("tasks")) {
     if (!task.Status.ContainerStatus) continue
     for (const { name } of claimsOfTask(tx, task)) disks.add(`${task.NodeID} ${name}`)
@@ -63,7 +64,12 @@ function answerQueries(tx: Transaction, disks: ReadonlySet<string>): void {
   const ready = [...tx.all("nodes")].filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID)
   for (const nodeId of ready)
     for (const { name, id } of folderOrders(tx, nodeId))
-      applyFolderReport(tx, nodeId, { name, id, state: disks.has(`${nodeId} ${name}`) ? "plain" : "absent" })
+      applyFolderReport(tx, nodeId, {
+        name,
+        id,
+        state: disks.has(`${nodeId} ${name}`) ? "plain" : "absent",
+        facts: { Inode: nodeId, Storage: "local" },
+      })
   for (const { ID: name, Query, Home = "" } of [...tx.all("volumes")]) {
     if (Query === undefined) continue
     const reportOf = (nodeId: string): VolumeReport => {
