@@ -2,7 +2,8 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
 import { hasEmptiedHome, leftFolders } from "../../scheduler/data/left-folders.ts"
-import { lastFolderNode } from "../../scheduler/data/whereabouts.ts"
+import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.ts"
+import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { about, type ClusterFacts, type Finding, isOutOfAction, ofService } from "./facts.ts"
@@ -21,10 +22,19 @@ export function examineFolderWait(facts: ClusterFacts, service: Service, task: T
   const text = `${Name} is ${task.Status.Err}`
   const nodeId = lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
-  const Advice = hasEmptiedHome(facts.reader, task)
-    ? "mount its disk, or restore the files. It starts by itself when they are back"
-    : "let it run on the node with its data again, or copy the folder before you run that command"
-  return { ...about("volume", ofService(service)), Cause: text, Advice }
+  return { ...about("volume", ofService(service)), Cause: text, Advice: folderWaitAdvice(facts, task, nodeId) }
+}
+
+function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {
+  if (hasEmptiedHome(reader, task))
+    return "mount its disk, or restore the files. It starts by itself when they are back"
+  // A drain has taken its volumes along, and they do not return by themselves.
+  const volume = volumeHomeOf(reader, task)
+  const move =
+    volume && !volume.nodes.includes(nodeId)
+      ? ` ('drydock volume move ${volume.data} ${nodeArgument(reader, nodeId)}')`
+      : ""
+  return `let it run on the node with its data again${move}, or copy the folder before you run that command`
 }
 
 /** Tasks that their nodes do not start beside another writer, or without their checkout. */

@@ -116,6 +116,11 @@ export class Placer implements NodeFacts {
       this.failures.forget(change.id)
       this.nodes.forgetRequest(change.id)
     } else if (change.table === "services" && !change.after) this.nodes.forgetService(change.id)
+    else if (change.table === "services") {
+      // A label may end the wait for a folder.
+      for (const { ServiceID, NodeID } of reader.find("tasks", "state", "surveying"))
+        if (NodeID && ServiceID === change.id) this.#changedNodes.add(NodeID)
+    }
   }
 
   /** Takes note of the task as it is now. */

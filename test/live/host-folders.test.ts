@@ -1,4 +1,4 @@
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
@@ -69,6 +69,22 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
   afterAll(async () => {
     await fleet?.end()
     if (root) rmSync(root, { recursive: true })
+  })
+
+  it("waits while its folder is gone, and returns to its rows", async () => {
+    const path = folder("late")
+    await deploy("late", { volumes: [`${path}:${data}`] })
+    await sql(await running("late"), "insert into t select generate_series(1, 150)")
+    // This start finds files, so the cluster knows of them however slow the host is.
+    await swarm("service", "update", "--force", "late_db")
+    renameSync(path, `${path}.away`)
+    await engine("kill", await running("late"))
+
+    const waits = async () => (await swarm("service", "ps", "--no-trunc", "late_db")).includes("the folder had files")
+    await eventually("it waits", waits, slowly)
+    expect([await running("late"), existsSync(path)]).toEqual(["", false])
+    renameSync(`${path}.away`, path)
+    expect(await rows("late")).toBe("150")
   })
 
   it.each(["constrained", "bound"])(

@@ -97,7 +97,8 @@ const anyOf = (have: ReadonlyArray<string>, wanted: ReadonlyArray<string>): bool
 /** Docker takes the text for a regular expression; what is none is looked for as it is. */
 function nameMatches(name: string, wanted: string): boolean {
   try {
-    return new RegExp(wanted.slice(0, 200).replace(/^\^?\//, (start) => (start === "^/" ? "^" : ""))).test(name)
+    const pattern = new RegExp(wanted.slice(0, 200))
+    return pattern.test(name) || pattern.test(`/${name}`)
   } catch {
     return name.includes(wanted)
   }

@@ -12,18 +12,22 @@ interface Setting {
   /** Any other than Postgres's makes it a service like others. */
   readonly target?: string
   readonly isPinned?: boolean
+  readonly hasVolume?: boolean
   readonly labels?: object
   readonly facts?: FolderFacts
 }
 
 /** The service "db" runs on 150 rows on worker1. */
-async function site({ path = "/srv/a", target = pgData, isPinned, labels = {}, facts }: Setting = {}) {
+async function site({ path = "/srv/a", target = pgData, isPinned, hasVolume, labels = {}, facts }: Setting = {}) {
   const shop = new Shop({ workers: 2 }, { servesMachines: true })
   const engine = (host: string) => shop.cluster.world.host(host)?.engine ?? expect.unreachable()
   const put = (host: string, rows?: string, given?: FolderFacts): void =>
     engine(host).putHostFolder(path, rows ? folder({}, new Map([["rows", file(rows)]])) : undefined, given)
   put("worker1", "150", facts)
-  const volumes = [isPinned ? `${path}:${target}` : { type: "bind", source: path, target }]
+  const volumes = [
+    isPinned ? `${path}:${target}` : { type: "bind", source: path, target },
+    ...(hasVolume ? ["/more"] : []),
+  ]
   shop.save({ db: { ...server, volumes, deploy: { ...onWorker, labels } } })
   await shop.deploys()
 
@@ -76,6 +80,25 @@ describe("a database whose node is drained", () => {
     await shop.does(`volume use ${path} worker2`)
     expect(state()).toBe("100 on worker2")
     expect(await why()).not.toContain("copy")
+  })
+
+  it("returns to its folder by the advice after its volume has moved on", async () => {
+    const { shop, put, state, why } = await site({ hasVolume: true })
+    put("worker2", "100")
+    await shop.does("node update --availability drain worker1")
+    expect(state()).toBe("waits")
+    await shop.does("node update --availability active worker1")
+    await shop.does(/drydock (volume move [^']+)/.exec(await why())?.[1] ?? "")
+    expect(state()).toBe("150 on worker1")
+  })
+
+  it.each([false, true])("takes the copy once its folder is per-node (with a volume: %s)", async (hasVolume) => {
+    const { shop, put, state } = await site({ hasVolume })
+    put("worker2", "100")
+    await shop.does("node update --availability drain worker1")
+    expect(state()).toBe("waits")
+    await shop.does(`service update -d --label-add drydock.volume.${pgData}=per-node shop_db`)
+    expect(state()).toBe("100 on worker2")
   })
 
   it("follows its disk when that is attached to another node", async () => {

@@ -3,6 +3,7 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { file } from "../../../core/files/entry.ts"
 import { folderId } from "../../../nodes/protocol/node-folder.ts"
+import { defaultStart } from "../../../sim/cluster/world.ts"
 import { Shop, server } from "../../support/shop.ts"
 
 const app = { ...server, volumes: ["./data:/data"] }
@@ -11,8 +12,8 @@ const onManager = { placement: { constraints: ["node.role==manager"] } }
 
 /** worker1 reports this machine's folders as its own. Its containers still use its simulated disk. */
 class OnWorker extends Shop {
-  constructor(services: object = { app }, more: object = {}) {
-    super({ workers: 2 })
+  constructor(services: object = { app }, more: object = {}, start = defaultStart) {
+    super({ workers: 2, start }, { servesMachines: true })
     this.save(services, more)
     const [worker] = this.cluster.world.bestStore()?.find("nodes", "name", "worker1") ?? []
     this.intercept = async (request, send) => {
@@ -338,6 +339,21 @@ describe.skipIf(process.platform !== "linux")("a migration in place", () => {
     const text = await shop.deploys()
     expect(text.includes("job shop_migrate does not run again. To run it: --rerun-jobs"), text).toBe(count === 1)
     expect([runs(shop), shop.started("app").length]).toEqual([count, 1])
+  })
+
+  it.each([
+    ["during its run is its output", 2100, 1],
+    ["after its run is a change", 2001, 2],
+  ])("where only it can write, a file that appears %s", async (_, year, count) => {
+    // The files have this machine's times, so the cluster's clock decides what came first.
+    const writing = { ...migrate, volumes: ["./migrations:/migrations", "./data:/data"] }
+    const shop = new OnWorker({ ...services, migrate: writing }, {}, Date.UTC(year))
+    shop.write("migrations/1.sql", "1")
+    shop.track(".")
+    await shop.deploys(0, "--in-place")
+    shop.write("migrations/new.sql", "2")
+    await shop.deploys()
+    expect(runs(shop)).toBe(count)
   })
 
   it("only records its files if an earlier release has deployed it", async () => {
