@@ -7,7 +7,7 @@ import type { FolderWriter } from "../engine/volumes.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import type { VolumeController } from "./volumes/controller.ts"
 
-const serviceSpecOf = ({ serviceName, serviceLabels = {}, spec }: Assignment): ServiceSpec => ({
+export const serviceSpecOf = ({ serviceName, serviceLabels = {}, spec }: Assignment): ServiceSpec => ({
   Name: serviceName,
   Labels: serviceLabels,
   TaskTemplate: spec,

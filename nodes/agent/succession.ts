@@ -12,13 +12,16 @@
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
+import { checkoutOf } from "../../core/model/in-place.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
+import { databaseFoldersOf } from "../../scheduler/data/folders.ts"
 import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
+import { serviceSpecOf } from "./first-start.ts"
 
 /** A task of this node, as the others see it. */
 export interface LocalTask {
@@ -116,6 +119,8 @@ export interface Replica {
   readonly lastContainerId: string | undefined
   /** Those of the container that was asked about, until its task ends. */
   readonly networks: ReadonlyArray<Network>
+  /** Its checkout, and its data folders if it is a database. Its next task may be waiting for one of them. */
+  readonly neededFolders: ReadonlyArray<string>
   readonly now: SlotState
 }
 
@@ -138,8 +143,11 @@ export function followReplica(
   if (task?.assignment === undefined) return undefined
   if (task.retirement === undefined && !hasOneWriter(task, node)) return undefined
   const names = { service: task.assignment.serviceName, slot: task.assignment.task.Slot }
+  const spec = serviceSpecOf(task.assignment)
+  const neededFolders = [checkoutOf(spec.Labels)?.Folder ?? [], databaseFoldersOf(spec)].flat()
   return () => ({
     ...names,
+    neededFolders,
     isReplaced: task.retirement !== undefined || task.isRemoving,
     lastContainerId: lastContainerOf(slotOf(task, node)),
     networks: task.networks,

@@ -10,6 +10,7 @@ import * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts"
+import { isBlank } from "../../core/model/folders.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isOverlay } from "../../scheduler/allocator/networks.ts"
 import type { Replica } from "../agent/succession.ts"
@@ -42,12 +43,31 @@ export const startReplica = Effect.fnUntraced(function* (
   const look = host.follow?.(asked.containerId)
   if (look === undefined) return false
 
-  const outcome = yield* startHere(host, asked, look)
+  const outcome = yield* startHere(host, asked, look, refuseBlankFolders(gateway, look))
   if (outcome === "own") return false
   if (outcome === "moved") yield* startElsewhere(gateway, asked, look())
   // After a success, `docker start --attach` would wait for this container for ever.
   if (asked.stop === undefined && takeAttachedClient()) return yield* Effect.fail(attachError(look()))
   return true
+})
+
+/** The old container must not fill the empty folder for which its successor waits. */
+const refuseBlankFolders = Effect.fnUntraced(function* (
+  gateway: Gateway,
+  look: () => Replica,
+): Effect.fn.Return<void, ApiError> {
+  const { service, neededFolders, now } = look()
+  if (now.state !== "due" || gateway.nodes === undefined) return
+  for (const path of neededFolders) {
+    const { State } = yield* gateway.nodes.folder(gateway.local().nodeId, path)
+    if (isBlank(State))
+      return yield* Effect.fail(
+        apiError(
+          409,
+          `${service} was not started, because ${path} is ${State}. On a manager, see 'drydock why ${service}'`,
+        ),
+      )
+  }
 })
 
 /** The container in which `exec` runs instead of this one, if this one was replaced. */
@@ -78,6 +98,7 @@ const startHere = Effect.fnUntraced(function* (
   host: ReplicaHost,
   { containerId, stop }: ContainerStart,
   look: () => Replica,
+  beforeOwnStart: Effect.Effect<void, ApiError> = Effect.void,
 ): Effect.fn.Return<Outcome, ApiError, Scope> {
   if (stop === undefined && (yield* host.isRunning(containerId))) return "own"
   const { now, lastContainerId = containerId } = look()
@@ -94,6 +115,7 @@ const startHere = Effect.fnUntraced(function* (
   }
 
   const outcome = yield* awaitSuccessor(host, lookAtCurrent)
+  if (outcome === "own") yield* beforeOwnStart
   if (outcome !== "own" || (stop === undefined && current === containerId)) return outcome
   yield* host.start(current)
   return "done"

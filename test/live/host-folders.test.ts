@@ -78,7 +78,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     // This start finds files, so the cluster knows of them however slow the host is.
     await swarm("service", "update", "--force", "late_db")
     renameSync(path, `${path}.away`)
-    await engine("kill", await running("late"))
+    await expect(swarm("restart", await running("late"))).rejects.toThrow(`${path} is missing`)
 
     const waits = async () => (await swarm("service", "ps", "--no-trunc", "late_db")).includes("the folder had files")
     await eventually("it waits", waits, slowly)

@@ -80,9 +80,13 @@ interface Sources {
 /** Throws if they cannot be read, or are too large to ship. */
 function readSources({ binds, directory }: DeployableProject, job: string, source: ClientPath): Sources {
   const exists = kindOf(source) !== "missing"
-  const tracked = exists ? trackedIn(source) : []
-  const trackedPaths = new Set(tracked.flatMap((name) => [source, ...pathsTo(name).map((path) => source + path)]))
   const writable = binds.filter(({ inPlaceAs, mount }) => inPlaceAs && !mount.read_only)
+  // Git refuses another user's repository. Files that no container can write are no data, so they can do without it.
+  const mayHaveData = writable.some((bind) => isWithin(source, bind.source) || isWithin(bind.source, source))
+  const askGit = (list: () => ReadonlyArray<string>): ReadonlyArray<string> =>
+    mayHaveData ? list() : Result.getOrElse(Result.try(list), () => [])
+  const tracked = exists ? askGit(() => trackedIn(source)) : []
+  const trackedPaths = new Set(tracked.flatMap((name) => [source, ...pathsTo(name).map((path) => source + path)]))
   const writersOf = (name: string) => writable.filter((bind) => isWithin(resolve(source, name), bind.source))
 
   // A writable path without tracked files is data. So is any untracked file that another service may have written.
@@ -92,7 +96,7 @@ function readSources({ binds, directory }: DeployableProject, job: string, sourc
   const isLeftOut = (name: string): boolean => basename(name) === ".git" || litter.test(name) || isData(name)
   const hasSources = exists && !isData("")
   const ignored = new Set(
-    hasSources && kindOf(source) === "folder" ? ignoredIn(source, directory, isLeftOut).names : [],
+    hasSources && kindOf(source) === "folder" ? askGit(() => ignoredIn(source, directory, isLeftOut).names) : [],
   )
 
   const hash = createHash("sha256")

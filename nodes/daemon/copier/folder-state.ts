@@ -19,10 +19,10 @@ function bounded<A>(read: (path: string) => Promise<A>, fallback: A): (path: str
   }
 }
 
-/** Undefined if the program fails. */
+/** Undefined if it has none, or is cut short. `ls` also fails when a file is renamed under it, and goes on. */
 const outputOf = (program: string, ...args: ReadonlyArray<string>): Promise<string | undefined> =>
   new Promise((resolve) =>
-    execFile(program, args, optionsNow(), (error, output) => resolve(error ? undefined : output)),
+    execFile(program, args, optionsNow(), (error, output) => resolve((!error?.killed && output) || undefined)),
   )
 
 const optionsNow = () =>

@@ -171,12 +171,12 @@ describe("on a deployed project, compose", () => {
     expect(running()).toEqual(["shop_db.1"])
   })
 
-  it("prefers a project on the engine itself", async () => {
+  it("takes down only a project on the engine itself, and fails", async () => {
     const shop = new Checkout()
     shop.save({ db: { ...sleeper, network_mode: "none" } })
     await shop.run("compose", "create")
     await shop.deploys()
-    expect(await shop.run("compose", "down")).toMatchObject({ code: 0, text: expect.stringContaining("shop-db-1") })
+    expect(await shop.run("compose", "down")).toMatchObject({ code: 1, text: expect.stringContaining("shop-db-1") })
     expect(shop.cluster.running("shop_db")).toHaveLength(1)
   })
 

@@ -25,7 +25,7 @@ it("a test deploys examples/guestbook to a simulated cluster with the command, a
 
   const again = await cluster.command(process.execPath, [main, "deploy"], { cwd: "examples/guestbook", within: "10m" })
   expect(lastingLines(stdout + stderr).length, stdout + stderr).toBeLessThanOrEqual(23)
-  expect(lastingLines(again.stdout + again.stderr)).toHaveLength(5)
+  expect(lastingLines(again.stdout + again.stderr)).toHaveLength(6)
 })
 
 it("a rehearsal of the deploy has its defaults, and misses neither files nor data", async () => {

@@ -356,6 +356,16 @@ describe.skipIf(process.platform !== "linux")("a migration in place", () => {
     expect(runs(shop)).toBe(count)
   })
 
+  it("runs a new file although git cannot read the repository", async () => {
+    const shop = await migrated()
+    shop.write(".git/index", "damaged")
+    await shop.deploys()
+    expect(runs(shop)).toBe(1)
+    shop.write("migrations/2.sql", "2")
+    await shop.deploys()
+    expect(runs(shop)).toBe(2)
+  })
+
   it("only records its files if an earlier release has deployed it", async () => {
     const shop = await migrated()
     await shop.does("service update -d --label-rm drydock.sources shop_migrate")
