@@ -312,6 +312,7 @@ export class Link {
     this.#lastCheckedAt = now
     if (Date.now() > this.peer.notAfter) this.#fail("its certificate has expired")
     else if (!this.#isPaused && now - this.#lastReceivedAt > factor * silence_ms) this.#fail(silentReason)
+    else if (this.#sender.mayHaveLostPing) this.#sender.window.ping()
     else if (needsPing || this.#isPaused) this.#ping()
   }
 

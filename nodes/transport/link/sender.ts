@@ -73,6 +73,11 @@ export class Sender {
     if (this.#isOlder && this.#receivedSincePong >= wireLimits.buffered_bytes / 2) this.pong(undefined)
   }
 
+  /** Such a peer may fall quiet after it has dropped a ping, and the window would then stay full for ever. */
+  get mayHaveLostPing(): boolean {
+    return this.#isOlder && this.window.awaitsPong
+  }
+
   flush(): void {
     if (this.#isStopped) return
     const { socket } = this.#options
