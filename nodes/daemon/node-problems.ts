@@ -17,9 +17,11 @@ export function nodeProblems(
     subjects.toSorted().map((Subject) => ({ Type, Subject }))
   const taken = ports.filter(({ isTaken }) => isTaken).map((port) => `${port.publishedPort}/${port.protocol}`)
   const onlySilent = silent.filter((id) => !excluded.includes(id))
+  const room = nodeProblems_max - Number(lacksCpu) - excluded.length - onlySilent.length
   const problems = [
     ...all("lacks-cpu", lacksCpu ? ["cpu"] : []),
-    ...all("port-taken", taken),
+    // A range has thousands of ports, which must not hide the peers.
+    ...all("port-taken", taken).slice(0, Math.max(nodeProblems_max / 2, room)),
     ...all("peer-excluded", excluded),
     ...all("overlay-silent", onlySilent),
   ]

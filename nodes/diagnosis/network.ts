@@ -76,7 +76,7 @@ const serviceNamesOf = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArr
 
 function adviceFor(node: Node, { Type, Subject }: NodeProblem): string {
   if (Type === "port-taken")
-    return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it), or publish another port`
+    return `stop the program that holds ${Subject} on ${nodeName(node)} (ss -lntup names it), or publish another port. If none does, the daemon's log there has the reason, such as its limit of open files`
   if (Type === "cloned") return `give the host at ${Subject} an empty data directory, and join it as a new node`
   return "let the overlay's traffic pass between the two hosts: UDP port 4789 by default, and ESP if it is encrypted"
 }

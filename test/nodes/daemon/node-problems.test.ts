@@ -16,3 +16,11 @@ it("a peer is reported as silent until it first answers, and as excluded when it
   expect(after(1, true)).toEqual([])
   expect(after(20, false)).toEqual(["peer-excluded"])
 })
+
+it("a range of closed ports does not hide a lost peer", () => {
+  const closed = { protocol: "udp", listening: false, isTaken: true, connections: 0 } as const
+  const ports = Array.from({ length: 100 }, (_, at) => ({ ...closed, publishedPort: 10_000 + at }))
+  const problems = nodeProblems(ports, { excluded: ["b"], silent: [] })
+  expect(problems).toHaveLength(20)
+  expect(problems).toContainEqual({ Type: "peer-excluded", Subject: "b" })
+})
