@@ -59,8 +59,14 @@ export function claimsOfService(reader: Reader, service: Service, slot: number):
   const kept = keptClaims(reader, service, Spec.TaskTemplate, slot)
   if (!hasPlainVolume(Spec.TaskTemplate)) return kept
   const ServiceLabels = specRecordOf(reader, { ServiceID, SpecVersion })?.ServiceLabels ?? Spec.Labels
-  return [...claimsOf(service, { Spec: Spec.TaskTemplate, ServiceLabels }, slot), ...kept]
+  const known = nextVersions.get(service)
+  const version = known && known.ServiceLabels === ServiceLabels ? known : { Spec: Spec.TaskTemplate, ServiceLabels }
+  nextVersions.set(service, version)
+  return [...namedClaims(service, version, { Slot: slot }), ...kept]
 }
+
+/** Each of a service's volumes asks for all of its claims, so they are kept as those of tasks are. */
+const nextVersions = new WeakMap<Service, Version>()
 
 export function claimsOfTask(reader: Reader, task: Task): ReadonlyArray<Claim> {
   const version = specRecordOf(reader, task)
@@ -92,7 +98,7 @@ function keptClaims(reader: Reader, service: Service, spec: TaskSpec, slot: numb
   })
 }
 
-function namedClaims(service: Service, version: Version, task: Task): ReadonlyArray<Claim> {
+function namedClaims(service: Service, version: Version, task: Pick<Task, "Slot">): ReadonlyArray<Claim> {
   if (!hasPlainVolume(version.Spec)) return none
   let known = claimsByVersion.get(version)
   if (known?.spec !== service.Spec) {

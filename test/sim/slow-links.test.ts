@@ -1,4 +1,5 @@
 import { expect, test } from "vitest"
+import { claimsOfService } from "../../scheduler/volumes/claims.ts"
 import { problemsOf } from "../../sim/cluster/problems.ts"
 import { Cluster } from "../../sim/index.ts"
 
@@ -99,4 +100,27 @@ test("a report that cannot be sent is a problem until its cause is gone", () => 
   cluster.act({ do: "attach", host: "worker1", attachments: [] })
   cluster.run("10s")
   expect(problemsOf(cluster.world, cluster.world.bestStore())).toEqual([])
+})
+
+test("twice the volumes take about twice the bytes, and their names are worked out once", () => {
+  const bytesFor = (count: number) => {
+    const cluster = new Cluster({ seed: 1, managers: 1, workers: 1, strict: false })
+    cluster.setLink("manager1", "worker1", { bandwidth: 2e6 })
+    const Mounts = Array.from(
+      { length: count },
+      (_, at) => ({ Type: "volume", Source: `data${at}-{{.Task.Slot}}`, Target: `/data${at}` }) as const,
+    )
+    const id = cluster.createService({
+      Name: "db",
+      Labels: { "drydock.volume": "follow" },
+      TaskTemplate: { ContainerSpec: { Image: "nginx", Mounts }, Placement: onWorker },
+    })
+    cluster.converge()
+    const store = cluster.world.bestStore() ?? expect.unreachable()
+    const claim = () => claimsOfService(store, store.get("services", id) ?? expect.unreachable(), 1)[0]
+    expect(claim()?.name).toBe("data0-1")
+    expect(claim()).toBe(claim())
+    return cluster.world.wire.bytes
+  }
+  expect(bytesFor(80) / bytesFor(40)).toBeLessThan(2.5)
 })

@@ -25,6 +25,9 @@ export interface VolumeControllerOptions {
 const repeat_ms = seconds(1)
 const repeatMax_ms = seconds(8)
 
+/** News postpone the repetition, so they take the oldest reports along. With all, the bytes would grow with the square of the volumes. */
+const repeatedWithNews = 5
+
 /** How often a copy that is in use gets a new revision. A disk that is older by less than this may pass. */
 const revision_ms = minutes(10)
 
@@ -200,11 +203,13 @@ export class VolumeController {
     const jobs = this.#active.size === 0 ? [] : [...this.#active].filter(({ result }) => result !== undefined)
     if (jobs.length === 0) this.#repeatAt = undefined
     const news = jobs.filter((job) => isNews(job, this.#sent.get(job)))
-    if (news.length === 0 && (this.#repeatAt === undefined || now < this.#repeatAt)) return undefined
+    const isRepetitionDue = this.#repeatAt !== undefined && now >= this.#repeatAt
+    if (news.length === 0 && !isRepetitionDue) return undefined
     const isChanging = jobs.some((job) => job.result !== this.#sent.get(job) || job.result?.state === "copying")
     this.#repeatAfter_ms = isChanging ? repeat_ms : Math.min(2 * this.#repeatAfter_ms, repeatMax_ms)
     this.#repeatAt = now + this.#repeatAfter_ms
-    const batch = [...new Set([...news, ...jobs])].slice(0, limits.volumeReportsPerBatch)
+    const repeated = isRepetitionDue ? jobs : jobs.slice(0, repeatedWithNews)
+    const batch = [...new Set([...news, ...repeated])].slice(0, limits.volumeReportsPerBatch)
     for (const job of batch) {
       this.#sent.set(job, job.result)
       // To the end of the line, so that every report gets its turn.
