@@ -29,10 +29,11 @@ export class Allocation {
   /** By task, and by node. */
   readonly #attachments = new Map<string, ReadonlyArray<NetworkAttachment>>()
   /**
-   * Networks in which a node has found no address, until a task or service frees one. No task gets their last address:
-   * it would be rejected in its turn, and pass the address on to the next, without end.
+   * Networks in which a node has found no address, until a task or service frees one. Each has the versions of services
+   * that were rejected for that. Their tasks do not get the last address: each would be rejected in its turn, without end.
+   * Another version may run on a node that has its address already.
    */
-  readonly #exhausted = new Set<string>()
+  readonly #exhausted = new Map<string, Set<string>>()
   /** Grows whenever something is given to a network or service, or freed: what could not be given may then be tried again. */
   generation = 0
 
@@ -77,14 +78,14 @@ export class Allocation {
   }
 
   /** Frees the addresses of a task whose node has found none in this network. */
-  releaseRejected(taskId: string, networkId: string): void {
-    this.#exhausted.add(networkId)
-    this.#forget(taskId)
+  releaseRejected(task: Task, networkId: string): void {
+    this.#exhausted.set(networkId, (this.#exhausted.get(networkId) ?? new Set<string>()).add(versionOf(task)))
+    this.#forget(task.ID)
   }
 
-  #isFullForTasks(networkId: string): boolean {
+  #isFullFor(task: Task, networkId: string): boolean {
     const free = this.networks.space(networkId)?.free
-    return free === 0 || (free === 1 && this.#exhausted.has(networkId))
+    return free === 0 || (free === 1 && this.#exhausted.get(networkId)?.has(versionOf(task)) === true)
   }
 
   #forget(id: string): void {
@@ -138,7 +139,7 @@ export class Allocation {
     if (Result.isFailure(networks)) return undefined
     const attachments: Array<NetworkAttachment> = []
     for (const network of networks.success) {
-      const address = this.#isFullForTasks(network.ID) ? undefined : this.#take(network)
+      const address = this.#isFullFor(task, network.ID) ? undefined : this.#take(network)
       if (address === undefined) {
         for (const { NetworkID, Addresses } of attachments) this.#release(NetworkID, Addresses[0])
         return undefined
@@ -182,7 +183,7 @@ export class Allocation {
       const space = this.networks.space(ID)
       if (!space)
         return `network ${Spec.Name} has no subnet: the requested one overlaps another, or the address pool is exhausted`
-      if (this.#isFullForTasks(ID)) return `network ${Spec.Name} has no free address in ${formatSubnet(space.subnet)}`
+      if (this.#isFullFor(task, ID)) return `network ${Spec.Name} has no free address in ${formatSubnet(space.subnet)}`
     }
     return "a published port of its service is in use, or no port is free"
   }
@@ -269,3 +270,5 @@ export function ingressNetwork(reader: Reader): Network | undefined {
   for (const network of reader.all("networks")) if (network.Spec.Ingress) return network
   return undefined
 }
+
+const versionOf = ({ ServiceID, SpecVersion }: Task): string => `${ServiceID} ${SpecVersion.Index}`

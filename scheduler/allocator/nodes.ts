@@ -112,7 +112,7 @@ export class NodeAllocator implements ControlLoop {
     const task = tx.get("tasks", placed.splice(last, last < 0 ? 0 : 1)[0] ?? "")
     if (!task) return false
     this.#count(task, -1, new Set())
-    this.#allocation.releaseRejected(task.ID, network.ID)
+    this.#allocation.releaseRejected(task, network.ID)
     const Err = "node is missing network attachments, ip addresses may be exhausted"
     tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "rejected", Err } })
     return true

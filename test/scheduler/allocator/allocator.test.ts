@@ -281,6 +281,23 @@ describe("addresses", () => {
     expect(world.running(api)).toHaveLength(6)
   })
 
+  it("are given to the last, if another service's task runs on a node that has its own", () => {
+    const world = new World()
+    world.nodes(2)
+    world.network("a", "10.9.0.0/29")
+    const [web = "", api = ""] = [...world.store.all("nodes")].map(({ ID }, at) => {
+      const Placement = { Constraints: [`node.id==${ID}`] }
+      const TaskTemplate = { ContainerSpec: { Image: "app:1" }, Networks: [{ Target: "a" }], Placement }
+      const id = world.create(`app${at}`, { ...replicas(1), TaskTemplate })
+      world.run(30_000)
+      return id
+    })
+    expect(world.running(api)).toHaveLength(0)
+    world.scale(web, 2)
+    world.run(30_000)
+    expect(world.running(web)).toHaveLength(2)
+  })
+
   it("are waited for when a network that the task's version of the spec names is gone: nothing runs without it", () => {
     const world = new World()
     world.nodes(1)
