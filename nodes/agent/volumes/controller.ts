@@ -41,6 +41,7 @@ const isTransfer = ({ type }: VolumeOrder): boolean => type !== "watch" && type 
  */
 export class VolumeController {
   readonly #options: VolumeControllerOptions
+  #folderCount = 0
   #jobs = new Map<string, Job>()
   /** The same by the name of their volume. */
   #byVolume = new Map<string, ReadonlyArray<Job>>()
@@ -68,6 +69,7 @@ export class VolumeController {
 
   /** Replaces all orders. */
   assign(now: Instant, orders: ReadonlyArray<VolumeOrder>): void {
+    this.#folderCount = orders.filter(({ name }) => isFolderName(name)).length
     const before = this.#jobs
     this.#jobs = new Map()
     this.#byVolume = new Map()
@@ -239,6 +241,7 @@ export class VolumeController {
       isActive,
       resume,
       command,
+      folderCount: () => this.#folderCount,
       engine: (asked, done) => this.#engineCommands.set(engine(asked), (error) => this.#jobs.has(key) && done(error)),
     }
   }

@@ -13,6 +13,8 @@ export interface JobContext {
   isActive(taskId: string): boolean
   /** Lets a task go on that has waited for a check of its volumes. */
   resume(taskId: string): void
+  /** How many orders are about host folders. */
+  folderCount(): number
 }
 
 export type Result = Omit<VolumeReport, "name" | "id">

@@ -79,7 +79,9 @@ class FolderLookJob extends Job<OrderOf<"look">> {
     if (!awaitsRest || !hasFiles || event.listing === this.#listing) this.setResult(inspectionResult(event))
     this.#listing = hasFiles ? event.listing : "none"
 
-    this.#pause_ms = awaitsRest ? retry_ms : Math.min(2 * this.#pause_ms, retry_ms)
+    // Each look starts a process, so an idle node takes about one a second, however many folders it watches.
+    const longest_ms = Math.max(retry_ms, seconds(this.context.folderCount()))
+    this.#pause_ms = awaitsRest ? retry_ms : Math.min(2 * this.#pause_ms, longest_ms)
     if (repeats) this.dueAt = now + this.#pause_ms
   }
 }
