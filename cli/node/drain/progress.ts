@@ -4,6 +4,7 @@ import { limits } from "../../../core/limits.ts"
 import { isOnNode, isToRun } from "../../../core/model/task-state.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { slotCondition } from "../../../scheduler/condition/slot.ts"
+import { waitsForFolder } from "../../../scheduler/data/left-folders.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import { DrainMoves } from "./moves.ts"
 
@@ -145,7 +146,7 @@ export class DrainProgress {
     if (failed.size >= failures_max && (state !== "running" || !isHeld))
       return { kind: "failed", text: `${name} keeps failing${reasonOf(failures)}` }
     if (state === "running") return { kind: "running", text: `${name} is running ${on}`, runsOn: host }
-    if (next?.NodeID) return { kind: "starting", text: `${name} is starting ${on}` }
+    if (next?.NodeID && !waitsForFolder(next)) return { kind: "starting", text: `${name} is starting ${on}` }
     // Without this, the command would seem to hang until the deadline.
     const meanwhile = isHeld ? `; the old task runs on for up to ${limits.drainHandover_ms / minutes(1)} minutes` : ""
     if (next?.Status.Err) return { kind: "stuck", text: `${name} is pending: ${next.Status.Err}${meanwhile}` }
