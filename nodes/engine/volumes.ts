@@ -12,7 +12,6 @@ export interface VolumeJob {
   readonly id: string
 }
 
-/** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
 /** For a host folder. What costs more than a glance has to be asked for. */
 export interface FolderJob extends VolumeJob {
   /** If the name is not its path. */
@@ -20,6 +19,7 @@ export interface FolderJob extends VolumeJob {
   readonly wants?: "writers" | "listing" | undefined
 }
 
+/** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
 export type VolumeCommand =
   /**
    * Ends all transfers but these, and deletes the partial copies of other volumes. From now on the host reports volumes

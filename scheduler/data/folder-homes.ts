@@ -26,6 +26,7 @@ import {
   homeFacts,
   isChosenFor,
   mountingSpec,
+  obstacleOn,
   runsAlone,
   stateOn,
 } from "./folders.ts"
@@ -78,9 +79,12 @@ function nodeWithLeftFiles(
   return isWritable || state !== "filled" ? earlier : undefined
 }
 
+/** After a reset, an old copy is not where the files have gone. */
 function allowedNodeWith(reader: Reader, task: Task, path: string): string | undefined {
+  const isHomeBlank = isBlank(stateOn(task, path, folderHomeOf(reader, task)?.Node ?? ""))
   const constraints = constraintsOf(specOf(reader, task) ?? {})
   return Object.keys(task.Folders?.Answers[path] ?? {}).find((nodeId) => {
+    if (isHomeBlank && obstacleOn(reader, task, path, nodeId) === "copy") return false
     const node = reader.get("nodes", nodeId)
     return node && stateOn(task, path, nodeId) === "filled" && nodeMatches(constraints, node)
   })

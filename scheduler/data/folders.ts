@@ -84,9 +84,9 @@ export function filledHome(task: Task, home: FolderHome | undefined, path: strin
   return state === "filled" || (!isBlank(state) && home.Paths.includes(path)) ? home.Node : undefined
 }
 
-/** Whether the folder was seen to have files that outlast a reboot. */
+/** Whether the folder was seen to have files that outlast a reboot. A node without facts cannot tell a tmpfs. */
 export const hadLastingFiles = (home: FolderHome | undefined, path: string): boolean =>
-  home?.Filled?.[path] !== undefined && home.Filled[path].Storage !== "memory"
+  home?.Filled?.[path]?.Inode !== undefined && home.Filled[path].Storage !== "memory"
 
 /** Rule 5. */
 export const expectsFiles = (home: FolderHome, path: string): boolean =>
@@ -112,7 +112,7 @@ export const homeFacts = (task: Task, home: FolderHome, path: string): FolderFac
   stateOn(task, path, home.Node) === "filled" ? factsOn(task, path, home.Node) : home.Filled?.[path]
 
 /** The volume that pins the users of a folder. */
-export const anchorFor = (reader: Reader, task: Task, path: string): VolumeRecord | undefined =>
+const anchorFor = (reader: Reader, task: Task, path: string): VolumeRecord | undefined =>
   boundVolumes(reader, task).find(({ Fixed, HostFolder }) => Fixed && HostFolder && cleanPath(HostFolder) === path)
 
 /** Whether the user has said that the files are on this node now, by moving the folder's anchor or its checkout. */

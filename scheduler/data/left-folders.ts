@@ -145,11 +145,22 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
 
 const without = <A>(path: string, { [path]: _, ...others }: Readonly<Record<string, A>> = {}) => others
 
+/** Whether services use this path on several nodes, so that it does not say whose folder is meant. */
+export function isAmbiguousFolder(reader: Reader, path: string): boolean {
+  const nodes = [...reader.all("services")]
+    .filter((service) =>
+      foldersOf(service.Spec).some((use) => use.folder === path && (use.isWritable || !isHalted(service))),
+    )
+    .flatMap(({ FolderHomes = {} }) => Object.values(FolderHomes).map(({ Node }) => Node))
+  return new Set(nodes).size > 1
+}
+
 /**
  * Ends the warnings about a node's folder, and sends the databases there that wait for it, and the services that are
- * stopped. Returns whether there were any.
+ * stopped, if the path can only mean their folder. Returns whether there were any.
  */
 export function acceptFolder(tx: Transaction, path: string, nodeId: string): boolean {
+  const isAmbiguous = isAmbiguousFolder(tx, path)
   let isAccepted = false
   for (const service of [...tx.all("services")]) {
     for (const [slot, home] of Object.entries(service.FolderHomes ?? {})) {
@@ -160,7 +171,7 @@ export function acceptFolder(tx: Transaction, path: string, nodeId: string): boo
         .filter((task) => task.Status.State === "pending" && guardedFolders(tx, task).includes(path))
         .filter(({ NodeID = nodeId }) => NodeID === nodeId && mayRunThere)
       const isWarned = home.Node === nodeId && (home.Left[path] ?? home.Doubts?.[path]) !== undefined
-      const isAtRest = isHalted(service) && home.Paths.includes(path) && mayRunThere
+      const isAtRest = !isAmbiguous && isHalted(service) && home.Paths.includes(path) && mayRunThere
       if (waiting.length === 0 && !isWarned && !isAtRest) continue
 
       isAccepted = true

@@ -10,7 +10,6 @@ import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { hostPortsOf } from "../allocator/ports.ts"
-import { writesToHost } from "../data/holdings.ts"
 import { hasPlainVolume } from "../volumes/claims.ts"
 import { type Constraint, constraintsOf } from "./constraint.ts"
 
@@ -41,8 +40,6 @@ export interface Request {
   readonly volumes: ReadonlyArray<string>
   /** Whether it has volumes whose nodes it prefers. */
   readonly hasLocalVolumes: boolean
-  /** Whether it can write to a folder of its host. */
-  readonly writesToHost: boolean
   /** Whether it is on an overlay network other than ingress. */
   readonly needsOverlay: boolean
   /** Spread descriptors, the first the coarsest. */
@@ -107,7 +104,6 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     maxReplicas: placement?.MaxReplicas ?? 0,
     volumes: mounts?.flatMap((mount) => (isClusterVolume(mount) ? (mount.Source ?? "") : [])) ?? none,
     hasLocalVolumes: hasPlainVolume(spec) && policyOf(reader).knowsVolumes,
-    writesToHost: writesToHost(spec),
     needsOverlay: (NetworksAttachments ?? none).some(({ NetworkID }) => {
       const network = reader.get("networks", NetworkID)
       return network?.DriverState?.Name === "overlay" && !network.Spec.Ingress

@@ -7,7 +7,7 @@ import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { isHalted } from "../../../scheduler/data/folder-homes.ts"
-import { acceptFolder } from "../../../scheduler/data/left-folders.ts"
+import { acceptFolder, isAmbiguousFolder } from "../../../scheduler/data/left-folders.ts"
 import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { removeCopy } from "../../../scheduler/volumes/reports.ts"
 import { beginImport, cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
@@ -48,13 +48,16 @@ function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<nul
   const host = nodeName(node)
   if (node.Status.State !== "ready" || node.Spec.Availability !== "active")
     return refuse(409, `${host} is ${closed(node)}, so no task can start there`)
+  const isAmbiguous = isAmbiguousFolder(tx, cleanPath(path))
   const anchor = [...tx.all("volumes")].find(
     (record) =>
       record.HostFolder !== undefined &&
       cleanPath(record.HostFolder) === cleanPath(path) &&
       record.Fixed &&
       record.Home !== node.ID &&
-      liveUsers(tx, record).some(({ service, tasks }) => isHalted(service) || tasks.some(({ WaitsFor }) => WaitsFor)),
+      liveUsers(tx, record).some(
+        ({ service, tasks }) => (isHalted(service) && !isAmbiguous) || tasks.some(({ WaitsFor }) => WaitsFor),
+      ),
   )
   if (anchor)
     return refuse(
@@ -62,7 +65,10 @@ function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<nul
       `volume ${anchor.ID} pins the services of ${path}: run 'drydock volume use --empty ${anchor.ID} ${host}'`,
     )
   if (acceptFolder(tx, cleanPath(path), node.ID)) return Result.succeed(null)
-  return refuse(409, `no service that may run on ${host} waits for ${path}, or is warned of it there`)
+  const hint = isAmbiguous
+    ? ". Services use that path on several nodes, so to move one, constrain it to its new node"
+    : ""
+  return refuse(409, `no service that may run on ${host} waits for ${path}, or is warned of it there${hint}`)
 }
 
 export const beginVolumeImport = ({ tx }: ControlContext, { name, node, id }: Request<"volume.import">): Answer<null> =>

@@ -85,7 +85,7 @@ describe("a database whose node is drained", () => {
   it("returns to its folder by the advice after its volume has moved on", async () => {
     const { shop, put, state, why } = await site({ hasVolume: true })
     put("worker2", "100")
-    await shop.does("node update --availability drain worker1")
+    expect(await shop.does("node drain --timeout 1m worker1", 1)).toMatch(/run elsewhere:\n.*is a copy/)
     expect(state()).toBe("waits")
     await shop.does("node update --availability active worker1")
     await shop.does(/drydock (volume move [^']+)/.exec(await why())?.[1] ?? "")
@@ -138,6 +138,16 @@ it("the move of a folder that is being written asks in a terminal, and warns in 
   expect(state()).toBe("100 on worker2")
 })
 
+it("a pinned database whose node was removed starts on a restored folder by the advice", async () => {
+  const { shop, put, state, why } = await site({ isPinned: true })
+  shop.lose("worker1")
+  await shop.does("node rm -f worker1")
+  put("worker2", "140")
+  expect(state()).toBe("waits")
+  await shop.does(`${/volume use .*/.exec(await why())?.[0]} --force`)
+  expect(state()).toBe("140 on worker2")
+})
+
 it("a stopped database takes the copy that the user names", async () => {
   const { shop, put, state } = await site()
   await shop.does("compose stop --yes")
@@ -146,6 +156,24 @@ it("a stopped database takes the copy that the user names", async () => {
   await shop.does("compose start")
   expect(state()).toBe("150 on worker2")
 })
+
+it.each([false, true])(
+  "accepting another project's folder leaves a stopped database alone (pinned: %s)",
+  async (isPinned) => {
+    const { shop, put, state } = await site({ isPinned })
+    await shop.does("compose stop --yes")
+    put("worker2", "100")
+    for (const host of ["worker1", "worker2"]) {
+      const deploy = { placement: { constraints: [`node.hostname==${host}`] } }
+      shop.save({ db: { ...server, volumes: ["/srv/a:/a:ro"], deploy } })
+      await shop.does("deploy -p other")
+    }
+    await shop.does("volume use /srv/a worker2")
+    expect(await shop.does("volume use /srv/a worker2", 1)).toContain("on several nodes")
+    await shop.does("compose start")
+    expect(state()).toBe("150 on worker1")
+  },
+)
 
 describe.each([false, true])("a database whose folder is gone (pinned: %s)", (isPinned) => {
   it("waits beside an old copy, creates nothing, and starts when a restore has ended", async () => {
@@ -190,13 +218,14 @@ describe.each([false, true])("a database whose folder is gone (pinned: %s)", (is
     put("worker1")
     expect(await shop.does(start)).toContain("/srv/a on worker1 had files before it was stopped")
     expect(state()).toBe("0 on worker1")
-    expect(await shop.deploys()).not.toContain("had files")
+    expect(await shop.deploys()).not.toContain("empty folder")
   })
 })
 
 it.each([
   ["a per-node folder", { labels: { [`drydock.volume.${pgData}`]: "per-node" } }, false],
   ["a tmpfs", { facts: { Inode: "1", Storage: "memory" } }, false],
+  ["a node that reports no facts", { facts: {} }, false],
   ["no database", { target: "/data" }, true],
 ] as const)("a restart on an emptied folder does not wait: %s", async (_, setting, warns) => {
   const { put, kill, state, why } = await site(setting)
