@@ -109,7 +109,7 @@ export function guardedFolders(reader: Reader, task: Task): ReadonlyArray<string
 
 /** A folder that was replaced at the home is a restore, so the home's present answer comes before its record. */
 export const homeFacts = (task: Task, home: FolderHome, path: string): FolderFacts | undefined =>
-  stateOn(task, path, home.Node) === "filled" ? factsOn(task, path, home.Node) : home.Filled?.[path]
+  factsOn(task, path, home.Node) ?? home.Filled?.[path]
 
 /** The volume that pins the users of a folder. */
 const anchorFor = (reader: Reader, task: Task, path: string): VolumeRecord | undefined =>

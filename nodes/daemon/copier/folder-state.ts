@@ -2,6 +2,7 @@
 
 import { execFile } from "node:child_process"
 import { createHash } from "node:crypto"
+import { access } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { type FolderState, placeholderNames } from "../../../core/model/folders.ts"
 import type { FoundFolder } from "../../engine/folders.ts"
@@ -50,7 +51,9 @@ function findFirstFile(path: string): Promise<FolderState> {
   const args = ["-H", path, ...skipped, "(", "-type", "f", "-o", "-type", "l", ")", "-print", "-quit"]
   return new Promise((resolve) =>
     execFile("find", args, optionsNow(), (error, found, complaint) => {
-      if (found !== "") resolve("filled")
+      // The path itself is a file, or a link that leads nowhere, as to a disk that is not mounted.
+      if (found === `${path}\n`) access(path, (failure) => resolve(failure?.code === "ENOENT" ? "missing" : "filled"))
+      else if (found !== "") resolve("filled")
       else if (error === null) resolve("empty")
       else resolve(complaint.includes("No such file or directory") ? "missing" : "unknown")
     }),

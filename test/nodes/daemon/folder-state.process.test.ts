@@ -15,6 +15,8 @@ function scratch(): string {
 
 it.each([
   ["true", "missing"],
+  ["ln -s disk/b a", "missing"],
+  ["touch b; ln -s b a", "filled"],
   ["mkdir -p a/inner", "empty"],
   ["mkdir -p a/lost+found; touch a/lost+found/1 a/.gitkeep; mkfifo a/pipe", "empty"],
   ["mkdir b; ln -s b a", "empty"],
