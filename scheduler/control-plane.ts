@@ -9,6 +9,7 @@ import { Allocation } from "./allocator/allocation.ts"
 import { NodeAllocator } from "./allocator/nodes.ts"
 import { ServiceAllocator } from "./allocator/services.ts"
 import { TaskAllocator } from "./allocator/tasks.ts"
+import type { Confirmations } from "./confirmations.ts"
 import { ImportRecorder } from "./data/first-imports.ts"
 import { RollbackCopyKeeper } from "./data/rollback-copies.ts"
 import { DependencyGate } from "./dependencies/gate.ts"
@@ -50,10 +51,15 @@ interface Stage {
   missed: ReadonlyArray<Applied>
 }
 
-interface ControlPlaneOptions {
-  readonly random: Random
+/** What the leader knows of silent nodes that the store does not show as down yet. */
+export interface Silences {
   readonly isOverdue?: IsOverdue
   readonly isLostLeader?: IsLostLeader
+}
+
+interface ControlPlaneOptions extends Silences {
+  readonly random: Random
+  readonly confirmations?: Confirmations
   /** No job starts on its schedule, or the cluster would never come to rest. */
   readonly isPreview?: boolean
 }
@@ -168,7 +174,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new VolumeGatherer(),
     new VolumeMover(starts, arrivals),
     new RestartSupervisor(starts),
-    new UpdateSupervisor(starts),
+    new UpdateSupervisor(starts, options.confirmations),
     allocator.tasks,
     new ReconnectTimer(),
     new FolderSurveyor(options.isPreview),

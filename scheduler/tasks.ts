@@ -117,10 +117,15 @@ export const isOfIteration = (task: Task, service: Service): boolean =>
 /** Whether a container of the task may still exist on a node. */
 export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 
+/** Whether it had to leave its node because of what an operator did there: a drain, a change of labels, or `node rm`. */
+export const wasTakenOff = ({ Status: { Failure }, StopCause }: Task): boolean =>
+  [StopCause, Failure].some((cause) => isMove(cause) || (typeof cause === "object" && cause.Type === "node-removed"))
+
 /** Whether a task that has ended was neither brought down by its host, nor moved off it. */
-export function isOwnFailure({ Status: { Failure }, StopCause }: Task): boolean {
-  const isNodeLost = typeof StopCause === "object" && ["node-down", "node-removed"].includes(StopCause.Type)
-  return !isNodeLost && !isMove(StopCause) && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
+export function isOwnFailure(task: Task): boolean {
+  const { Failure } = task.Status
+  const isNodeLost = typeof task.StopCause === "object" && task.StopCause.Type === "node-down"
+  return !isNodeLost && !wasTakenOff(task) && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
 }
 
 /** Whether a task ended before it was assigned to a node, so that no agent has to stop it. */

@@ -332,6 +332,12 @@ export const features = {
     shownBy: "announcement",
     what: "sending a config, secret or spec [once for all replicas](thresholds.md#messages-between-nodes) on a node",
   },
+  "roll-calls": {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "announcement",
+    what: "[confirming a task's survival](release-reference.md#when-a-task-has-survived) at once, and not with the next heartbeat",
+  },
   "slow-links": {
     since: "0.11.0",
     on: "all nodes",

@@ -117,7 +117,7 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   Addr: text,
   /** How it went down, where `Message`, which is Docker's text, does not say: "missed its heartbeats for 15 s". */
   Detail: own(text),
-  /** Its state is unknown because its daemon has announced that it stops. */
+  /** It is unknown or down because its daemon has announced that it stops. */
   IsStopped: own(bool),
   /** It has not been ready since the managers were recovered, so it may have volumes that they do not know. */
   IsUnseen: own(bool),

@@ -17,6 +17,8 @@ export interface Policy {
   readonly awaitsNodes: boolean
   /** A new task that is moved off its node, as in a drain, does not fail its update. */
   readonly excusesMoves: boolean
+  /** A task has survived its monitor period only once its node has confirmed that. */
+  readonly asksNodes: boolean
   /** Scaling down keeps the spread that placement preferences ask for. */
   readonly keepsSpread: boolean
 }
@@ -30,6 +32,7 @@ const policy = (isDrydock: boolean): Policy => ({
   acceptsOneShots: isDrydock,
   awaitsNodes: isDrydock,
   excusesMoves: isDrydock,
+  asksNodes: isDrydock,
   keepsSpread: isDrydock,
 })
 

@@ -19,6 +19,7 @@ import { LeaveNotice } from "./leave-notice.ts"
 import { LogPublisher } from "./log-publisher.ts"
 import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
 import { PageReader } from "./page-reader.ts"
+import { RollCallAnswer } from "./roll-call.ts"
 import { sendable } from "./sendable.ts"
 import { Session } from "./session.ts"
 import { StatusReporter } from "./status-reporter.ts"
@@ -60,6 +61,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   /** The last message that was left out. What matters is repeated, so it is reported only for a while. */
   #unsent: { readonly reason: string; readonly until: Instant } | undefined
   readonly #unapplied = new UnappliedChanges()
+  #rollCall: RollCallAnswer | undefined
   #leaving: LeaveNotice | undefined
   /** This node's view of its networks. */
   readonly view = new NetworkView()
@@ -234,6 +236,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (session !== undefined && before?.id !== session.id)
       this.#outputs.push({ type: "session", manager: session.manager, session: session.id })
     for (const news of this.#news.take(this.#connection)) this.#outputs.push(news)
+    this.#answerRollCall()
     for (const { to, message } of this.#connection.take()) this.#send(to, this.#completed(message))
     if (session === undefined) return
     const { id, manager } = session
@@ -244,6 +247,22 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#send(manager, this.#tasks.drains.take(this.#now, id))
     this.#send(manager, this.#tasks.withdrawals.take(this.#now, id))
     this.#send(manager, this.#volumes?.take(this.#now, id))
+  }
+
+  /** Before its assignments, it has not compared its containers with its tasks. The leader calls again. */
+  #beginRollCall(at: Instant): void {
+    if (this.#rollCall || this.#taken === 0 || this.#engine.error !== undefined) return
+    const { containerId } =
+      [...this.#tasks.controllers.values()].findLast(({ status }) => status.State === "running") ?? {}
+    const command = containerId === undefined ? undefined : this.#command({ op: "health", containerId }, undefined)
+    this.#rollCall = new RollCallAnswer(this.#now, at, command)
+  }
+
+  #answerRollCall(): void {
+    if (this.#engine.error !== undefined) this.#rollCall = undefined
+    if (!this.#rollCall?.isDue(this.#now, this.#reports)) return
+    this.#connection.answerRollCall(this.#rollCall.at)
+    this.#rollCall = undefined
   }
 
   #reportAttachments(manager: string, session: string): void {
@@ -297,6 +316,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#connection.receive(this.#now, from.id, message)) {
       this.#taken = 0
       this.#pages = new PageReader()
+      this.#rollCall = undefined
       this.#reports.restart()
       this.#logs.restart(this.#now)
       this.#volumes?.checkDisk(this.#now)
@@ -305,6 +325,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (message.type === "assignments" && message.session === session?.id && this.#tasks.isListed)
       this.#take(session.manager, message)
     if (message.type === "heartbeat-ack" && message.session === session?.id) this.#volumes?.heartbeatAcknowledged()
+    if (message.type === "roll-call" && message.session === session?.id) this.#beginRollCall(message.at)
     if (message.type === "statuses-ack" && message.session === session?.id) this.#reports.confirmed(message.batch)
     if (message.type === "attachments-ack" && message.session === session?.id) {
       this.#attachments.confirmed(message.batch)
@@ -383,6 +404,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "failed": {
         const asked = this.#asked.get(event.command)
         this.#asked.delete(event.command)
+        this.#rollCall?.engineReplied(this.#now, event.command)
         if (this.#logs.done(this.#now, event) || this.#volumes?.engineReplied(event)) break
         if (asked !== undefined && !this.#tasks.prefetches.engineReplied(event)) this.#answered(asked, event)
         break

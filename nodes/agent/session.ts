@@ -138,7 +138,11 @@ export class Session {
 
   /** Only other managers meet a clone of the leader. It is refused repeatedly, so a report may be lost. */
   reportClone(clone: RefusedClone): void {
-    if (this.#phase.kind === "connected") this.#sendHeartbeat(this.#phase, clone)
+    if (this.#phase.kind === "connected") this.#sendHeartbeat(this.#phase, { clone })
+  }
+
+  answerRollCall(confirms: Instant): void {
+    if (this.#phase.kind === "connected") this.#sendHeartbeat(this.#phase, { confirms })
   }
 
   nextWake(): Instant {
@@ -323,7 +327,10 @@ export class Session {
     this.#phase = { ...phase, answerBy: phase.answerBy ?? now + this.#timeout }
   }
 
-  #sendHeartbeat({ manager, session }: Extract<Phase, { readonly kind: "connected" }>, clone?: RefusedClone): void {
+  #sendHeartbeat(
+    { manager, session }: Extract<Phase, { readonly kind: "connected" }>,
+    news?: { readonly clone?: RefusedClone; readonly confirms?: Instant },
+  ): void {
     const { problems, disk } = this
     this.#send(manager, {
       type: "heartbeat",
@@ -331,7 +338,7 @@ export class Session {
       ...this.#engineState(),
       ...(problems.length > 0 && { problems }),
       ...(disk && { disk }),
-      ...(clone && { clone }),
+      ...news,
     })
   }
 

@@ -28,6 +28,8 @@ export class StatusReporter {
   readonly #withheld = new Map<string, { readonly status: TaskStatus; readonly reason: string }>()
   #batch: Batch | undefined
   #number = 0
+  /** The tasks that had news at the last `mark`, until a later batch has delivered them. */
+  #marked: { readonly tasks: Set<string>; readonly batch: number } | undefined
   /** When the last batch of this session was first sent. */
   #sentAt: Instant | undefined
   /** The service of each task whose container is being created or started. A health check can make that last minutes. */
@@ -58,6 +60,13 @@ export class StatusReporter {
     return this.#news.has(taskId) || this.#withheld.has(taskId)
   }
 
+  /** Returns whether the present statuses, or later ones of their tasks, are confirmed. A busy node always has more. */
+  mark(): () => boolean {
+    const marked = { tasks: new Set([...this.#news.keys(), ...this.#withheld.keys()]), batch: this.#number }
+    this.#marked = marked
+    return () => ![...marked.tasks].some((taskId) => this.has(taskId))
+  }
+
   /** Why a status cannot be sent. */
   get unsent(): string | undefined {
     const [first] = this.#withheld.values()
@@ -82,6 +91,8 @@ export class StatusReporter {
     const sent = this.#batch?.message
     if (sent === undefined || sent.batch !== batch) return
     this.#batch = undefined
+    if (this.#marked && batch > this.#marked.batch)
+      for (const { taskId } of sent.statuses) this.#marked.tasks.delete(taskId)
     for (const { taskId, status } of sent.statuses) if (this.#news.get(taskId) === status) this.#news.delete(taskId)
   }
 

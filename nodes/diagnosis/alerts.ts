@@ -117,11 +117,15 @@ export class Alerts {
 const namedServices_max = 10
 
 /** One sentence, which names the services that suffer. It quotes no log. */
-export function messageOf({ state, problem: { Level, Cause, Services } }: Alert, reporter: string): string {
+export function messageOf({ state, problem }: Alert, reporter: string): string {
+  const { Level, Cause, Services, MayStillServe } = problem
   // The first word keeps a program from taking the sentence for an option or a file.
   const word = state === "resolved" ? "Resolved" : { failure: "Problem", warning: "Warning" }[Level]
   const words = Cause.split(/[^\w-]+/)
   const names = [...new Set(Services)]
-  const affected = names.every((name) => words.includes(name)) ? "" : `. Affected: ${listed(names, namedServices_max)}`
+  const heading = MayStillServe ? "Its containers were left running, without supervision" : "Affected"
+  const affected = names.every((name) => words.includes(name))
+    ? ""
+    : `. ${heading}: ${listed(names, namedServices_max)}`
   return shownLine(`${word}: ${Cause}${affected} (reported by ${reporter})`)
 }

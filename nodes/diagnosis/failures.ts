@@ -97,9 +97,10 @@ function failureOf(
   const tasksOf = (type: "failing" | "crash-loop" | "given-up"): ReadonlyArray<Task> =>
     reasons.flatMap((reason) => (reason.type === type && "tasks" in reason ? reason.tasks : []))
   const of = (state: Failure["state"], task: Task): Failure => ({ state, task, incident: incidentOf(reader, task) })
-  // A task that its node has taken down is replaced, and that is all.
-  const crashed = [...tasksOf("failing"), ...tasksOf("crash-loop")].find((task) =>
-    isOwnFailure(incidentOf(reader, task)),
+  // A task that its node has taken down, or that has obeyed `docker stop`, is replaced, and that is all.
+  const hasObeyed = (task: Task): boolean => task.Status.State === "complete" && wasInterrupted(task)
+  const crashed = [...tasksOf("failing"), ...tasksOf("crash-loop")].find(
+    (task) => isOwnFailure(incidentOf(reader, task)) && !hasObeyed(task),
   )
 
   if (isPaused(service) && !service.Hold) {

@@ -136,6 +136,7 @@ function lostNode(facts: ClusterFacts, node: Node, consequences: ReadonlyArray<C
     ...lossOf(facts, node),
     Evidence: [...texts.slice(0, consequences_max), ...more, ...quorumMargin(facts, node)],
     Services: [...new Set(sorted.map(({ service }) => service))],
+    ...(node.Status.IsStopped && sorted.length > 0 && { MayStillServe: true }),
     ...(LastResort && { LastResort }),
   }
 }

@@ -36,6 +36,10 @@ export function describeEnd(
     task !== undefined && task.Status.State !== "rejected" && (hadContainer(task) || incident.Type === "exit")
   const isWithheld = hasLog && secretsIn(reader, spec) === undefined
   const { Cause, Evidence } = causeOf(incident, spec)
+  const wasStopped = incident.Type === "exit" && incident.ExitCode === 0 && task?.Status.WasStopped
+  const advice = wasStopped
+    ? "it was stopped through the engine, as by 'docker stop'. Deploy again to start it"
+    : adviceFor(incident, spec, service.Spec)
 
   return {
     Cause,
@@ -45,7 +49,7 @@ export function describeEnd(
       ...(task ? [describeTask(reader, service, task, incident)] : []),
     ],
     ...(hasLog && !isWithheld && { CrashedTask: task.ID }),
-    Advice: incident.Gap ? "try it on a real engine, where it may well work" : adviceFor(incident, spec, service.Spec),
+    Advice: incident.Gap ? "try it on a real engine, where it may well work" : advice,
   }
 }
 

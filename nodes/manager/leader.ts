@@ -8,7 +8,7 @@ import { chargeFor, Portion } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
-import { ControlPlane } from "../../scheduler/control-plane.ts"
+import { ControlPlane, type Silences } from "../../scheduler/control-plane.ts"
 import type { IsLostLeader } from "../../scheduler/placement/arrivals.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
@@ -108,7 +108,7 @@ export class Leader {
   readonly #options: LeaderOptions
   readonly #controlPlane: ControlPlane
   readonly #history: HistoryRecorder
-  readonly #releases = new ReleaseSupervisor((nodeId, since) => this.dispatcher.wasHeard(nodeId, since))
+  readonly #releases: ReleaseSupervisor
   readonly #queue = new RequestQueue()
   /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
   #results: Array<RequestResult> = []
@@ -133,11 +133,7 @@ export class Leader {
     this.#portion = new Portion(options.raft.meter)
     this.#notBefore = options.notBefore
     this.#wallOffset = options.wallOffset
-    this.#controlPlane = new ControlPlane({
-      random: options.random.fork("control plane"),
-      isOverdue: (now, nodeId) => this.dispatcher.isOverdue(now, nodeId),
-      isLostLeader: options.isLostLeader,
-    })
+    const random = options.random.fork("control plane")
     this.#history = new HistoryRecorder(options.raft.store, options.nodeId, options.raft.status().term)
     this.dispatcher = new Dispatcher({
       random: options.random.fork("dispatcher"),
@@ -147,6 +143,13 @@ export class Leader {
       unlinked: options.unlinked,
       meter: options.raft.meter,
     })
+    this.#controlPlane = new ControlPlane({
+      random,
+      isOverdue: (now, nodeId) => this.dispatcher.isOverdue(now, nodeId),
+      isLostLeader: options.isLostLeader,
+      confirmations: this.dispatcher.rollCall,
+    })
+    this.#releases = new ReleaseSupervisor(this.dispatcher.rollCall)
   }
 
   /** Whether a cycle could not be proposed. Its control loops have seen changes that never happened: a new leader has to replace this one. */
@@ -174,7 +177,20 @@ export class Leader {
 
   judging(now: Instant): Judging {
     const { index } = this.#options.raft.store
-    return { now, index, examinerFor: (record, waiter) => this.#releases.examinerFor(record, waiter, now) }
+    return {
+      now,
+      index,
+      examinerFor: (record, waiter) => this.#releases.examinerFor(record, waiter, now),
+      seemsConfirmed: (nodeId, since) => !this.dispatcher.isSilent(now, nodeId, since),
+    }
+  }
+
+  /** For plans, which have a clock of their own. */
+  #silences(now: Instant): Silences {
+    return {
+      isLostLeader: this.#options.isLostLeader,
+      isOverdue: (_, nodeId) => this.dispatcher.isOverdue(now, nodeId),
+    }
   }
 
   clockChanged(now: Instant, { wallOffset, paused_ms }: ClockChange): void {
@@ -302,7 +318,8 @@ export class Leader {
     const group = (): ConsensusGroup => groupOf(raft.status())
     const context = (): ControlContext => ({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
     if ((this.#releases.nextWake() ?? Number.POSITIVE_INFINITY) <= now) yield* this.#releases.turn(context(), now)
-    if (this.#queue.length > 0) yield* this.#executeRequests({ ...context(), judging: this.judging(now) })
+    if (this.#queue.length > 0)
+      yield* this.#executeRequests({ ...context(), judging: this.judging(now), silences: this.#silences(now) })
     const requested = tx.steps.length
 
     yield* this.dispatcher.write(tx, now)

@@ -80,6 +80,8 @@ export type AgentMessage =
       readonly clone?: RefusedClone
       /** What the node cannot send, and why. Managers before 0.11.0 ignore it. */
       readonly unsent?: string
+      /** Answers the roll call with this `at`: all that the node knew of its tasks then is committed. */
+      readonly confirms?: number
       /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
       readonly stopping?: boolean
     }
@@ -172,6 +174,8 @@ export type DispatchMessage =
   /** The session is not (or no longer) known here: register again. */
   | { readonly type: "session-lost"; readonly session: string }
   | { readonly type: "heartbeat-ack"; readonly session: string; readonly wanted: DesiredNode }
+  /** Only for a node that has announced "roll-calls". `at`: by the leader's monotonic clock. */
+  | { readonly type: "roll-call"; readonly session: string; readonly at: number }
   /** The node's leaving is committed. */
   | { readonly type: "leave-ack" }
   | AssignmentMessage

@@ -27,6 +27,8 @@ export interface Problem {
   readonly Evidence: ReadonlyArray<string>
   /** The names of the services that suffer from it. */
   readonly Services: ReadonlyArray<string>
+  /** Their containers were left running by a daemon that was shut down, so they may still answer. */
+  readonly MayStillServe?: true
   /** The IDs of further nodes that have a part in it. */
   readonly Nodes?: ReadonlyArray<string>
   /** The ID of a task whose log may say more, and can be shown. */

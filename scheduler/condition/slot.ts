@@ -41,6 +41,13 @@ export function hasCompleted(spec: ServiceSpec, { Status }: SeenTask): boolean {
   return mayEnd && Status.Failure === undefined && !spec.EndpointSpec?.Ports?.length
 }
 
+/** Whether it has worked for a while and then exited with 0, as a worker does that relies on being restarted. */
+export function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
+  const { State, Failure, NeverHealthy } = task.Status
+  const life_ms_min = Math.max(period_ms_min, nanosToMillis(spec.UpdateConfig?.Monitor ?? 0))
+  return State === "complete" && !Failure && !NeverHealthy && !wasInterrupted(task) && lifeOf(task) >= life_ms_min
+}
+
 /** Undefined for a slot without tasks. */
 export function slotCondition<T extends SeenTask>(
   spec: ServiceSpec,
@@ -51,7 +58,8 @@ export function slotCondition<T extends SeenTask>(
   const live = latest.filter(({ DesiredState, Status }) => isToRun(DesiredState) && !isTerminal(Status.State))
   const [next] = live
   const past = latest.filter((task) => !live.includes(task))
-  const end = past.findIndex((task) => !hasEndedByItself(task) || !isCurrent(task) || hasCompleted(spec, task))
+  const isDone = (task: T): boolean => hasCompleted(spec, task) || (next !== undefined && hasFinishedRound(spec, task))
+  const end = past.findIndex((task) => !hasEndedByItself(task) || !isCurrent(task) || isDone(task))
   const failures = end < 0 ? past : past.slice(0, end)
   const as = (state: SlotCondition<T>["state"], task: T): SlotCondition<T> => ({ state, task, next, failures })
   const isLost = ({ NodeID }: T): boolean => NodeID !== undefined && isDown(NodeID)

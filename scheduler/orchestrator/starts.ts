@@ -1,17 +1,29 @@
 import { each, type Work } from "../../core/files/work.ts"
-import { type Instant, type Millis, minutes } from "../../core/instant.ts"
+import { type Instant, type Millis, minutes, nanosToMillis } from "../../core/instant.ts"
 import { awaitsClient } from "../../core/model/lifecycle.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { hasReplicas } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { Timers } from "../../core/timers.ts"
+import { writtenSources } from "../data/sharing.ts"
 import { isDesiredRunning, mayBeAlive, setDesiredState } from "../tasks.ts"
 import { isStranded, mayLoseTasks } from "./nodes.ts"
 
 /** How long a new task waits for the tasks that it replaces to stop. */
 const oldTaskTimeout: Millis = minutes(1)
+
+/** Whether a stop-first update may start a task beside one of `old`. A node keeps two apart that share a folder or a port. */
+export function mayOverlap(old: ServiceSpec, { UpdateConfig }: ServiceSpec): boolean {
+  const { StopGracePeriod = 0, Mounts = [] } = old.TaskTemplate.ContainerSpec ?? {}
+  if (UpdateConfig?.Order === "start-first" || !hasReplicas(old) || nanosToMillis(StopGracePeriod) <= oldTaskTimeout)
+    return false
+  const hasHostPort = old.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort)
+  return !hasHostPort && writtenSources(Mounts).length === 0
+}
 
 /** A task that is desired ready and will be desired running (of a job: complete) later. */
 interface Start {

@@ -12,7 +12,7 @@ import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { ClusterStore } from "../../core/store/store.ts"
 import { type TableName, tableNames } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { ControlPlane } from "../control-plane.ts"
+import { ControlPlane, type Silences } from "../control-plane.ts"
 import { leftBy } from "../data/moves.ts"
 import { type PastData, pastData } from "../data/past-tasks.ts"
 import { namesOf } from "../data/whereabouts.ts"
@@ -82,13 +82,15 @@ const limits = { cycles: 100_000, span: hours(24) } as const
 
 /**
  * A store with the same objects. They are never changed in place, so they are shared. No agent would register in it, so
- * the nodes that an election has made unknown are ready.
+ * the nodes that an election has made unknown are ready, except for the leader whose silence has caused it.
  */
-function* copyOf(reader: Reader): Work<ClusterStore> {
+function* copyOf(reader: Reader, { isLostLeader }: Silences): Work<ClusterStore> {
   const store = new ClusterStore()
   const copy = <T extends TableName>(name: T) => each(reader.all(name), (object) => store.table(name).put(object))
   for (const name of tableNames) if (name !== "nodes") yield* copy(name)
-  yield* each(reader.all("nodes"), (node) => store.table("nodes").put(asRegistered(node)))
+  yield* each(reader.all("nodes"), (node) =>
+    store.table("nodes").put(isLostLeader?.(node.ID) ? node : asRegistered(node)),
+  )
   return store
 }
 
@@ -96,12 +98,18 @@ function* copyOf(reader: Reader): Work<ClusterStore> {
  * Predicts the effects of a change: runs the leader's own control loops on a copy of the cluster, in virtual time and
  * with healthy agents, until nothing more happens. Effects that are due anyway are not counted.
  */
-export function* planOf(reader: Reader, now: Instant, random: Random, change: Change): Work<Plan> {
-  const copy = yield* copyOf(reader)
+export function* planOf(
+  reader: Reader,
+  now: Instant,
+  random: Random,
+  change: Change,
+  silences: Silences = {},
+): Work<Plan> {
+  const copy = yield* copyOf(reader, silences)
   const meter = new WorkMeter()
   copy.chargeTo(meter)
 
-  const rehearsal = new Rehearsal(copy, now, random)
+  const rehearsal = new Rehearsal(copy, now, random, silences)
   yield* metered(rehearsal.begin(), meter)
   return yield* metered(rehearsal.execute(change), meter)
 }
@@ -127,9 +135,9 @@ class Rehearsal {
   #dueVolumes = new Set<string>()
   #moves: Array<PlannedMove> = []
 
-  constructor(store: ClusterStore, now: Instant, random: Random) {
+  constructor(store: ClusterStore, now: Instant, random: Random, silences: Silences) {
     this.#store = store
-    this.#plane = new ControlPlane({ random, isPreview: true })
+    this.#plane = new ControlPlane({ ...silences, random, isPreview: true })
     this.#now = now
     this.#since = now
     this.#index = store.index

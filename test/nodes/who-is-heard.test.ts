@@ -88,6 +88,7 @@ const examples: { readonly [N in Name]: Example } = {
   }),
   "dispatch statuses-ack": dispatch({ type: "statuses-ack", session: "s1", batch: 1 }, true),
   "dispatch drained": dispatch({ type: "drained", session: "s1", tasks: [] }, true),
+  "dispatch roll-call": dispatch({ type: "roll-call", session: "s1", at: 0 }, true),
   "dispatch logs": dispatch({ type: "logs", id: "x", reader: "m1", tasks: [], options }, true),
   "dispatch logs-end": dispatch({ type: "logs-end", id: "x" }, true),
   "dispatch attachments-ack": dispatch({ type: "attachments-ack", session: "s1", batch: 1, refused: [refusal] }),

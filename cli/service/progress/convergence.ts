@@ -46,6 +46,7 @@ export class Convergence {
     if (outcome !== undefined) return { lines, outcome }
     if (!this.#converged || this.#convergedAt === undefined || now - this.#convergedAt < this.#monitorMs)
       return { lines }
+    if (awaitsNodes(service, this.#monitorMs)) return { lines }
     const verified: Line = { id: "verify", text: `Service ${this.#name} converged` }
     return { lines: [...lines, verified, ...(this.#lastWord === undefined ? [] : [this.#lastWord])], outcome: {} }
   }
@@ -97,6 +98,10 @@ export class Convergence {
     }
   }
 }
+
+/** The managers end an update when the nodes have confirmed its tasks. With a long delay, that is too late to wait for. */
+const awaitsNodes = ({ UpdateStatus, Spec }: Service, monitorMs: number): boolean =>
+  UpdateStatus?.State === "updating" && (Spec.UpdateConfig?.Delay ?? 0) / 1e6 < monitorMs
 
 function updaterFor(service: Service): Updater | undefined {
   const mode = service.Spec.Mode

@@ -1,3 +1,4 @@
+import { type Instant, seconds } from "../../../core/instant.ts"
 import type { ContainerSummary, EngineEvent, Health } from "../engine.ts"
 
 /** What the agent knows of a container. */
@@ -10,8 +11,8 @@ interface TrackedContainer {
   health: Health | undefined
   /** A health status that arrived before the reply to its start. */
   early: Health | undefined
-  /** The kernel has killed one of its processes, not necessarily the first. */
-  outOfMemory: boolean
+  /** When the kernel last killed one of its processes, not necessarily the first. */
+  outOfMemoryAt: Instant
   wasSignalled: boolean
   wasStopped: boolean
   /** Its exit, while that cannot be reported yet. `runsAgain`: somebody has started it since. */
@@ -24,11 +25,14 @@ const untracked: Readonly<TrackedContainer> = {
   stops: 0,
   health: undefined,
   early: undefined,
-  outOfMemory: false,
+  outOfMemoryAt: Number.NEGATIVE_INFINITY,
   wasSignalled: false,
   wasStopped: false,
   ended: undefined,
 }
+
+/** A container that lives longer after the kill of a process has got over it. */
+const dying_ms_max = seconds(30)
 
 /** How a container was found when the engine was asked. */
 export type ContainerObservation = Pick<ContainerSummary, "containerId" | "state" | "exitCode" | "health">
@@ -42,6 +46,11 @@ export class ContainerTracker {
   /** Exit codes of untracked containers, kept while a list is in progress. */
   readonly #unknown = new Map<string, number>()
   #lists = 0
+  readonly #now: () => Instant
+
+  constructor(now: () => Instant = () => performance.now()) {
+    this.#now = now
+  }
 
   /** The containers that the agent believes to be running, which an inspection has to check. */
   running(): ReadonlyArray<string> {
@@ -109,7 +118,7 @@ export class ContainerTracker {
 
   ranOutOfMemory(containerId: string): void {
     const container = this.#containers.get(containerId)
-    if (container) container.outOfMemory = true
+    if (container) container.outOfMemoryAt = this.#now()
   }
 
   signalled(containerId: string, asksToStop = false): void {
@@ -203,6 +212,8 @@ export class ContainerTracker {
   #settle(containerId: string, container: TrackedContainer): ReadonlyArray<EngineEvent> {
     if (container.ended === undefined || container.starting || container.stops > 0) return []
     const { exitCode, runsAgain } = container.ended
+    const wasKilled = this.#now() - container.outOfMemoryAt <= dying_ms_max
+    container.outOfMemoryAt = untracked.outOfMemoryAt
     container.ended = undefined
     container.running = false
     return [
@@ -210,7 +221,7 @@ export class ContainerTracker {
         type: "exited",
         containerId,
         exitCode,
-        ...(container.outOfMemory && exitCode !== 0 && { outOfMemory: true }),
+        ...(wasKilled && exitCode !== 0 && { outOfMemory: true }),
         ...(container.wasSignalled && exitCode === 0 && { wasSignalled: true }),
         ...(container.wasStopped && { wasStopped: true }),
       },

@@ -3,6 +3,8 @@ import type { Version } from "../../../core/model/common.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
+import type { Silences } from "../../../scheduler/control-plane.ts"
 import type { Examiner } from "../stacks/examiner.ts"
 
 /** The leader's live view of the managers, which is not in the store. */
@@ -20,6 +22,8 @@ export interface Judging {
   /** Of the last entry that it has applied. */
   readonly index: number
   readonly examinerFor: (record: ReleaseRecord, waiter: number) => Examiner
+  /** For a verdict that cannot wait for a node's answer: false only if the node is known to be silent. */
+  readonly seemsConfirmed: HasConfirmed
 }
 
 /** Context of a request: the transaction of the leader's control cycle, shared with the cycle's other requests. */
@@ -29,6 +33,7 @@ export interface ControlContext {
   readonly now: Instant
   readonly random: Random
   readonly managers: Managers
+  readonly silences?: Silences
   readonly judging?: Judging | undefined
   /** The write is one step of a release, which checks published ports and keeps its records as a whole. */
   readonly isRelease?: boolean

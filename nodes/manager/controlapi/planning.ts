@@ -55,7 +55,7 @@ export interface Rebalanced {
 
 /** Moves tasks to less busy nodes. A dry run only returns the moves and their effects. */
 export function* rebalance(context: ControlContext, moves: number, dryRun: boolean): Work<Answer<Rebalanced>> {
-  const { tx, now, random } = context
+  const { tx, now, random, silences } = context
   if (!Number.isInteger(moves) || moves < 1) return Result.fail(apiError(400, "the number of moves must be at least 1"))
   const found = yield* rebalancing(tx, now, moves)
   const Moves = found.map(({ taskId, serviceId, from, to }) => ({
@@ -66,7 +66,13 @@ export function* rebalance(context: ControlContext, moves: number, dryRun: boole
     To: tx.get("nodes", to)?.Description.Hostname ?? to,
   }))
   if (dryRun) {
-    const Plan = yield* planOf(tx, now, random.fork("plan"), (copy) => each(found, (move) => execute(copy, [move])))
+    const Plan = yield* planOf(
+      tx,
+      now,
+      random.fork("plan"),
+      (copy) => each(found, (move) => execute(copy, [move])),
+      silences,
+    )
     return Result.succeed({ Moves, Plan })
   }
   execute(tx, found)
@@ -82,17 +88,23 @@ type Execute = (context: ControlContext, request: ControlRequest) => Answer<unkn
  */
 export function* plan(context: ControlContext, requests: ReadonlyArray<Planned>, execute: Execute): Work<Answer<Plan>> {
   let refusal: ApiError | undefined
-  const { tx, now, random } = context
-  const result = yield* planOf(tx, now, random.fork("plan"), (copy) => {
-    const ids = new Map<string, string>()
-    return each(requests.entries(), ([i, request]) => {
-      if (refusal) return
-      const planned = withVersionInCopy(withIds(request, ids), tx, copy)
-      const done = execute({ ...context, tx: copy, random: random.fork(`planned ${i}`) }, planned)
-      if (Result.isFailure(done)) refusal = done.failure
-      else ids.set(`planned-${i}`, idOf(done.success))
-    })
-  })
+  const { tx, now, random, silences } = context
+  const result = yield* planOf(
+    tx,
+    now,
+    random.fork("plan"),
+    (copy) => {
+      const ids = new Map<string, string>()
+      return each(requests.entries(), ([i, request]) => {
+        if (refusal) return
+        const planned = withVersionInCopy(withIds(request, ids), tx, copy)
+        const done = execute({ ...context, tx: copy, random: random.fork(`planned ${i}`) }, planned)
+        if (Result.isFailure(done)) refusal = done.failure
+        else ids.set(`planned-${i}`, idOf(done.success))
+      })
+    },
+    silences,
+  )
   return refusal ? Result.fail(refusal) : Result.succeed(result)
 }
 

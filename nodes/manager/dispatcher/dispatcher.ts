@@ -15,7 +15,7 @@ import { applyAttachments, deleteAttachments, deleteWaitingAttachments, storesAt
 import { defaultPeriod, heartbeatPeriodOf } from "./desired-node.ts"
 import { Distributor } from "./distributor.ts"
 import { EngineWatch } from "./engine-watch.ts"
-import { Liveness } from "./liveness.ts"
+import { gracePeriodsStopped, Liveness } from "./liveness.ts"
 import {
   demoteLeavingManager,
   downSince,
@@ -29,6 +29,7 @@ import {
 } from "./node-records.ts"
 import { PendingUpdates } from "./pending-updates.ts"
 import { ProblemReports } from "./problem-reports.ts"
+import { RollCall } from "./roll-call.ts"
 import type { Dispatch, Session } from "./session.ts"
 import { Sessions } from "./sessions.ts"
 import { applyReport } from "./task-status.ts"
@@ -56,6 +57,7 @@ export interface DispatcherOptions {
  * applied.
  */
 export class Dispatcher {
+  readonly rollCall: RollCall
   readonly #options: DispatcherOptions
   readonly #sessions: Sessions
   readonly #distributor: Distributor
@@ -81,6 +83,7 @@ export class Dispatcher {
     this.#volumes = new VolumeReports(options.store)
     const watches = { liveness: this.#liveness, engines: this.#engines }
     this.#sessions = new Sessions({ ...watches, store: options.store, meter: options.meter })
+    this.rollCall = new RollCall(options.store, this.#sessions)
     this.#distributor = new Distributor({
       ...watches,
       random: options.random,
@@ -130,8 +133,11 @@ export class Dispatcher {
     return session.engineError === undefined && !this.isOverdue(now, nodeId)
   }
 
-  wasHeard(nodeId: string, since: Instant): boolean {
-    return this.#liveness.wasHeard(nodeId, since)
+  /** Whether the node has fallen silent, and may have done so before `since`. */
+  isSilent(now: Instant, nodeId: string, since: Instant): boolean {
+    // A node that was silent for longer would be down.
+    const isRecent = now - since < gracePeriodsStopped * this.#liveness.period
+    return isRecent && this.rollCall.isSilent(now, nodeId, since, this.#liveness.isOverdue(now, nodeId))
   }
 
   receive(now: Instant, from: Peer, message: SessionMessage): ReadonlyArray<Dispatch> {
@@ -165,6 +171,7 @@ export class Dispatcher {
     this.#update(now)
     return (
       this.#incoming.needsCycle ||
+      this.rollCall.needsCycle ||
       this.#liveness.hasExpired ||
       this.#engines.needsCycle ||
       this.#problems.needsCycle ||
@@ -174,6 +181,7 @@ export class Dispatcher {
 
   *write(tx: Transaction, now: Instant): Work<void> {
     this.#update(now)
+    this.rollCall.needsCycle = false
     const updates = this.#incoming.takeForCycle()
     const { registrations } = updates
     for (const nodeId of updates.leaving) registrations.delete(nodeId)
@@ -221,6 +229,7 @@ export class Dispatcher {
   tick(now: Instant): ReadonlyArray<Dispatch> {
     this.#update(now)
     this.#sessions.resend(now)
+    this.rollCall.call(now)
     return this.takeMessages()
   }
 
@@ -233,7 +242,9 @@ export class Dispatcher {
   }
 
   nextWake(): Instant | undefined {
-    return earliest(this.#liveness.nextWake(), earliest(this.#engines.nextWake(), this.#sessions.nextWake()))
+    const call = this.rollCall.nextWake()
+    const send = earliest(this.#sessions.nextWake(), call === undefined ? undefined : Math.max(call, this.#now))
+    return earliest(this.#liveness.nextWake(), earliest(this.#engines.nextWake(), send))
   }
 
   takeMessages(): ReadonlyArray<Dispatch> {
@@ -294,6 +305,7 @@ export class Dispatcher {
         }
         this.#liveness.heartbeat(now, session.nodeId)
         this.#engines.heard(session, message.engineError)
+        this.rollCall.heard(now, session.nodeId, message.confirms, this.#isQuiet(session))
         if (message.marks) this.#volumes.receiveMarks(session.nodeId, message.marks)
         this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message, session.isOverfilled)
         this.#sessions.acknowledgeHeartbeat(session.nodeId)
@@ -325,6 +337,12 @@ export class Dispatcher {
     }
   }
 
+  /** Whether the node sees its containers, and all reports that have arrived from it are committed. */
+  #isQuiet({ nodeId, engineError }: Session): boolean {
+    const isReporting = this.#incoming.batches.has(nodeId) || this.#distributor.written.batches.has(nodeId)
+    return engineError === undefined && !isReporting
+  }
+
   /** The node has left the swarm for good. */
   #leave(tx: Transaction, now: Instant, nodeId: string): void {
     this.#left.set(nodeId, this.#sessions.get(nodeId)?.attempt ?? "")
@@ -343,6 +361,7 @@ export class Dispatcher {
     this.#expired.delete(nodeId)
     this.#sessions.end(nodeId)
     this.#liveness.removed(nodeId)
+    this.rollCall.removed(nodeId)
     this.#incoming.registrations.delete(nodeId)
   }
 }

@@ -13,7 +13,7 @@ const gracePeriods = 3
 const gracePeriodsUnknown = 2.5
 
 /** For a daemon that has announced its stop: enough for a backup or an upgrade, 30 s by default. */
-const gracePeriodsStopped = 6
+export const gracePeriodsStopped = 6
 
 /** How long an agent at its maximum backoff may take to reconnect and register. */
 const reconnect_ms = seconds(20)
@@ -47,8 +47,6 @@ export class Liveness {
   readonly #silent = new Map<string, Silence>()
   /** The time of each node's last heartbeat, or since when it is expected. */
   readonly #heardAt = new Map<string, Instant>()
-  /** Nodes that have only registered since. One that has rebooted has yet to say what became of its tasks. */
-  readonly #justRegistered = new Set<string>()
   /** Nodes whose links broke after that. */
   readonly #unlinked = new Set<string>()
   /** Nodes that have not registered with this leader yet. */
@@ -94,12 +92,10 @@ export class Liveness {
     this.#unheard.delete(nodeId)
     this.#stopped.delete(nodeId)
     this.heartbeat(now, nodeId)
-    this.#justRegistered.add(nodeId)
   }
 
   heartbeat(now: Instant, nodeId: string): void {
     this.#heardAt.set(nodeId, now)
-    this.#justRegistered.delete(nodeId)
     this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
     this.#silence.set(nodeId, now + this.heartbeatTimeout())
@@ -159,12 +155,6 @@ export class Liveness {
     return listenedUntil - (this.#heardAt.get(nodeId) ?? now) > overduePeriods * this.period + this.#slack_ms
   }
 
-  /** Whether a node has sent a heartbeat after `since`. */
-  wasHeard(nodeId: string, since: Instant): boolean {
-    const isOnlyExpected = [this.#unheard, this.#justRegistered, this.#stopped].some((nodes) => nodes.has(nodeId))
-    return !isOnlyExpected && (this.#heardAt.get(nodeId) ?? since) > since
-  }
-
   /** A node is down: its tasks are orphaned if it stays so. `elapsed_ms`: how long it was down under earlier leaders. */
   down(now: Instant, nodeId: string, elapsed_ms: Millis = 0): void {
     const left_ms = orphaned_ms - Math.max(0, elapsed_ms)
@@ -182,7 +172,6 @@ export class Liveness {
   forget(nodeId: string): void {
     this.#silence.clear(nodeId)
     this.#heardAt.delete(nodeId)
-    this.#justRegistered.delete(nodeId)
     this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
     this.#unheard.delete(nodeId)

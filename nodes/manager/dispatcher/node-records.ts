@@ -125,6 +125,7 @@ export function setNodeState(
       Message: message,
       ...(detail && { Detail: detail }),
       ...(state === "down" && { DownSince: Math.round(tx.steadyTime) }),
+      ...(state === "down" && isStopped(node.Status) && { IsStopped: true }),
     },
   })
   return true

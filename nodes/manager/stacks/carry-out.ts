@@ -58,7 +58,7 @@ export function* carryOut(
   const isSwitch = setCheckout(tx, stack, Checkout)
   const isNew =
     isSwitch || steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined || waivesChecks
-  if (isNew) yield* closeLastRelease(tx, stack)
+  if (isNew) yield* closeLastRelease(tx, stack, context.judging)
   else reopenLastRelease(tx, stack, request)
 
   const OneShots = yield* knownOneShots(tx, stack, origin.Restores, request.timeout)

@@ -4,7 +4,7 @@
  * - The rules for when a check starts are above `Examiner.examine`.
  * - Only a run that began then counts.
  * - A run that goes badly while a node fails or is drained counts for nothing, and is repeated.
- * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have been heard from since.
+ * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have confirmed their tasks since.
  */
 
 import type { Work } from "../../../core/files/work.ts"
@@ -22,6 +22,7 @@ import { endOf } from "../../../scheduler/causes.ts"
 import { type CheckState, checkStateOf } from "../../../scheduler/condition/check.ts"
 import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn, isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
 import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
@@ -30,9 +31,6 @@ import { describeIncident } from "../history/words.ts"
 import { type CheckStep, isRunnableCheck } from "./check-runs.ts"
 import { lacksNode, missingServices } from "./lost-nodes.ts"
 import { trialOf } from "./records.ts"
-
-/** Whether a node has sent a heartbeat after a time of the leader's monotonic clock. */
-export type WasHeard = (nodeId: string, since: Instant) => boolean
 
 export type CheckFinding =
   | { readonly type: "passed" }
@@ -52,9 +50,6 @@ export interface OtherServices {
   readonly isAwaited: boolean
 }
 
-/** Heartbeats write nothing, so the leader has to look. */
-const heartbeatPoll_ms = 500
-
 const waiting = (Reason: string, step?: CheckStep): CheckFinding => ({
   type: "undecided",
   Reason,
@@ -64,14 +59,14 @@ const waiting = (Reason: string, step?: CheckStep): CheckFinding => ({
 export class CheckExaminer {
   /** By name: when the failure of a check was first seen. */
   readonly #failedAt = new Map<string, Instant>()
-  readonly #wasHeard: WasHeard
+  readonly #hasConfirmed: HasConfirmed
 
-  constructor(wasHeard: WasHeard = () => true) {
-    this.#wasHeard = wasHeard
+  constructor(hasConfirmed: HasConfirmed) {
+    this.#hasConfirmed = hasConfirmed
   }
 
   copy(): CheckExaminer {
-    const copy = new CheckExaminer(this.#wasHeard)
+    const copy = new CheckExaminer(this.#hasConfirmed)
     for (const [name, at] of this.#failedAt) copy.#failedAt.set(name, at)
     return copy
   }
@@ -113,8 +108,13 @@ export class CheckExaminer {
 
     const failedAt = this.#failedAt.get(Name) ?? now
     this.#failedAt.set(Name, failedAt)
-    if (isOpen && !nodesOf(tx, record.Stack).every((id) => this.#wasHeard(id, failedAt)))
-      return { type: "undecided", Reason: `${reason}. Making sure that no node is lost`, until: now + heartbeatPoll_ms }
+    if (
+      isOpen &&
+      !nodesOf(tx, record.Stack)
+        .map((id) => this.#hasConfirmed(id, failedAt))
+        .every(Boolean)
+    )
+      return waiting(`${reason}. Making sure that no node is lost`)
     return { type: "failed", failure: { Name, Verdict: "failed", Reason: reason, IsCheck: true } }
   }
 }

@@ -10,6 +10,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { allConfirmed, type HasConfirmed } from "../../../scheduler/confirmations.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
@@ -68,18 +69,20 @@ const unfinishedReason =
 /** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
+  readonly #hasConfirmed: HasConfirmed
   readonly #slack_ms: number
   readonly #checks: CheckExaminer
 
   /** `slack_ms`: how much of a monitor period may be missing. */
-  constructor(slack_ms = 0, checks = new CheckExaminer()) {
+  constructor(hasConfirmed = allConfirmed.hasConfirmed, slack_ms = 0, checks = new CheckExaminer(hasConfirmed)) {
+    this.#hasConfirmed = hasConfirmed
     this.#slack_ms = slack_ms
     this.#checks = checks
   }
 
   /** It knows what this one has seen, and its looks do not change this one. */
   copy(): Examiner {
-    const copy = new Examiner(this.#slack_ms, this.#checks.copy())
+    const copy = new Examiner(this.#hasConfirmed, this.#slack_ms, this.#checks.copy())
     for (const [id, judge] of this.#judges) copy.#judges.set(id, judge.copy())
     return copy
   }
@@ -107,7 +110,10 @@ export class Examiner {
       subjects.push({ service: isAsReleased ? withoutEarlierRollback(service) : service, tasks, isAsReleased })
     }
     const judgeOf = (id: string): Judge<Task> => Judge.of(this.#judges, id, failsFast)
-    return [...(yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms))), ...ofChecks]
+    return [
+      ...(yield* verdictsOn(subjects, release, judgeOf, lookAt(tx, now, this.#slack_ms, this.#hasConfirmed))),
+      ...ofChecks,
+    ]
   }
 
   /**
@@ -159,7 +165,7 @@ export class Examiner {
   ): Work<Omit<Findings, "checkSteps"> & OtherServices> {
     const { Unproven, Ignored = [], Stranded = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
-    const look = lookAt(tx, now, this.#slack_ms)
+    const look = lookAt(tx, now, this.#slack_ms, this.#hasConfirmed)
     const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
     const finishBy = deadline ?? now + Date.parse(record.CreatedAt) + oneShot_ms_max - tx.wallTime
     const failures: Array<ServiceFailure> = []
@@ -198,9 +204,9 @@ export class Examiner {
         notAwaitedByChecks.add(spec.Name)
 
       if (outcome === undefined) undecided.push(waitFor(entry, standing))
-      else if (outcome.verdict === "converged" && now < finishBy && isUnfinished(record, entry)) {
+      else if (outcome.verdict === "converged" && isUnfinished(record, entry) && !judge.hasRunUntil(finishBy, look)) {
         undecided.push({ Name: spec.Name, Reason: unfinishedReason, Kind: "one-shot", isUnwell: false })
-        until = earliest(until, finishBy)
+        if (now < finishBy) until = earliest(until, finishBy)
       } else failures.push(...failuresOf(record, entry, outcome, unproven))
     }
 
@@ -262,7 +268,8 @@ function failuresOf(
 /** No service waits for a rollback's job once it has failed, so one that is retried for ever would only use up the timeout. */
 const rollbackJobAttempts_max = 4
 
-const lookAt = (tx: Transaction, now: Instant, slack_ms: number): Look => ({
+const lookAt = (tx: Transaction, now: Instant, slack_ms: number, hasConfirmed: HasConfirmed): Look => ({
+  hasConfirmed,
   now,
   clusterNow: tx.wallTime + slack_ms,
   managerNow: tx.wallTime,

@@ -1,5 +1,5 @@
 import type { Work } from "../../../core/files/work.ts"
-import { earliest, type Instant } from "../../../core/instant.ts"
+import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { lacksUnpushableImage } from "../../../core/model/task.ts"
 import { isToRun } from "../../../core/model/task-state.ts"
 import {
@@ -11,7 +11,8 @@ import {
   type SeenService,
   type ServiceCondition,
 } from "../../../scheduler/condition/condition.ts"
-import { probationOf, type SeenTask } from "../../../scheduler/condition/slot.ts"
+import { probationOf, type SeenTask, type SlotCondition } from "../../../scheduler/condition/slot.ts"
+import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
 
@@ -30,6 +31,8 @@ export interface Look {
   readonly managerNow: Instant
   readonly isDown: (nodeId: string) => boolean
   readonly nodeOf: NonNullable<Facts<SeenTask>["nodeOf"]>
+  /** Only the leader can ask the nodes. */
+  readonly hasConfirmed?: HasConfirmed
 }
 
 /** Docker's swarm takes a moment to begin an update that revives a service. */
@@ -46,6 +49,16 @@ export const probationEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyAr
   slots
     .filter((slot) => slot.state === "running" && probationOf(slot) > 0)
     .map((slot) => Date.parse(slot.task.Status.Timestamp) + probationOf(slot))
+
+/** Whether the nodes confirm that the running replicas have lived until `endOf`, or until now if that is earlier. All are asked at once. */
+export function areConfirmed<Task extends SeenTask>(
+  { slots }: ServiceCondition<Task>,
+  { now, hasConfirmed }: Pick<Look, "now" | "hasConfirmed">,
+  endOf: (slot: SlotCondition<Task>) => Instant,
+): boolean {
+  const running = hasConfirmed ? slots.filter(({ state }) => state === "running") : []
+  return running.map((slot) => hasConfirmed?.(slot.task.NodeID ?? "", Math.min(now, endOf(slot)))).every(Boolean)
+}
 
 export type JudgedTask = SeenTask & { readonly UpdatedAt: string }
 
@@ -169,6 +182,11 @@ export class Judge<Task extends JudgedTask> {
     return { verdict: "timed out", reason: this.reason }
   }
 
+  /** Whether the tasks of the last look are known to have been running at that time. */
+  hasRunUntil(end: Instant, look: Look): boolean {
+    return look.now >= end && this.condition !== undefined && areConfirmed(this.condition, look, () => end)
+  }
+
   /** When time alone may change the verdict of the last look. */
   nextChange({ Spec }: SeenService, { now, clusterNow }: Look): Instant | undefined {
     if (this.condition === undefined) return undefined
@@ -212,10 +230,19 @@ export class Judge<Task extends JudgedTask> {
     return this.hasRelapsed && this.#aloneSince !== undefined && createdAt > this.#aloneSince
   }
 
-  /** Whether its tasks have run for their monitoring period. */
-  #isVerified({ Spec }: SeenService, { slots }: ServiceCondition<Task>, { now, clusterNow }: Look): boolean {
+  /** Whether its tasks have run for their monitoring period, and have outlived the crashes before them. */
+  #isVerified({ Spec }: SeenService, condition: ServiceCondition<Task>, look: Look): boolean {
+    const after = (timestamp: string, span: Millis): Instant =>
+      look.now + (Date.parse(timestamp) + span - look.clusterNow)
     const monitor_ms = monitorOf(Spec)
-    if (now - this.#since >= monitor_ms) return true
-    return slots.every(({ task }) => clusterNow - Date.parse(task.UpdatedAt) >= monitor_ms)
+    const monitorEnd = ({ task }: SlotCondition<Task>): Instant =>
+      Math.min(this.#since + monitor_ms, after(task.UpdatedAt, monitor_ms))
+    if (condition.slots.some((slot) => monitorEnd(slot) > look.now)) return false
+
+    return areConfirmed(condition, look, (slot) =>
+      probationOf(slot) > 0
+        ? Math.max(monitorEnd(slot), after(slot.task.Status.Timestamp, probationOf(slot)))
+        : monitorEnd(slot),
+    )
   }
 }

@@ -12,16 +12,18 @@ import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
-import { probationEnds } from "./judge.ts"
+import { areConfirmed, type Look, probationEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
 import { haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+
+type Asking = Pick<Look, "now" | "hasConfirmed">
 
 /**
  * Marks good releases whose services crash in a loop, and makes them good again when that ends. Returns when to look
  * again, by the wall clock.
  */
-export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instant | undefined> {
+export function* reviewLateFailures(tx: Transaction, stack: string, look: Asking): Work<Instant | undefined> {
   const services: Array<readonly [Service, ServiceCondition<Task>]> = []
   for (const service of tx.find("services", "stack", stack))
     if (!service.JobStatus && !service.Hold) services.push([service, yield* conditionOfSpec(tx, service)])
@@ -33,7 +35,7 @@ export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instan
     yield
     const crashes = isNodeMissing ? [] : lastingCrashes(condition)
     if (crashes.length > 0) blame(tx, stack, service, crashes, condition.state === "down")
-    else if (outlooks[condition.state] === "well") clearLateFailure(tx, stack, service, condition)
+    else if (outlooks[condition.state] === "well") clearLateFailure(tx, stack, service, condition, look)
     noteManualRollback(tx, stack, service)
 
     const lasting = isUnderReview ? condition.slots.map(({ task }) => Date.parse(task.CreatedAt) + regularLife_ms) : []
@@ -109,14 +111,25 @@ function addFailure(tx: Transaction, record: ReleaseRecord, failure: ServiceFail
 }
 
 /** A fresh task shows nothing yet, since those that crashed have run for a while too. */
-function clearLateFailure(tx: Transaction, stack: string, service: Service, { slots }: ServiceCondition<Task>): void {
-  const hasOutlivedCrashes = slots.some((slot) => probationOf(slot) > 0)
+function clearLateFailure(
+  tx: Transaction,
+  stack: string,
+  service: Service,
+  condition: ServiceCondition<Task>,
+  look: Asking,
+): void {
+  const { slots } = condition
+  const hasRecovered = (): boolean => {
+    const ends = probationEnds(condition)
+    const lasting = slots.map(({ task }) => Date.parse(task.CreatedAt) + regularLife_ms)
+    const end = ends.length > 0 ? Math.max(...ends) : Math.min(...lasting)
+    return end <= tx.wallTime && areConfirmed(condition, look, () => look.now + (end - tx.wallTime))
+  }
   for (const record of releasesOf(tx, stack)) {
     const { State, Failures = [] } = record.Release.Outcome ?? {}
     const failure = Failures.find(({ Name }) => Name === service.Spec.Name)
     if (State !== "failed later" || !failure || !hasSpecOf(record, service)) continue
-    const hasLasted = slots.some(({ task }) => tx.wallTime - Date.parse(task.CreatedAt) >= regularLife_ms)
-    if (failure.Verdict === "failed" && !hasOutlivedCrashes && !hasLasted) continue
+    if (failure.Verdict === "failed" && !hasRecovered()) continue
 
     const others = Failures.filter((other) => other !== failure)
     setOutcome(tx, record, others.length > 0 ? outcomeWith("failed later", others) : { State: "good" })

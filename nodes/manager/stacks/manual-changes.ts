@@ -6,6 +6,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { checkStateOf } from "../../../scheduler/condition/check.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { revisionsOf } from "../../../scheduler/orchestrator/revisions.ts"
+import type { Judging } from "../controlapi/context.ts"
 import { checksOf } from "./check-runs.ts"
 import { closeLastRelease, nextTrial } from "./outcomes.ts"
 import {
@@ -23,7 +24,12 @@ import {
  * Records what other clients have made of a stack, so that a rollback returns to what really ran. A service that was
  * rolled back only shows that the last release has failed.
  */
-export function* recordOutsideChanges(tx: Transaction, stack: string, next: "deploy" | "rollback"): Work<void> {
+export function* recordOutsideChanges(
+  tx: Transaction,
+  stack: string,
+  next: "deploy" | "rollback",
+  judging?: Judging,
+): Work<void> {
   const recorded: ReadonlyArray<ServiceSpec> = releasesOf(tx, stack).at(-1)?.Services ?? []
   const present = specsOf(tx, stack)
   const rewritten = yield* differingServices(recorded.map(unscaled), present.map(unscaled))
@@ -32,7 +38,7 @@ export function* recordOutsideChanges(tx: Transaction, stack: string, next: "dep
   const isRolledBack = (name: string): boolean => tx.find("services", "name", name)[0]?.Deploy?.Action === "rollback"
   if (recorded.length === 0 ? differing.length === 0 : differing.every(isRolledBack)) return
 
-  yield* closeLastRelease(tx, stack)
+  yield* closeLastRelease(tx, stack, judging)
   // What is left of a failed release may run, but it is a mix of two versions.
   const remains = releasesOf(tx, stack)
     .at(-1)

@@ -11,6 +11,7 @@ import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import type { ReleaseOptions } from "../../protocol/release.ts"
+import type { Judging } from "../controlapi/context.ts"
 import { checksOf } from "./check-runs.ts"
 import { Examiner, type Findings, isBroken, mustBeUndone, type Undecided } from "./examiner.ts"
 import { strandedServices } from "./lost-nodes.ts"
@@ -46,7 +47,7 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
 const reportDelay_ms = 500
 
 /** Gives the last release its final outcome. Call it before the next one changes a service. */
-export function* closeLastRelease(tx: Transaction, stack: string): Work<void> {
+export function* closeLastRelease(tx: Transaction, stack: string, judging?: Judging): Work<void> {
   const record = releasesOf(tx, stack).at(-1)
   if (record === undefined) return
   const { Outcome } = record.Release
@@ -54,7 +55,8 @@ export function* closeLastRelease(tx: Transaction, stack: string): Work<void> {
     setOutcome(tx, record, { ...Outcome, Undo: { State: "refused", Reason: "another release has replaced it" } })
   if (Outcome && Outcome.State !== "deploying") return
 
-  const { failures, undecided } = yield* new Examiner(reportDelay_ms).examine(tx, record)
+  const examiner = new Examiner(judging?.seemsConfirmed, reportDelay_ms)
+  const { failures, undecided } = yield* examiner.examine(tx, record, judging?.now)
   const unwell = undecided.flatMap(({ Name, Reason, isUnwell }) =>
     isUnwell ? ({ Name, Verdict: "failed", Reason } as const) : [],
   )

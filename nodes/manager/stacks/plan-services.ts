@@ -13,6 +13,7 @@ import { type ReferenceIds, serviceWithIds } from "../../../core/model/reference
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { imageLabel, stackNameOf } from "../../../core/model/stack.ts"
 import { portCode, portConflictAmong, portConflictMessage } from "../../../scheduler/allocator/ports.ts"
+import { mayOverlap } from "../../../scheduler/orchestrator/starts.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { changesStack, type PlanOptions, type Refusal, type WantedStack } from "../../protocol/release.ts"
@@ -59,6 +60,11 @@ export function* planServices(
     }
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
+    const getsNewTasks = !isEqualSpec(present?.Spec.TaskTemplate, stored.TaskTemplate) && changesStack(step)
+    if (getsNewTasks && [present?.Spec ?? stored, stored].some((old) => mayOverlap(old, stored)))
+      remarks.Warnings.push(
+        `Warning: service ${Name}: two copies of a replica can run at once. An update waits one minute for the old task, and its stop_grace_period is longer`,
+      )
     if (step.Action === "keep" && runsInDeploys && !isRunOnce(Spec) && !isCheck(Spec))
       remarks.Warnings.push(
         `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,

@@ -95,10 +95,16 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   const previewed = { ...shown, ...(Groups.length > 0 && { Groups }) }
   tx.rollback(start)
   if (preview !== "effects" || plan.Refusals.length > 0) return Result.succeed(previewed)
-  const Effects = yield* planOf(tx, now, random.fork("plan"), (copy) => {
-    const onCopy = { ...context, tx: copy, random: random.fork("planned") }
-    return takeSteps(onCopy, request, plan.Steps)
-  })
+  const Effects = yield* planOf(
+    tx,
+    now,
+    random.fork("plan"),
+    (copy) => {
+      const onCopy = { ...context, tx: copy, random: random.fork("planned") }
+      return takeSteps(onCopy, request, plan.Steps)
+    },
+    context.silences,
+  )
   return Result.succeed({ ...previewed, Effects })
 }
 
@@ -166,7 +172,7 @@ function* repeated(reader: Transaction, request: ReleaseRequest, record: Release
 }
 
 function* planFor(
-  { tx, stack, isPreview }: ReleaseContext,
+  { tx, stack, isPreview, judging }: ReleaseContext,
   request: ReleaseRequest,
 ): Work<ReleasePlan & Pick<Origin, "Commit" | "Checkout">> {
   const state = yield* stateOf(tx, stack, request.localNetworks ?? [])
@@ -179,7 +185,7 @@ function* planFor(
       hasKeepLabel(spec.Labels) ? spec : withWrittenPaths(tx, spec),
     )
     const plan = yield* planStack({ ...request.stack, Services }, state, request)
-    if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy")
+    if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy", judging)
     const { Checkout } = request.stack
     return { ...plan, ...(Checkout && { Checkout }) }
   }
@@ -188,14 +194,14 @@ function* planFor(
   const last = releasesOf(tx, stack).at(-1)?.Release
   const to = request.to ?? (request.stopMigrations && last?.Outcome?.State !== "good" ? last?.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
-  if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback")
+  if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback", judging)
   // A script that rolls back after a failed deploy already has what it wants.
   const { Undoes, Restores: restored } = releasesOf(tx, stack).at(-1)?.Release ?? {}
   if (to === undefined && Undoes && restored) return { ...emptyPlan, Restores: restored, AlreadyUndone: Undoes }
 
   const target = yield* rollbackTarget(tx, stack, to)
   if (Result.isFailure(target)) return { ...emptyPlan, Refusals: [{ Message: target.failure }] }
-  if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
+  if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback", judging)
 
   const wanted = wantedBy(tx, target.success)
   const data = { ...state.data, declares: declaredSoFar(tx) }

@@ -8,10 +8,10 @@ import type { Applied } from "../../../core/store/change.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
+import { allConfirmed, type Confirmations, type HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ControlContext } from "../controlapi/context.ts"
 import { forgetPreviousSpec } from "../controlapi/services.ts"
 import { freeChecks, takeCheckSteps } from "./check-runs.ts"
-import { CheckExaminer, type WasHeard } from "./checks.ts"
 import { Examiner, mustBeUndone } from "./examiner.ts"
 import { reviewLateFailures } from "./late-failures.ts"
 import { advance } from "./outcomes.ts"
@@ -50,12 +50,22 @@ export class ReleaseSupervisor {
   readonly #changed = new Set<string>()
   /** By release and client. */
   readonly #waiters = new Map<string, { readonly examiner: Examiner; readonly askedAt: Instant }>()
-  readonly #wasHeard: WasHeard | undefined
+  readonly #confirmations: Confirmations
+  /** The stacks that wait for a node's confirmation, and how many answers this supervisor has seen. */
+  readonly #unconfirmed = new Set<string>()
+  #answers = 0
   #hasBegun = false
 
-  /** Without `wasHeard`, all nodes count as alive until the store says otherwise. */
-  constructor(wasHeard?: WasHeard) {
-    this.#wasHeard = wasHeard
+  constructor(confirmations = allConfirmed) {
+    this.#confirmations = confirmations
+  }
+
+  #askingFor(stack: string): HasConfirmed {
+    return (nodeId, since) => {
+      if (this.#confirmations.hasConfirmed(nodeId, since)) return true
+      this.#unconfirmed.add(stack)
+      return false
+    }
   }
 
   /**
@@ -67,7 +77,9 @@ export class ReleaseSupervisor {
     const key = `${record.ID} ${waiter}`
     const watch = this.#watches.get(record.Stack)
     const isOpen = watch?.version === versionOf(record) && record.Release.Outcome?.State === "deploying"
-    const examiner = isOpen ? watch.examiner.copy() : (this.#waiters.get(key)?.examiner ?? new Examiner())
+    const examiner = isOpen
+      ? watch.examiner.copy()
+      : (this.#waiters.get(key)?.examiner ?? new Examiner(this.#confirmations.hasConfirmed))
     this.#waiters.set(key, { examiner, askedAt: now })
     return examiner
   }
@@ -83,6 +95,7 @@ export class ReleaseSupervisor {
   *turn(context: ControlContext, now: Instant): Work<void> {
     for (const stack of this.#timers.due(now)) {
       this.#changed.delete(stack)
+      this.#unconfirmed.delete(stack)
       const looked = yield* isolated(context.tx, subjectOf(stack), this.#look(context, stack, now))
       const next = looked ? looked.value : now + failedLook_ms
       if (next !== undefined) this.#timers.set(stack, Math.max(next, now + 1))
@@ -98,7 +111,11 @@ export class ReleaseSupervisor {
     if (tx.count("releases") + this.#watches.size === 0) return
 
     yield* scan(tx.steps, (step) => stacks.add(this.#stackOf(tx, step)))
-    if (tx.steps.some(({ table }) => table === "nodes")) for (const stack of this.#watches.keys()) stacks.add(stack)
+    const hasNodeChanged = tx.steps.some(({ table }) => table === "nodes")
+    if (hasNodeChanged) for (const stack of this.#watches.keys()) stacks.add(stack)
+    if (hasNodeChanged || this.#answers !== this.#confirmations.answers)
+      for (const stack of this.#unconfirmed) stacks.add(stack)
+    this.#answers = this.#confirmations.answers
     for (const stack of stacks) if (stack !== undefined) this.#lookSoon(tx, stack, now)
   }
 
@@ -125,7 +142,8 @@ export class ReleaseSupervisor {
     const { tx } = context
     const subject = subjectOf(stack)
     const mayFailLater = releasesOf(tx, stack).some(hasWorked)
-    const reviewAt = mayFailLater ? (yield* isolated(tx, subject, reviewLateFailures(tx, stack)))?.value : undefined
+    const review = reviewLateFailures(tx, stack, { now, hasConfirmed: this.#askingFor(stack) })
+    const reviewAt = mayFailLater ? (yield* isolated(tx, subject, review))?.value : undefined
     const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
     const record = releasesOf(tx, stack).at(-1)
     if (record) isolatedCall(tx, subject, () => freeChecks(context, record))
@@ -155,7 +173,7 @@ export class ReleaseSupervisor {
     const known = this.#watches.get(record.Stack)
     if (known?.version === version) return known
 
-    const watch = { version, since: now, examiner: new Examiner(0, new CheckExaminer(this.#wasHeard)) }
+    const watch = { version, since: now, examiner: new Examiner(this.#askingFor(record.Stack)) }
     this.#watches.set(record.Stack, watch)
     return watch
   }

@@ -77,6 +77,7 @@ const shapes: Shapes = {
     marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
     clone: Schema.optionalKey(Schema.Struct({ nodeId: Id, address: Line(64) })),
     unsent: Schema.optionalKey(Line(engineError_max)),
+    confirms: Schema.optionalKey(Schema.Finite),
     stopping: Schema.optionalKey(Schema.Boolean),
   }),
   assigned: Schema.Struct({

@@ -2,6 +2,7 @@ import type { Work } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, stateRank, type Task } from "../../../core/model/task.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import { slotKey } from "../../../core/store/tables.ts"
@@ -48,7 +49,8 @@ export function* slotsInProgress(
     }
     // From the task's age, as `now` is monotonic time. The previous leader's clock may have been ahead of this one's.
     const startedAt = now - Math.max(0, tx.steadyTime - updatedAt(task))
-    if (now - startedAt < lastMonitor) made.set(task.ID, startedAt)
+    // What the nodes have confirmed to the last leader is not stored.
+    if (policyOf(tx).asksNodes || now - startedAt < lastMonitor) made.set(task.ID, startedAt)
     if (slot.length === 1 && startedAt + delay > now)
       found.set(key, { phase: "delay", slot: key, until: startedAt + delay })
   }

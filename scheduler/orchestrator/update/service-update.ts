@@ -1,6 +1,7 @@
 import { each, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
-import { isForVolume, isMove } from "../../../core/model/history.ts"
+import { modeOf } from "../../../core/model/defaults.ts"
+import { isForVolume } from "../../../core/model/history.ts"
 import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { Service, ServiceSpec, UpdateStatus } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
@@ -8,10 +9,14 @@ import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { hasCompleted } from "../../condition/slot.ts"
+import type { HasConfirmed } from "../../confirmations.ts"
 import type { CycleInput } from "../../loop.ts"
-import { isOwnFailure } from "../../tasks.ts"
+import { isDesiredRunning, isOwnFailure, wasTakenOff } from "../../tasks.ts"
+import { mayGetTask } from "../nodes.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { type UpdateSettings, updateSettingsOf } from "./config.ts"
+import { isTaskDirty } from "./dirty.ts"
+import { Monitor } from "./monitor.ts"
 import type { InProgressUpdate } from "./resume.ts"
 import { secondChance, secondChances_max, successorOf } from "./second-chance.ts"
 import { advanceSlot, type SlotContext, type SlotUpdate, startSlot } from "./slot-update.ts"
@@ -33,7 +38,8 @@ export interface Scope {
 
 /**
  * A rolling update of one service: replaces dirty slots, `parallelism` at a time, monitors each, waits the delay, and
- * monitors for a last period at the end. Source: swarmkit manager/orchestrator/update/updater.go.
+ * monitors for a last period at the end. Source: swarmkit manager/orchestrator/update/updater.go. Unlike Swarm's, it is
+ * complete only when the nodes have confirmed that its tasks have survived.
  */
 export class ServiceUpdate {
   readonly serviceId: string
@@ -46,12 +52,13 @@ export class ServiceUpdate {
   #dirty: number
   #queue: Array<string>
   #active: ReadonlyArray<SlotUpdate> = []
-  /** The tasks that this update created, with their start times. */
-  readonly #made: Map<string, Instant | undefined>
-  readonly #failed = new Set<string>()
+  readonly #monitor: Monitor
+  #failures = 0
   /** How many each slot has had. */
   readonly #secondChances = new Map<string, number>()
   #monitorUntil: Instant | undefined
+  /** Its time is over, but it does not know yet how its tasks fare. */
+  #isOvertime = false
   #stopped = false
   /** The last replacement whose image could not be pulled. */
   #rejected: Task | undefined
@@ -60,7 +67,7 @@ export class ServiceUpdate {
   /** Whether the update changes the tasks' spec, as opposed to only moving them. */
   readonly isOfSpec: boolean
 
-  constructor(service: Service, scope: Scope, starts: DelayedStarts) {
+  constructor(now: Instant, service: Service, scope: Scope, starts: DelayedStarts) {
     const { dirty, inProgress, isOfSpec } = scope
     this.isOfSpec = isOfSpec
     this.serviceId = service.ID
@@ -71,7 +78,7 @@ export class ServiceUpdate {
     this.#dirty = dirty.length + inProgress.slots.size
     this.#queue = [...dirty]
     this.#active = [...inProgress.slots.values()]
-    this.#made = new Map(inProgress.made)
+    this.#monitor = new Monitor(now, this.#rollout.monitor, inProgress.made)
   }
 
   get stopped(): boolean {
@@ -99,7 +106,11 @@ export class ServiceUpdate {
   }
 
   /** Advances the update as far as task states and delays allow. */
-  *advance(turn: CycleInput, service: Service): Work<"going-on" | "completed" | "stopped" | Rejection> {
+  *advance(
+    turn: CycleInput,
+    service: Service,
+    hasConfirmed: HasConfirmed,
+  ): Work<"going-on" | "completed" | "stopped" | Rejection> {
     const context = this.#context(turn, service)
     const active: Array<SlotUpdate> = []
     const keep = (slot: SlotUpdate) => slot.phase !== "done" && active.push(slot)
@@ -115,33 +126,56 @@ export class ServiceUpdate {
     this.#queue.splice(0, started)
     this.#active = active
     if (this.#rejection && !this.#stopped) return this.#rejection
+
+    const needsProof = policyOf(turn.tx).asksNodes && this.#rollout.failureAction !== "continue"
+    if (needsProof) yield* this.#monitor.review(turn, hasConfirmed)
+    this.#isOvertime = false
     if (this.#active.length > 0) return "going-on"
     if (this.#stopped) return "stopped"
     this.#monitorUntil ??= turn.now + this.#rollout.lastMonitor
     if (turn.now < this.#monitorUntil) return "going-on"
+    this.#isOvertime = needsProof && (!this.#monitor.isEmpty || (yield* this.#isUntried(turn, service, hasConfirmed)))
+    if (this.#isOvertime) return "going-on"
+
     // Even if failures are tolerated, an update that has left old tasks is not complete. A paused one can be retried.
     const task = this.#rejected
     return task ? { action: "pause", message: `update paused ${dueTo(task)}`, task } : "completed"
   }
 
-  /** Counts a task of this update that failed within the monitor period. Returns an action if too many have failed. */
+  /** A global service's tasks get no replacements. If all have left, the update waits for a node, and monitors the task there. */
+  *#isUntried(turn: CycleInput, service: Service, hasConfirmed: HasConfirmed): Work<boolean> {
+    const { tx } = turn
+    if (this.#monitor.hasResult || this.#rollout.rollback || modeOf(this.spec) !== "global") return false
+    const tasks = tx.find("tasks", "service", service.ID).filter(isDesiredRunning)
+    if (tasks.length === 0) return ![...tx.all("nodes")].some((node) => mayGetTask(service, node))
+
+    for (const task of tasks) if (!isTaskDirty(tx, service, task)) this.#monitor.add(task.ID)
+    yield* this.#monitor.review(turn, hasConfirmed)
+    return !this.#monitor.isEmpty
+  }
+
+  /** Counts a task of this update that failed before it was known to have survived. Returns an action if too many have failed. */
   observe({ tx, now }: Pick<CycleInput, "tx" | "now">, task: Task): FailureAction | undefined {
-    const { failureAction, maxFailureRatio, monitor, rollback } = this.#rollout
+    const { failureAction, maxFailureRatio, rollback } = this.#rollout
     if (this.#stopped || failureAction === "continue") return undefined
-    if (!this.#made.has(task.ID) || this.#failed.has(task.ID)) return undefined
+    if (!this.#monitor.has(task.ID)) return undefined
     // A rollback to fewer replicas may remove a slot that it has just updated.
     if (task.DesiredState === "remove") return undefined
-    if (hasCompleted(this.spec, task) && policyOf(tx).acceptsOneShots) return undefined
-    const startedAt = this.#made.get(task.ID)
-    if (startedAt !== undefined && now - startedAt > monitor) return undefined
+    const { acceptsOneShots, asksNodes } = policyOf(tx)
+    if (hasCompleted(this.spec, task) && acceptsOneShots) {
+      this.#monitor.conclude(task.ID)
+      return undefined
+    }
+    const isPastPeriod = this.#monitor.isPastPeriod(task.ID, now)
+    if (asksNodes ? this.#monitor.mayHaveSurvived(task.ID) : isPastPeriod) return undefined
     if (this.#isExcused(tx, task)) {
       const next = successorOf(tx, task)
-      if (next) this.#monitorInstead(task, next)
+      if (next && !isPastPeriod) this.#monitorInstead(task, next)
       return undefined
     }
     if (!isTerminal(task.Status.State) || this.#awaitRestart(tx, task)) return undefined
-    this.#failed.add(task.ID)
-    if (this.#failed.size / this.#dirty <= maxFailureRatio) return undefined
+    this.#monitor.conclude(task.ID)
+    if (++this.#failures / this.#dirty <= maxFailureRatio) return undefined
     const reason = dueTo(task)
     if (failureAction === "pause") return { action: "pause", message: `update paused ${reason}` }
     if (rollback) return { action: "pause", message: `rollback paused ${reason}` }
@@ -151,14 +185,14 @@ export class ServiceUpdate {
   nextWake(): Instant | undefined {
     return this.#active.reduce<Instant | undefined>(
       (wake, slot) => earliest(wake, slot.phase === "delay" ? slot.until : undefined),
-      this.#monitorUntil,
+      earliest(this.#isOvertime ? undefined : this.#monitorUntil, this.#monitor.nextWake()),
     )
   }
 
   /** Swarm counts every task that ends. But no update fails because of a move, and no project's because of a lost node. */
   #isExcused(reader: Reader, task: Task): boolean {
     if (isForVolume(task.StopCause)) return true
-    if (isMove(task.StopCause)) return policyOf(reader).excusesMoves
+    if (wasTakenOff(task)) return policyOf(reader).excusesMoves
     return hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)
   }
 
@@ -176,8 +210,7 @@ export class ServiceUpdate {
 
   #monitorInstead(ended: Task, next: Task): void {
     const slot = slotKey(ended)
-    this.#made.delete(ended.ID)
-    this.#made.set(next.ID, undefined)
+    this.#monitor.replace(ended.ID, next)
     const others = this.#active.filter((update) => update.phase !== "done" && update.slot !== slot)
     this.#active = [...others, { phase: "coming-up", slot, taskId: next.ID, startFirst: this.#rollout.startFirst }]
     this.#monitorUntil = undefined
@@ -190,16 +223,14 @@ export class ServiceUpdate {
       starts: this.#starts,
       startFirst: this.#rollout.startFirst,
       until: turn.now + this.#rollout.delay,
-      onTaskCreated: (taskId) => this.#made.set(taskId, undefined),
+      onTaskCreated: (taskId) => this.#monitor.add(taskId),
       onTaskRejected: (task) => {
         this.#rejected = task
-        this.#made.set(task.ID, undefined)
+        this.#monitor.add(task.ID)
         const action = this.observe(turn, task)
         this.#rejection ??= action && { ...action, task }
       },
-      onTaskStarted: (taskId) => {
-        if (this.#made.has(taskId)) this.#made.set(taskId, turn.now)
-      },
+      onTaskStarted: (taskId) => this.#monitor.started(taskId, turn.now),
     }
   }
 }

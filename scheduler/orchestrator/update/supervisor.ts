@@ -5,9 +5,11 @@ import type { Node } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, type Task } from "../../../core/model/task.ts"
 import type { Applied } from "../../../core/store/change.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
+import { allConfirmed, type Confirmations } from "../../confirmations.ts"
 import type { ControlLoop, CycleInput } from "../../loop.ts"
 import { isEqualSpec } from "../../spec-equality.ts"
 import { isDesiredRunning, newestOf } from "../../tasks.ts"
@@ -28,8 +30,13 @@ export class UpdateSupervisor implements ControlLoop {
   readonly #starts: DelayedStarts
   readonly #updates = new Map<string, ServiceUpdate>()
   readonly #timers = new Timers()
+  readonly #confirmations: Confirmations
+  /** The services whose updates wait for a node's confirmation, and how many answers this loop has seen. */
+  readonly #unconfirmed = new Set<string>()
+  #answers = 0
 
-  constructor(starts: DelayedStarts) {
+  constructor(starts: DelayedStarts, confirmations = allConfirmed) {
+    this.#confirmations = confirmations
     this.#starts = starts
   }
 
@@ -46,6 +53,8 @@ export class UpdateSupervisor implements ControlLoop {
       }
     }
     const due = new Set<string>(this.#timers.due(turn.now))
+    if (this.#hasAnswers) for (const id of this.#unconfirmed) due.add(id)
+    this.#answers = this.#confirmations.answers
     for (const [i, change] of turn.changes.entries()) {
       const failure = this.#note(turn, change, services, due)
       if (failure) yield* failure
@@ -64,7 +73,11 @@ export class UpdateSupervisor implements ControlLoop {
   }
 
   nextWake(): Instant | undefined {
-    return this.#timers.next()
+    return this.#hasAnswers ? 0 : this.#timers.next()
+  }
+
+  get #hasAnswers(): boolean {
+    return this.#unconfirmed.size > 0 && this.#answers !== this.#confirmations.answers
   }
 
   /** Returns the work to do at once if the change makes an update fail. */
@@ -72,17 +85,21 @@ export class UpdateSupervisor implements ControlLoop {
     if (change.table === "services") {
       if (isNewGoal(change.before, change.after)) services.add(change.id)
     } else if (change.table === "nodes") {
+      for (const id of this.#unconfirmed) due.add(id)
       // A node that has returned to an older release answers no prefetch.
       if (change.before?.Features?.length !== change.after?.Features?.length)
         for (const id of this.#updates.keys()) due.add(id)
       if (change.after && isOpen(change.after) && !isUnchanged(change.before, change.after)) {
         for (const id of outdatedServicesOn(turn, change.id)) services.add(id)
+        for (const [id, { spec }] of this.#updates) if (modeOf(spec) === "global") due.add(id)
       }
     } else if (change.table === "volumes") {
       if (change.before?.Move?.State === "copying") for (const id of this.#updates.keys()) due.add(id)
     } else if (change.table === "tasks") {
       if (change.after?.Moving && !change.before?.Moving) services.add(change.after.ServiceID)
-      const task = change.after ?? change.before
+      // A loop before this one may have added why the task has to stop.
+      const task =
+        (this.#updates.size > 0 ? turn.tx.get("tasks", change.id) : undefined) ?? change.after ?? change.before
       const update = task && this.#updates.get(task.ServiceID)
       if (!task || !update) return undefined
       due.add(task.ServiceID)
@@ -111,7 +128,8 @@ export class UpdateSupervisor implements ControlLoop {
     const { occupied } = yield* slotsOf(tx, service)
     const inProgress = turn.first ? yield* slotsInProgress(service, occupied, turn) : noneInProgress
     const dirty = (yield* dirtySlotsOf(turn, service, occupied)).filter((key) => !inProgress.slots.has(key))
-    const isWatched = inProgress.made.size > 0 && isUnderWay(service)
+    const mayBeUntried = turn.first && mode === "global" && occupied.length === 0 && policyOf(tx).asksNodes
+    const isWatched = (inProgress.made.size > 0 || mayBeUntried) && isUnderWay(service)
     if (
       dirty.length === 0 &&
       inProgress.slots.size === 0 &&
@@ -126,16 +144,22 @@ export class UpdateSupervisor implements ControlLoop {
     const scope = {
       dirty,
       inProgress,
-      isOfSpec: replacedSpecs(tx, service, inProgress) || isOfSpec(tx, service, dirty),
+      isOfSpec: mayBeUntried || replacedSpecs(tx, service, inProgress) || isOfSpec(tx, service, dirty),
     }
-    this.#updates.set(service.ID, new ServiceUpdate(current, scope, this.#starts))
+    this.#updates.set(service.ID, new ServiceUpdate(turn.now, current, scope, this.#starts))
     yield* this.#advance(turn, service.ID)
   }
 
   *#advance(turn: CycleInput, id: string): Work<void> {
     const update = this.#updates.get(id)
     const service = turn.tx.get("services", id)
-    const outcome = update && service ? yield* update.advance(turn, service) : "stopped"
+    this.#unconfirmed.delete(id)
+    const hasConfirmed = (nodeId: string, since: Instant): boolean => {
+      if (this.#confirmations.hasConfirmed(nodeId, since)) return true
+      this.#unconfirmed.add(id)
+      return false
+    }
+    const outcome = update && service ? yield* update.advance(turn, service, hasConfirmed) : "stopped"
     if (update && typeof outcome === "object") {
       yield* this.#execute(turn, update, outcome, outcome.task)
       return yield* this.#advance(turn, id)
@@ -164,6 +188,7 @@ export class UpdateSupervisor implements ControlLoop {
 
   #drop(id: string): void {
     this.#updates.delete(id)
+    this.#unconfirmed.delete(id)
     this.#timers.clear(id)
   }
 }

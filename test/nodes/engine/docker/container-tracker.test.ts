@@ -114,3 +114,15 @@ test("a restart that overlaps the agent's own stop is reported after the respons
   expect([...tracker.died("c", 0), ...tracker.runs("c")]).toEqual([])
   expect(tracker.stopped("c")).toEqual([revived])
 })
+
+it.for([
+  [1_000, true],
+  [3_600_000, undefined],
+] as const)("an exit %i ms after a process was killed for memory is blamed on that: %s", ([after_ms, expected]) => {
+  let now = 0
+  const tracker = new ContainerTracker(() => now)
+  tracker.started("a")
+  tracker.ranOutOfMemory("a")
+  now += after_ms
+  expect(tracker.died("a", 1)).toEqual([{ type: "exited", containerId: "a", exitCode: 1, outOfMemory: expected }])
+})

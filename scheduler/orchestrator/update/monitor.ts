@@ -1,0 +1,80 @@
+import { scan, type Work } from "../../../core/files/work.ts"
+import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { HasConfirmed } from "../../confirmations.ts"
+import type { CycleInput } from "../../loop.ts"
+import { isDesiredRunning } from "../../tasks.ts"
+import { successorOf } from "./second-chance.ts"
+
+/** The tasks of an update that have neither survived their monitor period nor failed yet. */
+export class Monitor {
+  /** With the time at which each was seen running. */
+  readonly #tasks: Map<string, Instant | undefined>
+  readonly #period: Millis
+  readonly #createdAt: Instant
+  #nextEnd: Instant | undefined
+  /** Whether any task has shown how the spec fares. */
+  hasResult = false
+
+  constructor(now: Instant, period: Millis, tasks: ReadonlyMap<string, Instant | undefined>) {
+    this.#createdAt = now
+    this.#period = period
+    this.#tasks = new Map(tasks)
+  }
+
+  get isEmpty(): boolean {
+    return this.#tasks.size === 0
+  }
+
+  has(taskId: string): boolean {
+    return this.#tasks.has(taskId)
+  }
+
+  add(taskId: string): void {
+    this.#tasks.set(taskId, undefined)
+  }
+
+  started(taskId: string, now: Instant): void {
+    if (this.#tasks.has(taskId)) this.#tasks.set(taskId, now)
+  }
+
+  /** Whether the task's period has passed by the leader's clock. */
+  isPastPeriod(taskId: string, now: Instant): boolean {
+    return now - (this.#tasks.get(taskId) ?? now) > this.#period
+  }
+
+  /** Its period ended under an earlier leader, which may have had the confirmation. */
+  mayHaveSurvived(taskId: string): boolean {
+    return this.isPastPeriod(taskId, this.#createdAt)
+  }
+
+  /** The task has survived, completed or failed. */
+  conclude(taskId: string): void {
+    this.#tasks.delete(taskId)
+    this.hasResult = true
+  }
+
+  replace(taskId: string, next: Task | undefined): void {
+    this.#tasks.delete(taskId)
+    if (next && !this.has(next.ID)) this.add(next.ID)
+  }
+
+  /** Lets the tasks go whose nodes confirm their survival. For one that was given up, it monitors the replacement. */
+  *review({ tx, now }: CycleInput, hasConfirmed: HasConfirmed): Work<void> {
+    this.#nextEnd = undefined
+    yield* scan(this.#tasks, ([id, startedAt]) => {
+      const task = tx.get("tasks", id)
+      if (!task || !isDesiredRunning(task)) return this.replace(id, task && successorOf(tx, task))
+      if (task.Status.State !== "running") return
+      if (startedAt === undefined) this.#tasks.set(id, now)
+
+      const end = (startedAt ?? now) + this.#period
+      if (now < end) this.#nextEnd = earliest(this.#nextEnd, end)
+      else if (hasConfirmed(task.NodeID ?? "", end)) this.conclude(id)
+    })
+  }
+
+  nextWake(): Instant | undefined {
+    return this.#nextEnd
+  }
+}
