@@ -83,7 +83,7 @@ describe("an update", () => {
   })
 
   it("is complete in a simulation of Docker's swarm, although the host is silent", () => {
-    const { cluster, state } = updating(crashing, {}, { imitates: "swarm" })
+    const { cluster, state } = updating(crashing, {}, { orchestrator: "swarm" })
     cluster.isolate("worker1")
     cluster.run("6s")
     expect(state()).toBe("completed")
