@@ -115,7 +115,7 @@ test("a restart that overlaps the agent's own stop is reported after the respons
   expect(tracker.stopped("c")).toEqual([revived])
 })
 
-it.for([
+test.for([
   [1_000, true],
   [3_600_000, undefined],
 ] as const)("an exit %i ms after a process was killed for memory is blamed on that: %s", ([after_ms, expected]) => {
