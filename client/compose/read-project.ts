@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import {
   type ComposeError,
+  decodeEnvFile,
   decodeText,
   dotEnvOver,
   type LoadedProject,
@@ -45,8 +46,8 @@ const fail = (message: string): never => {
   throw new CliError(message)
 }
 
-export const readText = (path: string, shown: string, caller: ReadObserver = {}): string => {
-  const read = fileReader(caller)(path, shown)
+export const readText = (path: string, shown: string): string => {
+  const read = fileReader({})(path, shown)
   if (Result.isFailure(read)) return fail(read.failure)
   return Result.getOrElse(decodeText(read.success), ({ at, message }) =>
     fail(`${shown}:${at.line}:${at.column}: ${message}`),
@@ -75,19 +76,21 @@ const envFilesOf = (caller: ProjectReader, choice: ProjectChoice, directory: str
   return isFile(own) ? [own] : []
 }
 
-function readEnvFile(caller: ProjectReader, path: string): string {
-  const text = readText(path, path, caller)
+export function readEnvFile(caller: ProjectReader, path: string, shown = path): string {
+  const text = decodeEnvFile(Result.getOrElse(fileReader(caller)(path, shown), fail))
   if (/\r./.test(text) && !text.trimEnd().includes("\n"))
     warn(caller, [`${path} has CR line ends, so it is read as one line. Save it with LF or CRLF`])
   return text
 }
 
-const environmentOf = (caller: ProjectReader, env: Environment, files: ReadonlyArray<string>): Environment =>
-  dotEnvOver(
-    env,
-    files.map((path) => ({ path, text: readEnvFile(caller, path) })),
-    fail,
-  )
+function environmentOf(caller: ProjectReader, env: Environment, files: ReadonlyArray<string>): Environment {
+  const sources = files.map((path) => ({ path, text: readEnvFile(caller, path) }))
+  const all = dotEnvOver(env, sources, fail)
+  for (const [name, value] of Object.entries(all))
+    if (value !== env[name] && value.includes("\ufffd"))
+      warn(caller, [`the value of ${name} has letters that are not UTF-8, and they are lost. Save its file as UTF-8`])
+  return all
+}
 
 function directoryOf(caller: ProjectReader, { directory }: ProjectChoice, files: ReadonlyArray<string>): string {
   const first = files.find((path) => path !== "-")

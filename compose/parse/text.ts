@@ -46,3 +46,24 @@ export const decodeText = (bytes: Uint8Array): Result.Result<string, EncodingErr
     return Result.fail({ message, at: { line: before.length, column: own.length + 1 }, line: own + after })
   }
 }
+
+/** Decodes a file of variables or labels. As under compose, each byte that is not UTF-8 becomes one U+FFFD. */
+export function decodeEnvFile(bytes: Uint8Array): string {
+  return Result.getOrElse(decodeText(bytes), () => withReplacements(bytes)).replace(/^\ufeff/, "")
+}
+
+/** TextDecoder replaces some pairs of bytes with one character, which would make another password than compose's. */
+function withReplacements(bytes: Uint8Array): string {
+  const lenient = new TextDecoder("utf-8", { ignoreBOM: true })
+  let text = ""
+  for (let at = 0; at < bytes.length; ) {
+    const sequence = bytes.subarray(at, at + (widthOf(bytes[at] ?? 0) || 1))
+    const character = lenient.decode(sequence)
+    const isValid = !character.includes("\ufffd") || sequence.join() === encodedReplacement
+    text += isValid ? character : "\ufffd"
+    at += isValid ? sequence.length : 1
+  }
+  return text
+}
+
+const encodedReplacement = [0xef, 0xbf, 0xbd].join()

@@ -3,6 +3,7 @@ import type { OptionalTexts, Texts } from "../decoder.ts"
 import type { Node } from "../document.ts"
 import type { Lookup } from "../interpolate/lookup.ts"
 import type { ReadFile } from "../load.ts"
+import { decodeEnvFile } from "../parse/text.ts"
 import { parseEnvFile } from "../stack/environment.ts"
 import { parseDotEnv } from "./dotenv.ts"
 import { failureAt } from "./load-failure.ts"
@@ -14,8 +15,6 @@ interface EnvironmentContext {
   readonly readFile: ReadFile
   readonly onRead: (path: string) => void
 }
-
-const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
 /** Environment of a service: env_files in order, then `environment`. */
 export const resolveEnvironment = (
@@ -40,14 +39,14 @@ export const resolveEnvironment = (
     }
     context.onRead(path)
     if (file.format === "raw") {
-      const lines = parseEnvFile(decode(read.success), context.lookup)
+      const lines = parseEnvFile(decodeEnvFile(read.success), context.lookup)
       if (Result.isFailure(lines)) throw failureAt("file", `failed to parse env_file ${path}: ${lines.failure}`, at)
       found = new Map([...found, ...lines.success])
       continue
     }
     if (file.format !== undefined) throw failureAt("file", `unsupported env_file format "${file.format}"`, at)
     const parsed = parseDotEnv(
-      decode(read.success),
+      decodeEnvFile(read.success),
       (name) => context.lookup(name) ?? own.get(name) ?? undefined,
       found,
     )
@@ -71,7 +70,7 @@ export const resolveLabels = (
     if (Result.isFailure(read))
       throw failureAt("file", `label file ${path} not found: ${read.failure.replace(/^open /, "stat ")}`, at)
     context.onRead(path)
-    const parsed = parseDotEnv(decode(read.success), () => undefined, found)
+    const parsed = parseDotEnv(decodeEnvFile(read.success), () => undefined, found)
     if (Result.isFailure(parsed)) throw failureAt("file", `failed to read ${path}: ${parsed.failure}`, at)
     found = parsed.success
   }

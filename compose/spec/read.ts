@@ -7,6 +7,7 @@ import type { Environment } from "../interpolate/lookup.ts"
 import { lookupIn } from "../interpolate/lookup.ts"
 import { interpolate } from "../interpolate.ts"
 import type { ReadFile } from "../load.ts"
+import { decodeEnvFile } from "../parse/text.ts"
 import { parseDocuments, type SourceFile } from "../parse.ts"
 import { goText } from "../scalar-text.ts"
 import { validate } from "../validate.ts"
@@ -181,7 +182,7 @@ const includedEnvironment = (
       throw failureAt("include", read.failure.replace(/^open /, "stat "), at)
     }
     context.read.push(path)
-    return [{ path, text: new TextDecoder().decode(read.success) }]
+    return [{ path, text: decodeEnvFile(read.success) }]
   })
   return withEnvFiles(scope.env, texts, (message) => failureAt("include", message, at))
 }

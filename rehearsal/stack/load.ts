@@ -5,6 +5,7 @@ import { type Document, mappingOf, nodeAt } from "../../compose/document.ts"
 import { mapServices } from "../../compose/engine/project.ts"
 import {
   convertStack,
+  decodeEnvFile,
   descope,
   dotEnvOver,
   type LoadedProject,
@@ -180,7 +181,7 @@ function unsetInStack(
 
 function withDotEnv(env: Environment, path: string, read: ReadFile): Environment {
   const bytes = Result.getOrUndefined(read(path))
-  const files = bytes ? [{ path, text: Buffer.from(bytes).toString() }] : []
+  const files = bytes ? [{ path, text: decodeEnvFile(bytes) }] : []
   return dotEnvOver(env, files, (message) => new StackError(message))
 }
 

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { dependsOnTarget, stackTarget } from "../../client/stack-target.ts"
 import { previewLines } from "../../client/wanted-stack.ts"
 import {
-  decodeText,
+  decodeEnvFile,
   dotEnvOver,
   droppedText,
   ignoredText,
@@ -110,10 +110,10 @@ function loadProjectFile(file: StackFiles, options: DeployOptions): LoadedStack 
   const fail = (message: string): never => {
     throw new StackError(message)
   }
-  const read = (path: string): SourceFile => {
-    const decoded = decodeText(Result.getOrElse(readFile(resolve(path)), fail))
-    return { path, text: Result.getOrElse(decoded, ({ at, message }) => fail(`${path}:${at.line}: ${message}`)) }
-  }
+  const read = (path: string): SourceFile => ({
+    path,
+    text: decodeEnvFile(Result.getOrElse(readFile(resolve(path)), fail)),
+  })
   const envFiles = options.envFiles ?? [resolve(directory, ".env")].filter((path) => Result.isSuccess(readFile(path)))
   const env = dotEnvOver(options.env ?? {}, envFiles.map(read), fail)
   const profiles = options.profiles ?? (env.COMPOSE_PROFILES ?? "").split(",").map((name) => name.trim())

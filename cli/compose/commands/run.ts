@@ -5,7 +5,7 @@ import { assignments, withValues } from "../../../client/compose/environment.ts"
 import { execute } from "../../../client/compose/execute.ts"
 import type { OpenProject } from "../../../client/compose/open.ts"
 import { undrawn } from "../../../client/compose/progress.ts"
-import { readText } from "../../../client/compose/read-project.ts"
+import { readEnvFile } from "../../../client/compose/read-project.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import { labels } from "../../../compose/engine/labels.ts"
@@ -69,7 +69,7 @@ function environmentOf(cli: Cli, { env }: OpenProject, { flags }: RunInput): Rea
   let found = new Map(Object.entries(withValues(assignments(flags.env, env))))
   for (const path of flags["env-from-file"])
     found = new Map([
-      ...orFail(parseDotEnv(readText(resolve(cli.cwd, path), path), (name) => found.get(name))),
+      ...orFail(parseDotEnv(readEnvFile(cli, resolve(cli.cwd, path), path), (name) => found.get(name))),
       ...found,
     ])
   return found
