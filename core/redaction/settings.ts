@@ -5,6 +5,12 @@ export interface Setting {
   readonly value: string
 }
 
+/** Of `NAME=value`. */
+export function settingOf(variable: string): Setting {
+  const [name = ""] = variable.split("=", 1)
+  return { name, value: variable.slice(name.length + 1) }
+}
+
 /** The strings and numbers of a JSON document, at any depth. Undefined if the text is not JSON. */
 export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
   if (!/^[[{"]/.test(text)) return undefined

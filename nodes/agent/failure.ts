@@ -4,6 +4,7 @@ import { detail_max, type Incident } from "../../core/model/history.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
 import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"
+import { settingOf } from "../../core/redaction/settings.ts"
 import { valuesOfSecret, valuesOfSetting } from "../../core/redaction/values.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
@@ -25,12 +26,16 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 
 /**
  * A program's output without the task's secrets, and without what the text itself shows to be secret. Escape sequences
- * go after the secrets, because a broken one can take a secret's first letter.
+ * go after the secrets, because a broken one can take a secret's first letter. `more`: other values to hide.
  */
-export const withoutSecrets = (text: string, assignment: Secrets | undefined): string =>
-  maskSecrets(redactorOf(assignment).redact(text).replace(new RegExp(escapeSequence, "g"), ""))
-
-const redactorOf = (assignment: Secrets | undefined): Redactor => new Redactor(secretsOf(assignment))
+export const withoutSecrets = (
+  text: string,
+  assignment: Secrets | undefined,
+  more: ReadonlyArray<string> = [],
+): string =>
+  maskSecrets(
+    new Redactor([...secretsOf(assignment), ...more]).redact(text).replace(new RegExp(escapeSequence, "g"), ""),
+  )
 
 /**
  * An engine's error, which may quote the options of a volume or a log driver. The task's other secrets never appear
@@ -59,10 +64,9 @@ function* secretsOf(assignment: Secrets | undefined): Generator<string | Buffer>
   const { PreStart = [], PostStart = [], PreStop = [] } = hooksOf(assignment?.spec)
   const processes = [assignment?.spec.ContainerSpec, ...PreStart, ...PostStart, ...PreStop]
   for (const variable of processes.flatMap((process) => process?.Env ?? [])) {
-    const [name = ""] = variable.split("=", 1)
-    const value = variable.slice(name.length + 1)
-    yield* valuesOfSetting({ name, value })
-    yield* randomPartsOf(value)
+    const setting = settingOf(variable)
+    yield* valuesOfSetting(setting)
+    yield* randomPartsOf(setting.value)
   }
 
   yield* driverSecretsOf(assignment)

@@ -22,3 +22,56 @@ it("the screen's JSON keeps its fields, names and images, and hides passwords wh
     Env: ["POSTGRES_PASSWORD=***", "TOKEN=***", "TZ=UTC", "URL=redis://app:***@cache/0"],
   })
 })
+
+function shown(service: object) {
+  const [Spec] = asStack({ app: { image: "app:1", ...service } }).Services
+  const { services } = withoutPasswords({ services: [{ Spec }] } as unknown as ClusterStatus)
+  return services[0]?.Spec.TaskTemplate.ContainerSpec
+}
+
+it.each([
+  { command: "redis-server --requirepass hunter-1", healthcheck: { test: "redis-cli -a hunter-1 ping" } },
+  { command: ["--masterauth", "-hunter", "-token", "hun"] },
+  { entrypoint: "serve --api-key", command: "hun" },
+  { command: ["sh", "-c", "serve --password 'a hunter' --token \\\n hun --secret=\"b hunter\""] },
+  { command: "serve --password hun", environment: { PASSWORD: "password" } },
+  { command: ["sh", "-c", "serve --password hun"], environment: { PASSWORD: "password" } },
+  { healthcheck: { test: "check --password hun" } },
+  { environment: { REDIS_ARGS: "--requirepass hunter&hunter" } },
+  { labels: { backup: "dump --password hunter", list: '["dump", "--password", "hunter"]' } },
+  { post_start: [{ command: "login --token hun" }] },
+])("hides the word after a flag with a secret's name in %j", (service) => {
+  expect(JSON.stringify(shown(service))).not.toContain("hun")
+})
+
+it("keeps the words after other flags, and after those without a value", () => {
+  const command = "--password-file /run/pw --token-ttl 3600 --no-password shop --password --port 6379".split(" ")
+  expect(shown({ command })?.Args).toEqual(command)
+})
+
+const hash = "9fceb02d0ae598e95dc970b74767f19372d61af8"
+
+it.each([
+  ["GIT_SHA", hash, hash],
+  ["COMMIT_HASH", hash, hash],
+  ["SENTRY_RELEASE", hash, hash],
+  ["org.opencontainers.image.revision", hash, hash],
+  ["DB_HOST", "postgres", "postgres"],
+  ["DB_HOST", "db.c9a4ci7q32xz.example.com", "db.c9a4ci7q32xz.example.com"],
+  ["SHARED", hash, "***"],
+  ["RELEASE_KEY", hash, "***"],
+  ["ADMIN_PASS_SHA", hash, "***"],
+  ["RELEASE", "xK9mQ2vL7pR4tZ8w", "***"],
+  ["DB_USER", "postgres", "***"],
+  ["SECRET_HOST", "postgres", "***"],
+  ["API_HOST", hash, "***"],
+  ["DB_HOST", "app:postgres@db", "app:***@db"],
+])("shows %s=%s as %s", (name, value, expected) => {
+  const spec = shown({ environment: { PASSWORD: "postgres", [name]: value }, labels: { [name]: value } })
+  expect(spec?.Env).toContain(`${name}=${expected}`)
+  expect(spec?.Labels?.[name]).toBe(expected)
+})
+
+it("hides a hash that another name calls a secret", () => {
+  expect(shown({ environment: { RELEASE: hash, TOKEN: hash } })?.Env).toEqual(["RELEASE=***", "TOKEN=***"])
+})
