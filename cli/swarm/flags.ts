@@ -19,17 +19,6 @@ export const swarmFlags = {
   "task-history-limit": int("Task history retention limit (default 5)"),
 }
 
-export const emptySpec: ClusterSpec = {
-  Name: "",
-  Labels: {},
-  Orchestration: {},
-  Raft: { ElectionTick: 0, HeartbeatTick: 0 },
-  Dispatcher: {},
-  CAConfig: {},
-  TaskDefaults: {},
-  EncryptionConfig: { AutoLockManagers: false },
-}
-
 /** The cluster spec with the options applied. `trustRoot` is the default certificate of an external CA. */
 export function withSwarmFlags(
   spec: ClusterSpec,

@@ -1,11 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
+import { emptyClusterSpec } from "../../core/model/cluster.ts"
 import { bool, commaList, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
 import { confirmed } from "../confirm.ts"
 import { addressFlags, availabilityOf, listenAddress } from "./address.ts"
-import { emptySpec, swarmFlags, withSwarmFlags } from "./flags.ts"
+import { swarmFlags, withSwarmFlags } from "./flags.ts"
 import { printJoinCommand, printUnlockCommand, unlockKey } from "./join-instructions.ts"
 
 export const command = define({
@@ -36,7 +37,7 @@ export const command = define({
       DataPathPort: flags["data-path-port"] ?? 0,
       ForceNewCluster: flags["force-new-cluster"],
       Spec: {
-        ...withSwarmFlags(emptySpec, flags, undefined),
+        ...withSwarmFlags({ ...emptyClusterSpec, Name: "" }, flags, undefined),
         EncryptionConfig: { AutoLockManagers: flags.autolock },
       },
       AutoLockManagers: flags.autolock,

@@ -152,3 +152,15 @@ export const defaultClusterSpec: ClusterSpec = {
   TaskDefaults: {},
   EncryptionConfig: { AutoLockManagers: false },
 }
+
+/** What a client sends to `swarm init` if no setting is given. */
+export const emptyClusterSpec: ClusterSpec = {
+  Name: "default",
+  Labels: {},
+  Orchestration: {},
+  Raft: { ElectionTick: 0, HeartbeatTick: 0 },
+  Dispatcher: {},
+  CAConfig: {},
+  TaskDefaults: {},
+  EncryptionConfig: { AutoLockManagers: false },
+}

@@ -91,3 +91,9 @@ export const noRootKey = apiError(
 )
 
 export const undescribable = (reason: string): ApiError => apiError(400, `this engine cannot join a swarm: ${reason}`)
+
+export const recoveredWithoutSettings = ({ message }: ApiError): ApiError =>
+  apiError(
+    500,
+    `the swarm was recovered, but updating its settings failed: ${message}. Set them with "docker swarm update"`,
+  )

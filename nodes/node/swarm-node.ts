@@ -1,13 +1,19 @@
 import * as Result from "effect/Result"
-import { type Answer, type ApiError, apiError } from "../../core/errors.ts"
+import { type Answer, type ApiError, apiError, outOfSequence } from "../../core/errors.ts"
 import type { Millis } from "../../core/instant.ts"
-import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Agent } from "../agent/agent.ts"
 import { descriptionRefusal } from "../agent/sendable.ts"
 import { onlyCopyError } from "../manager/controlapi/images.ts"
 import type { SwarmUpdate } from "../manager/controlapi/request.ts"
-import { initialSpec, nameError, needsRootRotation, specError } from "../manager/controlapi/swarm-update.ts"
+import {
+  initialSpec,
+  nameError,
+  needsRootRotation,
+  specError,
+  withGivenSettings,
+} from "../manager/controlapi/swarm-update.ts"
 import type { Manager } from "../manager/manager.ts"
 import { storeWarnings } from "../manager/store-quota.ts"
 import { customRoot } from "../transport/ca/custom-root.ts"
@@ -43,6 +49,9 @@ export interface LocalSwarm {
 }
 
 type Reply<A = unknown> = (answer: Answer<A>) => void
+
+/** After a recovery, the leader writes to the cluster's object too. */
+const settingsRetries = 10
 
 /** The client of `init` or `join`, until the node is ready. */
 interface Waiting {
@@ -177,29 +186,75 @@ export class SwarmNode {
       reply(Result.fail(settings.failure))
       return
     }
+    if (again) {
+      this.#recover(settings.success, request.spec, reply)
+      return
+    }
+
     // As in Swarm, an invalid spec is reported after the swarm was created, with the default settings.
     const own = Result.flatMap(customRoot(request.spec.CAConfig), (root) =>
       root?.CAKey === "" ? Result.fail(words.noRootKey) : Result.succeed(root),
     )
-    const wrong = again ? undefined : (specError(request.spec) ?? Result.getOrUndefined(Result.flip(own)))
+    const wrong = specError(request.spec) ?? Result.getOrUndefined(Result.flip(own))
     this.#state = "pending"
     this.#await(reply, () =>
       wrong
         ? Result.fail({ ...wrong, status: 500, message: `error updating cluster settings: ${wrong.message}` })
         : Result.succeed(this.identity?.nodeId ?? ""),
     )
-    if (again) this.runtime.forceNewCluster(settings.success)
-    else {
-      const attempt = ++this.#attempt
-      const spec = initialSpec(wrong ? defaultClusterSpec : request.spec)
-      bootstrapSwarm(
-        this.#platform,
-        { ...settings.success, spec, availability: request.availability, ownRoot: Result.getOrUndefined(own) },
-        (identity, unlockKey) => {
-          if (attempt === this.#attempt) this.#start(identity, unlockKey)
-        },
-      )
+    const attempt = ++this.#attempt
+    const spec = initialSpec(wrong ? defaultClusterSpec : request.spec)
+    bootstrapSwarm(
+      this.#platform,
+      { ...settings.success, spec, availability: request.availability, ownRoot: Result.getOrUndefined(own) },
+      (identity, unlockKey) => {
+        if (attempt === this.#attempt) this.#start(identity, unlockKey)
+      },
+    )
+  }
+
+  /** `--force-new-cluster`. It drops the other managers, so invalid settings are refused first. */
+  #recover(
+    addresses: Pick<Identity, "addr" | "advertiseAddr" | "listenAddr">,
+    given: ClusterSpec,
+    reply: Reply<string>,
+  ): void {
+    const wrong = specError(given) ?? Result.getOrUndefined(Result.flip(customRoot(given.CAConfig)))
+    if (wrong) {
+      reply(Result.fail(wrong))
+      return
     }
+
+    const recovered: Reply<string> = (nodeId) => {
+      if (Result.isFailure(nodeId)) reply(nodeId)
+      else
+        this.#applySettings(given, settingsRetries, (applied) =>
+          reply(Result.isFailure(applied) ? Result.fail(words.recoveredWithoutSettings(applied.failure)) : nodeId),
+        )
+    }
+    this.#state = "pending"
+    this.#await(recovered, () => Result.succeed(this.identity?.nodeId ?? ""))
+    this.runtime.forceNewCluster(addresses)
+  }
+
+  #applySettings(given: ClusterSpec, retries: number, reply: Reply): void {
+    const { cluster } = this.runtime
+    if (cluster === undefined) {
+      reply(Result.fail(words.noManager))
+      return
+    }
+    const spec = withGivenSettings(cluster.Spec, given)
+    if (JSON.stringify(spec) === JSON.stringify(cluster.Spec)) {
+      reply(Result.succeed(null))
+      return
+    }
+
+    const noRotation = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false }
+    this.update({ version: cluster.Version.Index, spec, ...noRotation }, (answer) => {
+      const isOvertaken = Result.isFailure(answer) && answer.failure.message === outOfSequence.message
+      if (isOvertaken && retries > 0) this.#applySettings(given, retries - 1, reply)
+      else reply(answer)
+    })
   }
 
   /** POST /drydock/restore. */

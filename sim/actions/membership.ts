@@ -1,4 +1,4 @@
-import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import { emptyClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role } from "../../core/model/node.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { InitRequest } from "../../nodes/node/requests.ts"
@@ -79,7 +79,7 @@ const forceNewCluster: InitRequest = {
   ...addresses,
   forceNewCluster: true,
   dataPathPort: 0,
-  spec: defaultClusterSpec,
+  spec: emptyClusterSpec,
   availability: "active",
   subnetSize: 24,
 }

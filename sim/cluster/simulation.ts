@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import type { Answer } from "../../core/errors.ts"
 import { unknownMembers } from "../../core/go/json/walk.ts"
 import { type Instant, type Millis, seconds } from "../../core/instant.ts"
-import { ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
+import { ClusterSpec, emptyClusterSpec } from "../../core/model/cluster.ts"
 import type { Node, Role, Service, Task } from "../../core/model/index.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { ClusterStore } from "../../core/store/index.ts"
@@ -323,7 +323,7 @@ export class Simulation {
     const name = at ?? this.world.managers.find((host) => host.manager?.isMember)?.name ?? ""
     const [cluster] = this.storeOf().all("clusters")
     const { Index: version } = cluster?.Version ?? { Index: 0 }
-    const spec = returnedSpec("updateSwarm", change(copy(cluster?.Spec ?? defaultClusterSpec)))
+    const spec = returnedSpec("updateSwarm", change(copy(cluster?.Spec ?? emptyClusterSpec)))
     const [unknown] = unknownMembers(spec, ClusterSpec)
     if (unknown !== undefined) throw new TypeError(`a swarm's spec has no field ${unknown}`)
     const update = { version, spec, ...none, ...rotate }
@@ -395,7 +395,7 @@ const defaultInit: InitRequest = {
   advertiseAddr: "",
   dataPathPort: 0,
   forceNewCluster: false,
-  spec: defaultClusterSpec,
+  spec: emptyClusterSpec,
   availability: "active",
   defaultAddrPool: [],
   subnetSize: 24,

@@ -64,15 +64,21 @@ export function stored(spec: ClusterSpec): ClusterSpec {
 }
 
 /** The spec of a new swarm, with Swarm's defaults. */
-export function initialSpec(spec: ClusterSpec): ClusterSpec {
-  const { Orchestration, Raft, Dispatcher, CAConfig } = defaultClusterSpec
-  return stored({
-    ...spec,
-    Orchestration: { ...Orchestration, ...spec.Orchestration },
-    Raft: { ...Raft, ...withoutZeros(spec.Raft) },
-    Dispatcher: { ...Dispatcher, ...withoutZeros(spec.Dispatcher) },
-    CAConfig: { ...CAConfig, ...withoutZeros(spec.CAConfig) },
-  })
+export const initialSpec = (spec: ClusterSpec): ClusterSpec => stored(withGivenSettings(defaultClusterSpec, spec))
+
+/** Applies the settings that `swarm init` was given. Clients send zero or false for the others, so autolock stays on. */
+export function withGivenSettings(base: ClusterSpec, given: ClusterSpec): ClusterSpec {
+  const { KeepOldSnapshots } = given.Raft
+  return {
+    ...base,
+    ...(given.Labels && Object.keys(given.Labels).length > 0 && { Labels: given.Labels }),
+    Orchestration: { ...base.Orchestration, ...given.Orchestration },
+    Raft: { ...base.Raft, ...withoutZeros(given.Raft), ...(KeepOldSnapshots === 0 && { KeepOldSnapshots }) },
+    Dispatcher: { ...base.Dispatcher, ...withoutZeros(given.Dispatcher) },
+    CAConfig: { ...base.CAConfig, ...withoutZeros(given.CAConfig) },
+    TaskDefaults: { ...base.TaskDefaults, ...given.TaskDefaults },
+    ...(given.EncryptionConfig.AutoLockManagers && { EncryptionConfig: given.EncryptionConfig }),
+  }
 }
 
 const withoutZeros = <T extends object>(part: T): Partial<T> =>
