@@ -54,6 +54,8 @@ export interface ServiceRecord {
   readonly virtualIp?: string
   /** As under compose, its tasks resolve its names to their own addresses, and so can listen on them. */
   readonly resolvesToSelf?: true
+  /** It belongs to a project, so its names exist also while it has no task. */
+  readonly keepsNames?: true
   /** Only on its project's networks: whether nodes with a task on it may attach containers. */
   readonly opensNetwork?: boolean
   /** Ports published through the routing mesh; on the ingress network only. */

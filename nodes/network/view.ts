@@ -14,6 +14,15 @@ export interface Resolution {
   readonly addresses: ReadonlyArray<string>
   /** The asker's own address is first, and has to stay there. */
   readonly isOrdered?: true
+  /** The name does not exist until its service has a task. Nobody outside the cluster is to be asked for it. */
+  readonly isMissing?: true
+}
+
+/** The task that looks up a name. */
+export interface Asker {
+  readonly taskId: string
+  /** Its own or its image's. Only the task's node knows. */
+  readonly hasHealthCheck?: boolean | undefined
 }
 
 type Member = ServiceRecord | Endpoint
@@ -36,6 +45,8 @@ interface Members {
 export class NetworkView {
   readonly #networks = new Map<string, Members>()
   readonly #records = new Map<string, NetworkRecord>()
+  /** The inactive endpoints that were active before. */
+  readonly #retired = new WeakSet<NetworkRecord>()
   #unreachable: ReadonlySet<string> = new Set()
   /** How often it has changed. */
   revision = 0
@@ -59,6 +70,8 @@ export class NetworkView {
       if (isSameRecord(before, after)) news.delete(key)
       else {
         if (before) this.#drop(key, before)
+        const hasServed = before?.kind === "endpoint" && (before.isActive || this.#retired.has(before))
+        if (hasServed && after?.kind === "endpoint" && !after.isActive) this.#retired.add(after)
         changes.push({ before, after })
       }
     })
@@ -185,14 +198,15 @@ export class NetworkView {
   /**
    * The addresses that a name has for a container on these networks, the first network that knows it deciding; undefined when none does.
    * Names are a service's or its alias, `tasks.NAME` for the tasks behind it, or a container's; `NAME.NETWORK` asks one network. An empty
-   * answer is that of a service without tasks. `asker`: the ID of the task that asks.
+   * answer is that of a project's service without tasks. `asker`: the ID of the task that asks.
    */
   resolve(networkIds: ReadonlyArray<string>, asked: string, asker = ""): ReadonlyArray<string> | undefined {
-    return this.resolution(networkIds, asked, asker)?.addresses
+    const found = this.resolution(networkIds, asked, { taskId: asker })
+    return found?.isMissing ? undefined : found?.addresses
   }
 
-  /** The same, and whether the order matters. */
-  resolution(networkIds: ReadonlyArray<string>, asked: string, asker = ""): Resolution | undefined {
+  /** The same, with all that a name server needs. */
+  resolution(networkIds: ReadonlyArray<string>, asked: string, asker: Asker): Resolution | undefined {
     const name = asked.toLowerCase().replace(/\.$/, "")
     const found = this.#firstAnswer(networkIds, name, asker)
     if (!found?.isOrdered) return found
@@ -246,7 +260,8 @@ export class NetworkView {
     })
   }
 
-  #firstAnswer(networkIds: ReadonlyArray<string>, name: string, asker: string): Resolution | undefined {
+  #firstAnswer(networkIds: ReadonlyArray<string>, name: string, asker: Asker): Resolution | undefined {
+    let missing: Resolution | undefined
     for (const id of networkIds) {
       const members = this.#networks.get(id)
       if (members === undefined) continue
@@ -254,18 +269,19 @@ export class NetworkView {
       const found =
         this.#lookUp(id, name, asker) ??
         (name.endsWith(suffix) ? this.#lookUp(id, name.slice(0, -suffix.length), asker) : undefined)
-      if (found !== undefined) return found
+      if (found?.isMissing) missing = found
+      else if (found !== undefined) return found
     }
-    return undefined
+    return missing
   }
 
-  #lookUp(id: string, name: string, asker: string): Resolution | undefined {
+  #lookUp(id: string, name: string, asker: Asker): Resolution | undefined {
     const ofTasks = name.startsWith("tasks.")
     const services = this.#find(id, "named", ofTasks ? name.slice("tasks.".length) : name).filter(isService)
     const containers = this.#find(id, "named", name).filter(isEndpoint)
     if (services.length + containers.length === 0) return undefined
 
-    const own = this.endpointOf(id, asker)
+    const own = this.endpointOf(id, asker.taskId)
     const isOwnName = [...services, ...containers].every(({ serviceId }) => serviceId === own?.serviceId)
     if (own && isOwnName && !ofTasks && services[0]?.resolvesToSelf)
       return { addresses: addressesOf([own, ...this.#otherReplicas(own)]), isOrdered: true }
@@ -274,11 +290,18 @@ export class NetworkView {
     if (own?.isStarting && !ofTasks && services.some(({ serviceId }) => serviceId === own.serviceId))
       return { addresses: addressesOf([own]) }
 
+    // Without a health check, a task is ready as soon as it can ask. The leader learns that later.
+    const isReady = own && asker.hasHealthCheck === false && !own.isActive && !this.#retired.has(own)
+    const tasksOf = (serviceId: string): ReadonlyArray<Endpoint> => [
+      ...(isReady && own.serviceId === serviceId ? [own] : []),
+      ...this.activeEndpoints(id, serviceId),
+    ]
     const ofServices = services.flatMap(({ serviceId, virtualIp }) =>
-      ofTasks || virtualIp === undefined ? addressesOf(this.activeEndpoints(id, serviceId)) : [virtualIp],
+      ofTasks || virtualIp === undefined ? addressesOf(tasksOf(serviceId)) : [virtualIp],
     )
     // As in Docker, a name that is a service's and also a hostname has the addresses of both.
-    return { addresses: [...new Set([...ofServices, ...addressesOf(containers)])] }
+    const addresses = [...new Set([...ofServices, ...addressesOf(containers)])]
+    return addresses.length > 0 || services.some(keepsNames) ? { addresses } : { addresses, isMissing: true }
   }
 
   /** Without the task's predecessor or successor. None until it is healthy, or its health check could reach them. */
@@ -337,6 +360,10 @@ export class NetworkView {
 
 const isService = (member: Member): member is ServiceRecord => member.kind === "service"
 const isEndpoint = (member: Member): member is Endpoint => member.kind === "endpoint"
+
+/** A leader of 0.10.0 marks a project's service only with the other two fields. */
+const keepsNames = (service: ServiceRecord): boolean =>
+  service.keepsNames ?? service.resolvesToSelf ?? service.opensNetwork !== undefined
 
 /** A task's name is SERVICE.SLOT.ID, with the node in place of the slot if the service is global. */
 const slotOf = ({ names: [name = ""] }: Endpoint): string => name.slice(0, name.lastIndexOf("."))

@@ -54,7 +54,6 @@ const keepsName = (step: string, found: ReadonlyArray<string>): Difference => ({
 const unsureAnswer = "Non-authoritative answer:"
 const namesWithoutTasks = [
   keepsName("27: docker exec $container-of-asker nslookup web (on worker1)", ["Address: <ip>", "Name: web"]),
-  keepsName("28: docker exec $container-of-asker nslookup tasks.web (on worker1)", []),
 ]
 
 const refusedAtOnce: Difference = {

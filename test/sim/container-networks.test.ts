@@ -161,3 +161,25 @@ services:
     Err: "task: non-zero exit (143): dockerexec: unhealthy container",
   })
 })
+
+test("a task finds its own names with its first instruction, and a loop waits for another service's task", () => {
+  const cluster = new Cluster({ seed: 1, managers: 1, workers: 1 })
+  const text = `
+services:
+  db: { image: nginx, deploy: { replicas: 0 } }
+  app:
+    image: busybox
+    command: sh -c 'getent hosts app && getent hosts tasks.app && touch /self; until nslookup tasks.db; do sleep 1; done; touch /db; sleep 1d'
+    deploy: { endpoint_mode: dnsrr, placement: { constraints: [node.role == worker] } }
+`
+  cluster.deploy({ text }, "s")
+  cluster.converge()
+  const found = () =>
+    cluster.exec(cluster.running("s_app")[0] ?? expect.unreachable(), "ls /db /self").stdout.match(/\w+/g)
+  expect(found()).toEqual(["self"])
+
+  cluster.scale("s_db", 1)
+  cluster.converge()
+  cluster.run(2_000)
+  expect(found()).toEqual(["db", "self"])
+})

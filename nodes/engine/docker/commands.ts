@@ -150,17 +150,9 @@ export class Commands {
             Effect.flatMap((container) =>
               this.#projectFiles.with(container, (request) => this.#createWithPresentPaths(request)),
             ),
+            Effect.tap(({ containerId }) => this.#noteCreated(containerId, command.container)),
           ),
-          (created) => {
-            this.#options.tracker.created(created.containerId)
-            const { labels, spec } = command.container
-            this.#options.networks.created(
-              created.containerId,
-              labels,
-              spec.ContainerSpec?.DNSConfig?.Nameservers ?? [],
-            )
-            answer({ op: "create", ...created })
-          },
+          (created) => answer({ op: "create", ...created }),
         )
       case "retime":
         return Effect.map(this.#projectFiles.retime(command.containerId, command.mounts), () =>
@@ -263,6 +255,19 @@ export class Commands {
       Effect.tapError((failed) => (failed.status === 409 ? Effect.void : files.remove(request.name))),
     )
     return files.whileCreating(request.name, Effect.andThen(cleared, make))
+  }
+
+  /** The name server has to know before the start whether there is a health check, which may be the image's. */
+  #noteCreated(containerId: string, { labels, spec, networks = [] }: ContainerRequest): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      this.#options.tracker.created(containerId)
+      const container =
+        networks.length > 0
+          ? yield* this.#inspect(containerId).pipe(orReport("cannot inspect a new container", 404))
+          : undefined
+      const nameServers = spec.ContainerSpec?.DNSConfig?.Nameservers ?? []
+      this.#options.networks.created(containerId, labels, nameServers, container?.Config)
+    })
   }
 
   #discard(containerId: string): Effect.Effect<void> {
@@ -436,7 +441,7 @@ export class Commands {
     const { networks } = this.#options
     const { Id, State, Config, HostConfig } = container
     if (State.Status !== "created") return networks.started(container)
-    return Effect.sync(() => networks.created(Id, Config.Labels, HostConfig.Dns ?? []))
+    return Effect.sync(() => networks.created(Id, Config.Labels, HostConfig.Dns ?? [], Config))
   }
 
   /** One unreadable manifest must not keep the agent from all its containers. */

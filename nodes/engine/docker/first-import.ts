@@ -6,6 +6,7 @@ import { block } from "../../../core/tar/tar-reader.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
+import { hasHealthCheck } from "./summary.ts"
 
 /** Whether a created container has a health check, init scripts and no data. Only its engine sees the image and all mounts. */
 export const willImport: (docker: DockerClient, containerId: string) => Effect.Effect<boolean> = Effect.fnUntraced(
@@ -13,7 +14,7 @@ export const willImport: (docker: DockerClient, containerId: string) => Effect.E
     const { Config, Mounts } = yield* docker.call<ContainerInspect>({ path: `/containers/${containerId}/json` })
     const targets = (Mounts ?? []).flatMap(({ Destination }) => Destination ?? [])
     const data = importFolderOf({ Env: Config.Env ?? [], Args: Config.Cmd ?? [] }, targets)
-    if (data === undefined || (Config.Healthcheck?.Test?.[0] ?? "NONE") === "NONE") return false
+    if (data === undefined || !hasHealthCheck(Config)) return false
     return (yield* holdsFiles(docker, containerId, initFolder)) && !(yield* holdsFiles(docker, containerId, data))
   },
   // The start that follows reports what is wrong with the container or its mounts.

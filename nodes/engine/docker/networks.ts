@@ -17,6 +17,7 @@ import { moveToRecreatedBridge } from "./endpoints.ts"
 import { EngineError } from "./error.ts"
 import { configurationOf } from "./network-configuration.ts"
 import type { NetworkNames } from "./resolver-config.ts"
+import { hasHealthCheck } from "./summary.ts"
 
 export const taskLabel = "com.docker.swarm.task.id"
 
@@ -57,13 +58,19 @@ export class Networks {
   }
 
   /** `dns`: the name servers that a task's container has, with or without the cluster's. */
-  created(id: string, labels: Readonly<Record<string, string>>, dns: ReadonlyArray<string>): void {
+  created(
+    id: string,
+    labels: Readonly<Record<string, string>>,
+    dns: ReadonlyArray<string>,
+    config?: ContainerInspect["Config"],
+  ): void {
     const driver = this.#driver
     const taskId = labels[taskLabel]
     if (driver === undefined || taskId === undefined) return
     const isOfCluster = (server: string): boolean =>
       driver.view.networks.some((network) => driver.bridge(network)?.names.server === server)
-    driver.created({ id, taskId, nameServers: dns.filter((server) => !isOfCluster(server)) })
+    const nameServers = dns.filter((server) => !isOfCluster(server))
+    driver.created({ id, taskId, nameServers, hasHealthCheck: config && hasHealthCheck(config) })
   }
 
   /** Waits until the networks of a created container work. */
@@ -124,6 +131,7 @@ export class Networks {
         clusterServers,
         engineNames: [Name.replace(/^\//, ""), Config.Hostname ?? "", ...aliases],
         hasOtherNetworks: own.length < attached.size,
+        hasHealthCheck: hasHealthCheck(Config),
       }
 
       return Effect.andThen(

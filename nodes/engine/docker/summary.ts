@@ -56,3 +56,7 @@ export function addressOf({ NetworkSettings, HostConfig }: ContainerInspect): st
   if (HostConfig.NetworkMode === "host") return "127.0.0.1"
   return Object.values(NetworkSettings.Networks).find(({ IPAddress }) => IPAddress !== "")?.IPAddress
 }
+
+/** The engine has merged the image's health check into these settings. */
+export const hasHealthCheck = ({ Healthcheck }: ContainerInspect["Config"]): boolean =>
+  (Healthcheck?.Test?.[0] ?? "NONE") !== "NONE"

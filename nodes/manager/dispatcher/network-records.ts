@@ -5,7 +5,7 @@ import { isSpared } from "../../../core/model/health.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
 import { networksLabel } from "../../../core/model/node.ts"
-import { earlyNamesLabel, opensNetwork } from "../../../core/model/project-labels.ts"
+import { earlyNamesLabel, isOfProject, opensNetwork } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
@@ -161,6 +161,7 @@ function ofService(store: Reader, { ID, Spec, Endpoint }: Service): ReadonlyArra
       names: [Spec.Name, ...(config?.Aliases ?? [])],
       ...(virtualIp !== undefined && { virtualIp }),
       ...(config && virtualIp && Spec.Labels?.[earlyNamesLabel] === "true" && { resolvesToSelf: true }),
+      ...(config && isOfProject(Spec.Labels) && { keepsNames: true }),
       ...(opens !== undefined && { opensNetwork: opens }),
       ...(config === undefined && ports.length > 0 && { ports }),
     }

@@ -2,7 +2,14 @@ import dns from "dns-packet"
 import { parseAddress } from "../../../core/ip.ts"
 
 /** Response codes (RFC 1035, 4.1.1). */
-export const responseCode = { ok: 0, formatError: 1, serverFailure: 2, notImplemented: 4, refused: 5 } as const
+export const responseCode = {
+  ok: 0,
+  formatError: 1,
+  serverFailure: 2,
+  nameError: 3,
+  notImplemented: 4,
+  refused: 5,
+} as const
 export type ResponseCode = (typeof responseCode)[keyof typeof responseCode]
 
 export interface Query {
@@ -32,6 +39,7 @@ export interface Answer {
 
 const header_bytes = 12
 const isResponse = 0x8000
+const isAuthoritative = 0x0400
 const isTruncated = 0x0200
 const isRecursionDesired = 0x0100
 const isRecursionAvailable = 0x0080
@@ -101,8 +109,10 @@ export function writeAnswer(query: Query, { code, records }: Answer, bytes_max: 
   }
   const flags =
     (query.isRecursionDesired ? isRecursionDesired : 0) | (written.length < records.length ? isTruncated : 0) | code
+  // After an NXDOMAIN without authority, a resolver may ask its next server, which is outside the cluster.
+  const authority = code === responseCode.nameError ? isAuthoritative : 0
   const counts = [1, written.length, 0, edns.length > 0 ? 1 : 0]
-  return Buffer.concat([writeHeader(query.id, flags, counts), query.question, ...written, edns])
+  return Buffer.concat([writeHeader(query.id, flags | authority, counts), query.question, ...written, edns])
 }
 
 /** The answer to what could not be read. */

@@ -21,10 +21,12 @@ export interface AttachedContainer {
   readonly engineNames?: ReadonlyArray<string>
   /** Whether it is also on networks of the engine alone. */
   readonly hasOtherNetworks?: boolean
+  /** Undefined if the engine has not said. */
+  readonly hasHealthCheck?: boolean | undefined
 }
 
 /** A task's container that may run, but has no rules of its own yet. */
-export type CreatedContainer = Pick<AttachedContainer, "id" | "taskId" | "nameServers">
+export type CreatedContainer = Pick<AttachedContainer, "id" | "taskId" | "nameServers" | "hasHealthCheck">
 
 /** What the answers depend on. */
 export interface NamesHost {
@@ -105,7 +107,9 @@ export function answerNames(host: NamesHost): Answerer {
     const own = created ? [...host.networkIds()].filter((id) => view.endpointOf(id, taskId)) : container?.networkIds
     const networkIds = [...new Set([asked, ...(own ?? [])])]
 
-    const found = type === "PTR" ? undefined : view.resolution(networkIds, name, taskId)
+    const asker = { taskId, hasHealthCheck: (created ?? container)?.hasHealthCheck }
+    const found = type === "PTR" ? undefined : view.resolution(networkIds, name, asker)
+    if (found?.isMissing) return nothing(responseCode.nameError)
     await whenRuled(found?.addresses ?? [], end)
     const known = type === "PTR" ? nameBehind(view, networkIds, name) : found && recordsOf(type, found)
     if (known !== undefined) return { code: responseCode.ok, records: known }

@@ -125,8 +125,11 @@ export class DataPlane {
 
   #resolve(container: SimulatedContainer, name: string): ReadonlyArray<string> | undefined {
     if (name === hostnameOf(container)) return [addressesOf(container)[0]?.replace(/\/.*/, "") ?? "127.0.0.1"]
-    const found = this.#host.view?.resolve(networksOf(container), name, container.Request.labels[taskIdLabel])
-    return found ?? (hasWayOut(container) && this.#isOutside(name) ? [outside] : undefined)
+    const taskId = container.Request.labels[taskIdLabel] ?? ""
+    const asker = { taskId, hasHealthCheck: container.Healthcheck !== undefined }
+    const found = this.#host.view?.resolution(networksOf(container), name, asker)
+    if (found) return found.isMissing ? undefined : found.addresses
+    return hasWayOut(container) && this.#isOutside(name) ? [outside] : undefined
   }
 
   /** A domain, and not a name in a network that the container is not on. */

@@ -172,3 +172,9 @@ describe("the nodes that may attach a container", () => {
     expect(admitted(world)).toEqual(["node2"])
   })
 })
+
+it("a project's service without tasks keeps its names, also on a network that is not the project's", () => {
+  const idle = { ...replicas(0), EndpointSpec: { Mode: "dnsrr" } } as const
+  expect(deploy({ ...idle, Labels: { [earlyNamesLabel]: "true" } }).lookUp("tasks.hub")).toEqual([])
+  expect(deploy({ ...idle, Labels: ofStack }).lookUp("tasks.hub")).toBeUndefined()
+})

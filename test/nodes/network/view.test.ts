@@ -137,3 +137,33 @@ test("new connections avoid a node that does not answer, unless a service has no
   expect(view.setUnreachable(["n8"])).toEqual([])
   expect(view.revision).toBe(revision)
 })
+
+test("a task without a health check finds itself before others do, and no longer once it has stopped serving", () => {
+  const view = shop()
+  const lookUp = (taskId: string, hasHealthCheck?: boolean, name = "tasks.web") =>
+    view.resolution(["front"], name, { taskId, hasHealthCheck })?.addresses
+  expect(lookUp("web2", false)).toEqual(["10.0.1.2", "10.0.1.1"])
+  expect(lookUp("web2", false, "web")).toEqual(["10.0.1.100"])
+  for (const found of [lookUp("web2", true), lookUp("web2"), lookUp("web1", false)]) expect(found).toEqual(["10.0.1.1"])
+
+  for (const isActive of [true, false])
+    view.apply({ leave: [], drop: [], put: [endpoint("front", "web", 2, { isActive })] })
+  expect(lookUp("web2", false)).toEqual(["10.0.1.1"])
+})
+
+test.each<[Partial<ServiceRecord>, ReadonlyArray<string> | undefined]>([
+  [{}, undefined],
+  [{ keepsNames: true }, []],
+  [{ resolvesToSelf: true }, []],
+  [{ opensNetwork: false }, []],
+])("only a project keeps the names of tasks that it does not have: %j", (marks, expected) => {
+  const view = viewOf(network("back"), { ...service("back", "db"), ...marks })
+  for (const name of ["tasks.db", "TASKS.shop_db.my-back.", "db"])
+    expect(view.resolve(["back"], name)).toEqual(expected)
+})
+
+test("a service without tasks does not hide the tasks of that name on another network", () => {
+  const view = shop()
+  view.apply({ leave: [], drop: [], put: [service("front", "db")] })
+  expect(view.resolve(["front", "back"], "tasks.db")).toHaveLength(2)
+})

@@ -167,3 +167,18 @@ test("names for reverse look-ups lead to their addresses", () => {
   for (const other of ["web", "3.2.1.in-addr.arpa", "1.2.ip6.arpa", "a.b.c.d.in-addr.arpa"])
     expect(addressOfReverse(other)).toBeUndefined()
 })
+
+test.each(["tasks.db", "db"])(
+  "%s is only for the new task itself, and nobody outside is asked for it",
+  async (name) => {
+    const view = new NetworkView()
+    view.apply({ leave: [], drop: [], put: [...records, { ...endpoint("back", "db", "10.0.2.10"), isActive: false }] })
+    const created = (hasHealthCheck: boolean) => () => ({ id: "db", taskId: "db1", nameServers: [], hasHealthCheck })
+
+    expect(await ask("10.0.2.10", name, "A", { view, createdFor: created(false) })).toEqual(["10.0.2.10"])
+    expect(await ask("10.0.2.10", name, "AAAA", { view, createdFor: created(false) })).toEqual([])
+    expect(await ask("10.0.2.10", name, "A", { view, createdFor: created(true) })).toBe("nameError")
+    for (const type of ["A", "AAAA"]) expect(await ask("10.0.1.11", name, type, { view })).toBe("nameError")
+    expect(await ask("10.0.1.11", "tasks.example.com", "A", { view })).toBe("asked 192.0.2.53")
+  },
+)
