@@ -133,6 +133,7 @@ export const startDaemon: (
     let peers: PeerFindings = { excluded: [], silent: [] }
     const runner = yield* openEngine({
       taskSocket,
+      operatorSockets: config.apiHosts.flatMap((host) => (host.type === "unix" ? host.path : [])),
       choice: config.engine,
       openSimulated: options.openSimulated,
       dataDir: config.dataDir,

@@ -89,6 +89,8 @@ export interface EngineRunnerOptions {
   readonly dataDir: string
   /** Where the daemon serves its API to tasks. */
   readonly taskSocket?: string | undefined
+  /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
+  readonly operatorSockets?: ReadonlyArray<string> | undefined
   /** The address that ports are published on. */
   readonly publishAddr: string
   readonly dataPath: DataPath
@@ -191,6 +193,7 @@ const dockerRunner: (
       ...(networks && { networks }),
       socketPath: address.socketPath,
       taskSocket: options.taskSocket,
+      operatorSockets: options.operatorSockets,
       nodeId,
       daemon: `${hostname()}:${resolve(options.dataDir)}`,
       filesFolder,

@@ -58,6 +58,12 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
     })
   })
 
+  it("the node's own endpoint can be disconnected by force, and its tasks keep their network", async () => {
+    for (const network of ["ingress", "front"])
+      await swarm("network", "disconnect", "--force", network, `${network}-endpoint`)
+    expect(await ask("request", "web")).not.toBe("")
+  })
+
   it("a container that asks where an earlier release answered is led to the name server", async () => {
     const [first = expect.unreachable("there is no engine")] = fleet.engines
     const id = await first.docker("network", "ls", "-q", "--filter", "name=front")

@@ -49,6 +49,8 @@ export interface ApiHandlerOptions {
  */
 export interface Trust {
   readonly anyHost: boolean
+  /** Its clients are tasks. A dashboard among them passes on the headers of its own page. */
+  readonly isForTasks: boolean
 }
 
 /** Callbacks for Node's HTTP server, one for each of its events. */
@@ -66,6 +68,9 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
   const isOwn = ownUrls(options.routes)
   const refused = (request: IncomingMessage, trust: Trust) => {
     if (trust.anyHost) request.headers.host = "localhost"
+    const isCrossSite = /cross-site/i.test(String(request.headers["sec-fetch-site"]))
+    // The engine still gets the raw header, which its WebSockets need.
+    if (trust.isForTasks && !isCrossSite) delete request.headers.origin
     const { hostFolders } = options
     return (
       accessError({ host: request.headers.host, origin: request.headers.origin }, options.hosts) ??

@@ -13,7 +13,7 @@ import type { ApiHandlers } from "./handlers.ts"
 
 /** An address to listen on: `-H unix:///run/drydock.sock` or `-H tcp://127.0.0.1:2375`. */
 export type ApiHost =
-  | { readonly type: "unix"; readonly path: string }
+  | { readonly type: "unix"; readonly path: string; readonly isForTasks?: true }
   | { readonly type: "tcp"; readonly host: string; readonly port: number }
 
 /** TLS material as PEM. With `ca`, clients must present a certificate signed by it. */
@@ -59,7 +59,10 @@ export const listen: (
   front: ApiHandlers,
   tls?: ApiTls,
 ) => Effect.Effect<string, ListenError, Scope.Scope> = Effect.fnUntraced(function* (host, front, tls) {
-  const trust = { anyHost: host.type === "unix" || tls?.ca !== undefined }
+  const trust = {
+    anyHost: host.type === "unix" || tls?.ca !== undefined,
+    isForTasks: host.type === "unix" && host.isForTasks === true,
+  }
   const server =
     tls && host.type === "tcp"
       ? createTlsServer({ ...limits, ...tls, minVersion: "TLSv1.2", requestCert: tls.ca !== undefined })

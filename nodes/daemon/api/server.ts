@@ -11,7 +11,9 @@ import { type AttachOptions, namesNetworks, withEngineNames } from "./merged/att
 import {
   containerRoutes,
   createsExec,
+  disconnects,
   execInReplicas,
+  keepNodeEndpoints,
   showsNetworks,
   startReplicas,
   startsContainer,
@@ -66,6 +68,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
     const own = yield* Effect.withTracerEnabled(NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope }), false)
     const attach = options.attach && { ...options.attach, engine: address, gateway }
     const attached = new AttachedClients()
+    const translate = refuseDistantVolumes(address, gateway, attach && withEngineNames(attach))
     const front = makeApiHandlers({
       engine: address,
       own,
@@ -79,14 +82,15 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
         when: (method, url) =>
           startsContainer(method, url) ||
           createsExec(method, url) ||
+          disconnects(method, url) ||
           (attach ? namesNetworks : createsContainer)(method, url),
         change: startReplicas(
           { engine: address, gateway, attached, hold: attach?.hold },
-          execInReplicas(address, gateway, refuseDistantVolumes(address, gateway, attach && withEngineNames(attach))),
+          execInReplicas(address, gateway, keepNodeEndpoints(address, gateway, translate)),
         ),
       },
       ...(answered && { answered }),
     })
-    if (options.taskSocket) yield* listen({ type: "unix", path: options.taskSocket }, front)
+    if (options.taskSocket) yield* listen({ type: "unix", path: options.taskSocket, isForTasks: true }, front)
     return yield* Effect.forEach(options.listenOn, (host) => listen(host, front, options.tls))
   })

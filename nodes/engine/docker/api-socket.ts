@@ -9,9 +9,9 @@ import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
-/** The engine's socket, and the daemon's that tasks get in its place, which is alone in its folder. */
+/** The engine's and the operator's sockets, and the daemon's that tasks get in their place, which is alone in its folder. */
 export interface ApiSockets {
-  readonly engine: string
+  readonly replaced: ReadonlyArray<string>
   readonly daemon: string
 }
 
@@ -30,7 +30,9 @@ export function withApiSocket(
   const { ContainerSpec } = request.spec
   const { Mounts: mounts = [], ReadOnly } = ContainerSpec ?? {}
   if (sockets === undefined) return { request, links: [] }
-  const asked = mounts.filter(({ Type = "bind", Source = "" }) => Type === "bind" && isSameFile(Source, sockets.engine))
+  const asked = mounts.filter(
+    ({ Type = "bind", Source = "" }) => Type === "bind" && sockets.replaced.some((path) => isSameFile(Source, path)),
+  )
   if (asked.length === 0) return { request, links: [] }
   const others = mounts.filter((mount) => !asked.includes(mount))
   const canLink = !ReadOnly && !asked.some((mount) => others.some((other) => covers(other, mount)))

@@ -28,6 +28,8 @@ export interface DockerEngineOptions {
   readonly socketPath: string
   /** The daemon's own socket, for tasks that mount the engine's. */
   readonly taskSocket?: string | undefined
+  /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
+  readonly operatorSockets?: ReadonlyArray<string> | undefined
   /** Only containers with this node's label are seen. */
   readonly nodeId: string
   /** Which daemon this is, among those that share the engine: see daemonLabel. */
@@ -66,6 +68,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
   Effect.fnUntraced(function* ({
     socketPath,
     taskSocket,
+    operatorSockets = [],
     nodeId,
     daemon,
     filesFolder,
@@ -90,7 +93,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
       warn,
       emit: event,
       labels: { [daemonLabel]: daemon },
-      ...(taskSocket !== undefined && { sockets: { engine: socketPath, daemon: taskSocket } }),
+      ...(taskSocket !== undefined && { sockets: { replaced: [socketPath, ...operatorSockets], daemon: taskSocket } }),
       cleared: Fiber.join(former),
     })
     const track = (happening: ContainerEvent): ReadonlyArray<EngineEvent> => {

@@ -2,7 +2,8 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { apiError, notFound } from "../../../core/errors.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
-import { listAt, objectAt } from "../../../nodes/api/json.ts"
+import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
+import { forcedNodeEndpoint } from "../../../nodes/api/node-endpoint.ts"
 import { nothing } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import type { ContainerNetwork } from "../../../nodes/engine/engine.ts"
@@ -26,6 +27,7 @@ const connect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngi
     gateway,
     engine,
     call,
+    yield* engineBody(call),
   )
   const wrong = local && (exclusiveNetworks.get(local.Name) ?? endpointError(endpoint, local))
   if (wrong) return yield* Effect.fail(apiError(400, wrong))
@@ -48,10 +50,15 @@ const connect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngi
 })
 
 const disconnect = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+  const body = yield* engineBody(call)
+  const endpoint = yield* forcedNodeEndpoint(gateway, call.param("name"), body)
+  if (endpoint && (yield* Effect.isFailure(findContainer(engine, endpoint)))) return nothing()
+
   const { network, local, container, before, isThis, isConnected, setNetworks } = yield* readRequest(
     gateway,
     engine,
     call,
+    body,
   )
   const isKnown = local || gateway.local().joinedNetworks.some(({ ID, Spec }) => [ID, Spec.Name].includes(network.Name))
   if (!isConnected && !isKnown) return yield* Effect.fail(notFound("network", network.Name))
@@ -69,12 +76,11 @@ const exclusiveNetworks = new Map([
 ])
 
 /** Finds the network and the container that a request names. */
-const readRequest = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
+const readRequest = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call, body: Json) {
   const wanted = call.param("name")
   const { networks } = gateway.local()
   const local = networks.find(({ Name }) => Name === wanted) ?? networks.find(({ Id }) => Id.startsWith(wanted))
 
-  const body = yield* engineBody(call)
   const container = yield* findContainer(engine, String(body.Container ?? ""))
   const { Id, Request, Settings } = container
   if (Settings === undefined) return yield* Effect.fail(apiError(403, "the networks of a task are the swarm's"))

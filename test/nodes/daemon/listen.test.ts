@@ -1,13 +1,17 @@
+import { once } from "node:events"
 import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { createServer, type RequestListener } from "node:http"
 import { get } from "node:https"
-import { createServer as createSocketServer } from "node:net"
+import { connect, createServer as createSocketServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import type { Duplex } from "node:stream"
+import { connect as connectTls } from "node:tls"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
-import { afterEach, beforeEach, describe, expect, it } from "vitest"
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest"
+import { startRelay } from "../../../client/relay.ts"
 import { makeApiHandlers } from "../../../nodes/daemon/api/handlers.ts"
 import { type ApiHost, type ApiTls, listen } from "../../../nodes/daemon/api/listen.ts"
 import { holdDataDir } from "../../../nodes/daemon/data-dir.ts"
@@ -93,6 +97,50 @@ describe("where the API listens", () => {
     expect(await ask(await certified(ours))).toBe("own")
     await expect(ask(await certified(others))).rejects.toThrow()
     await expect(ask({})).rejects.toThrow()
+  })
+})
+
+describe.each([
+  ["a request", ["POST /_ping HTTP/1.1", "Content-Length: 0"]],
+  ["a request for the engine", ["POST /containers/c/stop HTTP/1.1", "Content-Length: 0"]],
+  ["a WebSocket", ["GET /containers/c/attach/ws HTTP/1.1", "Connection: Upgrade", "Upgrade: websocket"]],
+])("%s with an Origin", (_, head) => {
+  async function isRefused(socket: Duplex, site?: string): Promise<boolean> {
+    const headers = ["Host: localhost", "Origin: https://dashboard.test", ...(site ? [`Sec-Fetch-Site: ${site}`] : [])]
+    socket.write([...head, ...headers, "", ""].join("\r\n"))
+    const [response] = await once(socket, "data")
+    socket.destroy()
+    return String(response).startsWith("HTTP/1.1 403")
+  }
+
+  it("is accepted from tasks, unless it comes from another site", async () => {
+    const path = join(folder, "api.sock")
+    await at({ type: "unix", path, isForTasks: true })
+    for (const site of [undefined, "same-origin", "same-site", "none", "cross-site"])
+      expect(await isRefused(connect(path), site), site).toBe(site === "cross-site")
+  })
+
+  it("is refused on the operator's socket, also through a relay", async () => {
+    const path = join(folder, "api.sock")
+    await at({ type: "unix", path })
+    const relay = (await startRelay(() => connect(path))) ?? expect.unreachable()
+    onTestFinished(() => relay.close())
+    for (const socket of [path, relay.host.replace("unix://", "")])
+      expect(await isRefused(connect(socket), "same-origin")).toBe(true)
+  })
+
+  it("is refused on TCP, also with TLS and a client certificate", async () => {
+    const root = await Effect.runPromise(createRoot(Date.now()))
+    const keys = await certified(root)
+    const verified = { ...keys, ca: root.CACert }
+    for (const tls of [undefined, keys, verified]) {
+      const host = "127.0.0.1"
+      const port = Number(new URL(await at({ type: "tcp", host, port: 0 }, tls)).port)
+      const socket = tls
+        ? connectTls({ host, port, ...verified, checkServerIdentity: () => undefined })
+        : connect(port, host)
+      expect(await isRefused(socket, "same-origin")).toBe(true)
+    }
   })
 })
 

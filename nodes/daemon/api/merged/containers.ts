@@ -5,6 +5,7 @@ import { taskNameLabel } from "../../../agent/container-request.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"
 import { withTaskNames } from "../../../api/name-filter.ts"
+import { forcedNodeEndpoint } from "../../../api/node-endpoint.ts"
 import { ApiLevel, splitVersion } from "../../../api/protocol-version.ts"
 import { wordOf } from "../../../api/prune.ts"
 import { startReplica, successorOf } from "../../../api/replica-starts.ts"
@@ -98,7 +99,7 @@ export const startReplicas = ({ engine, gateway, attached, hold }: StartOptions,
     const request = { containerId: String(Id), ...(isRestart && { stop: { t, signal } }) }
     const host = replicaHost(engine, gateway.local().followReplica, hold)
     const isDone = yield* startReplica(gateway, host, request, () => attached.take(String(Id), String(Name)))
-    return isDone ? ("done" as const) : yield* next(asked)
+    return isDone ? (204 as const) : yield* next(asked)
   })
 
 const executing = /^\/containers\/([^/?]+)\/exec(\?.*)?$/
@@ -141,3 +142,19 @@ function withoutOwnOption(endpoint: unknown): unknown {
 
 /** A bridge has its network's name, followed by its ID where the engine had something else of that name. */
 const ownName = (name: string, id: string): string => (name.endsWith(`.${id}`) ? name.slice(0, -id.length - 1) : name)
+
+const disconnecting = /^\/networks\/([^/?]+)\/disconnect(\?.*)?$/
+
+export const disconnects = (method: string, url: string): boolean =>
+  method === "POST" && disconnecting.test(splitVersion(url).url)
+
+/** Answers a disconnect of the node's own endpoint, which the engine does not know. Passes other requests to `next`. */
+export const keepNodeEndpoints = (engine: UnixAddress, gateway: Gateway, next: Change): Change =>
+  Effect.fnUntraced(function* (asked) {
+    const [, network] = disconnecting.exec(splitVersion(asked.url).url) ?? []
+    const name = network && (yield* forcedNodeEndpoint(gateway, decodeURIComponent(network), asked.body))
+    if (!name) return yield* next(asked)
+
+    const container = yield* inspectIfPresent(engine, name)
+    return container.Id === undefined ? (200 as const) : yield* next(asked)
+  })

@@ -18,11 +18,11 @@ export interface Changed {
   readonly release: () => void
 }
 
-/** "done": the daemon has carried out the request itself. */
+/** A status: the daemon has carried out the request itself. */
 export type Change = (asked: {
   readonly url: string
   readonly body: unknown
-}) => Effect.Effect<Changed | "done", ApiError>
+}) => Effect.Effect<Changed | 200 | 204, ApiError>
 
 /**
  * Proxies a request whose JSON body or URL has to be changed. A body that is not JSON is passed on as it is, so that
@@ -51,8 +51,8 @@ export function forwardChanged(
         writeError(response, changed.failure)
         return
       }
-      if (changed.success === "done") {
-        response.writeHead(204).end()
+      if (typeof changed.success === "number") {
+        response.writeHead(changed.success).end()
         return
       }
       const { url, body: wanted, release } = changed.success

@@ -25,7 +25,7 @@ describe.skipIf(missingDockerd() !== undefined)("the link to the daemon's socket
     const call = vi.spyOn(client, "call")
     const id = await real.docker("create", "--network=none", "linked", "readlink", resolved)
 
-    await Effect.runPromise(writeSocketLink(client, id, link, { engine: socketPath, daemon: "/api/docker.sock" }))
+    await Effect.runPromise(writeSocketLink(client, id, link, { replaced: [socketPath], daemon: "/api/docker.sock" }))
 
     expect(call.mock.lastCall?.[0].query).toEqual({ path: folder })
     expect(await real.docker("start", "--attach", id)).toBe("/.drydock/docker.sock")

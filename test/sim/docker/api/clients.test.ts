@@ -139,3 +139,13 @@ test("the first lines of a short program are in its log when its start is answer
   await start("short", { Cmd: ["ls", "-d", "/etc"] })
   expect((await get("/containers/short/logs?stdout=1")).text).toBe("/etc\r\n")
 })
+
+test.each(["manager1", "worker1"])("%s lets a client disconnect its own endpoint, but only by force", async (name) => {
+  const host = simulation.hosts.get(name)?.replace("tcp:", "http:") ?? ""
+  const disconnect = async (network: string, Container: string, Force: boolean) =>
+    (await http(host, "POST", `/networks/${network}/disconnect`, { body: { Container, Force } })).status
+  expect(await disconnect("ingress", "ingress-endpoint", true)).toBe(200)
+  expect(await disconnect("ingress", "ingress-endpoint", false)).toBe(404)
+  expect(await disconnect("ingress", "other-endpoint", true)).toBe(404)
+  expect(await disconnect("nosuch", "nosuch-endpoint", true)).toBe(404)
+})
