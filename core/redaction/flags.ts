@@ -6,7 +6,7 @@ import type { Span } from "./mask.ts"
 const switches = /^--?no-|-stdin$/
 
 const isSecretFlag = (word: string): boolean =>
-  /^--?\w[\w.-]*$/.test(word) && (isHiddenName(word) || word === "--masterauth") && !switches.test(word)
+  /^--?\w[\w.-]*$/.test(word) && isHiddenName(word) && !switches.test(word)
 
 /** Whether a word of a command is the value of a flag with a secret's name, and not the next flag. */
 export const isSecretArgument = (before: string, word: string): boolean =>

@@ -20,8 +20,8 @@ const mentionsSecret = (name: string): boolean =>
 export const isRevision = ({ name, value }: Setting): boolean =>
   revisionName.test(snakeCased(name)) && /^(sha256:)?[\da-f]{7,64}$/i.test(value) && !mentionsSecret(name)
 
-/** A plain host name under `*_HOST`. One random word is more likely a key. */
+/** A plain host name under `*_HOST`. One random word, or random text with capitals, is more likely a key. */
 export function isHostSetting({ name, value }: Setting): boolean {
   if (!/_HOST$/i.test(name) || mentionsSecret(name) || !/^[\w-]{1,63}(\.[\w-]{1,63})*\.?$/.test(value)) return false
-  return value.includes(".") || [...randomPartsOf(value)].length === 0
+  return (value.includes(".") && !/[A-Z]/.test(value)) || [...randomPartsOf(value)].length === 0
 }

@@ -32,6 +32,7 @@ function shown(service: object) {
 it.each([
   { command: "redis-server --requirepass hunter-1", healthcheck: { test: "redis-cli -a hunter-1 ping" } },
   { command: ["--masterauth", "-hunter", "-token", "hun"] },
+  { command: "dragonfly --masterauth=hunter" },
   { entrypoint: "serve --api-key", command: "hun" },
   { command: ["sh", "-c", "serve --password 'a hunter' --token \\\n hun --secret=\"b hunter\""] },
   { command: "serve --password hun", environment: { PASSWORD: "password" } },
@@ -64,6 +65,7 @@ it.each([
   ["RELEASE", "xK9mQ2vL7pR4tZ8w", "***"],
   ["DB_USER", "postgres", "***"],
   ["SECRET_HOST", "postgres", "***"],
+  ["API_HOST", "xK9mQ2vL7pR4tZ8w.dozjgNryP4J3jVmNHl0w5N", "***.***"],
   ["API_HOST", hash, "***"],
   ["DB_HOST", "app:postgres@db", "app:***@db"],
 ])("shows %s=%s as %s", (name, value, expected) => {
