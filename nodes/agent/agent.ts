@@ -254,7 +254,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#rollCall || this.#taken === 0 || this.#engine.error !== undefined) return
     const { containerId } =
       [...this.#tasks.controllers.values()].findLast(({ status }) => status.State === "running") ?? {}
-    const command = containerId === undefined ? undefined : this.#command({ op: "health", containerId }, undefined)
+    const command =
+      containerId === undefined ? undefined : this.#command({ op: "health", containerId, afterExits: true }, undefined)
     this.#rollCall = new RollCallAnswer(this.#now, at, command)
   }
 

@@ -38,8 +38,8 @@ export type EngineCommand =
   | { readonly op: "fence"; readonly containerId: string }
   /** `keepsVolumes`: its anonymous volumes stay. */
   | { readonly op: "remove"; readonly containerId: string; readonly keepsVolumes?: true }
-  /** Reads what a container's health check has printed. */
-  | { readonly op: "health"; readonly containerId: string }
+  /** Reads what a container's health check has printed. `afterExits`: the answer follows the events of all containers that have exited. */
+  | { readonly op: "health"; readonly containerId: string; readonly afterExits?: true }
   /** Asks whether a user's `exec` runs a command in an unhealthy container. An idle shell does not count. */
   | { readonly op: "activity"; readonly containerId: string }
   /** Runs a command in a running container. It is done when that has exited. */

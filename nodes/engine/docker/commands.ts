@@ -33,6 +33,9 @@ import { addressOf, healthOf, hostPorts, summaryOf } from "./summary.ts"
 /** Limit of concurrent inspections. */
 const inspections_max = 16
 
+/** A container that the engine never gives up must not block all updates on its node. */
+const exitReport_ms_max = 10_000
+
 export interface CommandsOptions extends ProjectFilesOptions {
   readonly tracker: ContainerTracker
   readonly networks: Networks
@@ -118,6 +121,15 @@ export class Commands {
     })
   }
 
+  /** An engine that is busy, or was hanging, calls a container running for a while after its process has exited. */
+  get #awaitExits(): Effect.Effect<void> {
+    const { tracker } = this.#options
+    return Effect.gen({ self: this }, function* () {
+      const gone = new Set(this.#processes.goneAmong(tracker.running()))
+      while (tracker.running().some((id) => gone.has(id))) yield* Effect.sleep("50 millis")
+    }).pipe(Effect.timeoutOption(exitReport_ms_max), Effect.asVoid)
+  }
+
   get #findRevived(): Effect.Effect<void, EngineError> {
     const { docker, nodeId, tracker } = this.#options
     const query = { filters: { label: [`com.docker.swarm.node.id=${nodeId}`] } }
@@ -175,8 +187,9 @@ export class Commands {
         return Effect.map(this.#fence(command.containerId), answer)
       case "remove":
         return Effect.andThen(this.#remove(command, answer), this.#sweep)
-      case "health":
-        return Effect.map(this.#inspect(command.containerId), ({ State }) => {
+      case "health": {
+        const exits = command.afterExits ? this.#awaitExits : Effect.void
+        return Effect.map(Effect.tap(this.#inspect(command.containerId), exits), ({ State }) => {
           const failed = State.Health?.Log?.findLast(({ ExitCode }) => ExitCode !== 0)
           const runs = (State.Health?.Log ?? []).map(healthRunOf)
           answer({
@@ -186,6 +199,7 @@ export class Commands {
             ...(failed && { exitCode: failed.ExitCode }),
           })
         })
+      }
       case "activity":
         return Effect.map(readActivity(this.#options.docker, command.containerId), answer)
       case "hook":

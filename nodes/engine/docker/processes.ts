@@ -5,6 +5,8 @@ import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 export class Processes {
   /** By container. */
   readonly #pids = new Map<string, number>()
+  /** What `takeGone` has returned. The engine may still call these containers running. */
+  #taken = new Set<string>()
 
   /** A daemon that is in a container itself may see others under these numbers, or none: it knows nothing, then. */
   started(containerId: string, pid: number): void {
@@ -15,10 +17,22 @@ export class Processes {
     this.#pids.delete(containerId)
   }
 
+  /** Those of the containers whose processes are known to have exited. */
+  goneAmong(containerIds: ReadonlyArray<string>): ReadonlyArray<string> {
+    this.#taken = new Set(containerIds.filter((containerId) => this.#taken.has(containerId)))
+    return containerIds.filter((containerId) => {
+      const pid = this.#pids.get(containerId)
+      return pid === undefined ? this.#taken.has(containerId) : !isProcessOf(containerId, pid)
+    })
+  }
+
   /** The containers whose processes have exited since the last call. */
   takeGone(): ReadonlyArray<string> {
     const gone = [...this.#pids].flatMap(([containerId, pid]) => (isProcessOf(containerId, pid) ? [] : [containerId]))
-    for (const containerId of gone) this.#pids.delete(containerId)
+    for (const containerId of gone) {
+      this.#pids.delete(containerId)
+      this.#taken.add(containerId)
+    }
     return gone
   }
 }

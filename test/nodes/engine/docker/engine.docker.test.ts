@@ -2,6 +2,7 @@ import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { setImmediate } from "node:timers/promises"
 import * as Effect from "effect/Effect"
 import { describe, expect, test } from "vitest"
 import { missingDockerd } from "../../../support/dockerd.ts"
@@ -14,6 +15,19 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64")
 describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port", () => {
   const real = useDockerd()
   const { docker, inspect, exec } = real
+
+  test("reports an exit that it has missed before it answers for a roll call", async () => {
+    const sleeper = { Command: ["sleep", "1d"] }
+    const crashing = await real.bench.run(request(sleeper))
+    const containerId = await real.bench.run(request(sleeper))
+    const pid = Number(await docker("inspect", "-f", "{{.State.Pid}}", crashing))
+
+    process.kill(pid, "SIGKILL")
+    while (existsSync(`/proc/${pid}`)) await setImmediate()
+    await real.bench.ask({ op: "health", containerId, afterExits: true })
+    expect(real.bench.events).toContainEqual({ type: "exited", containerId: crashing, exitCode: 137 })
+    for (const id of [crashing, containerId]) await real.bench.remove(id)
+  })
 
   test("makes a container of all that a spec says", async () => {
     const containerId = await real.bench.run(
