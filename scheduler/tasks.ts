@@ -121,11 +121,15 @@ export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 export const wasTakenOff = ({ Status: { Failure }, StopCause }: Task): boolean =>
   [StopCause, Failure].some((cause) => isMove(cause) || (typeof cause === "object" && cause.Type === "node-removed"))
 
+export const wasOnLostNode = ({ StopCause }: Task): boolean =>
+  typeof StopCause === "object" && StopCause.Type === "node-down"
+
 /** Whether a task that has ended was neither brought down by its host, nor moved off it. */
 export function isOwnFailure(task: Task): boolean {
   const { Failure } = task.Status
-  const isNodeLost = typeof task.StopCause === "object" && task.StopCause.Type === "node-down"
-  return !isNodeLost && !wasTakenOff(task) && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
+  return (
+    !wasOnLostNode(task) && !wasTakenOff(task) && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
+  )
 }
 
 /** Whether a task ended before it was assigned to a node, so that no agent has to stop it. */

@@ -4,6 +4,7 @@ import type { Node } from "../../core/model/node.ts"
 import { isToRun, type Task } from "../../core/model/task.ts"
 import { specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { isAtWork, runsOnce } from "../dependencies/run-once.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { GenericClaims } from "../placement/generic-resources.ts"
@@ -60,7 +61,7 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
     const { NanoCPUs = 0, MemoryBytes = 0 } = specOf(tx, task)?.Resources?.Reservations ?? {}
     const given = task.GenericResources ?? []
     const hasRoom = NanoCPUs <= free.cpu && MemoryBytes <= free.memory && generic.choose(offered, given) !== undefined
-    if (!hasRoom || !(meetsConstraints(tx, task, node) || isKeptForMove(tx, task))) {
+    if (!hasRoom || !(meetsConstraints(tx, task, node) || isKeptForMove(tx, task) || isRunningMigration(tx, task))) {
       reject(tx, task, hasRoom ? { Type: "constraint" } : { Type: "constraint", Detail: "resource reservations" })
       continue
     }
@@ -68,6 +69,12 @@ function* enforce(tx: Transaction, node: Node): Work<void> {
     free.memory -= MemoryBytes
     generic.reserve(given, 1)
   }
+}
+
+/** As in a drain, it may finish: stopping it halfway would fail its release. */
+function isRunningMigration(tx: Transaction, task: Task): boolean {
+  const service = tx.get("services", task.ServiceID)
+  return service !== undefined && isAtWork(task) && runsOnce(tx, service)
 }
 
 /** The service's present constraints count: a task that an update of them left alone still has the old ones. */

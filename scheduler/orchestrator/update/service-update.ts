@@ -11,8 +11,9 @@ import { slotKey } from "../../../core/store/tables.ts"
 import { hasCompleted } from "../../condition/slot.ts"
 import type { HasConfirmed } from "../../confirmations.ts"
 import type { CycleInput } from "../../loop.ts"
-import { isDesiredRunning, isOwnFailure, wasTakenOff } from "../../tasks.ts"
+import { isDesiredRunning, isOwnFailure, wasOnLostNode, wasTakenOff } from "../../tasks.ts"
 import { mayGetTask } from "../nodes.ts"
+import { mayRestart } from "../restart-policy.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { type UpdateSettings, updateSettingsOf } from "./config.ts"
 import { isTaskDirty } from "./dirty.ts"
@@ -167,13 +168,15 @@ export class ServiceUpdate {
       return undefined
     }
     const isPastPeriod = this.#monitor.isPastPeriod(task.ID, now)
-    if (asksNodes ? this.#monitor.mayHaveSurvived(task.ID) : isPastPeriod) return undefined
+    const isLastWord = asksNodes && this.#isLastWord(tx, task)
+    if (asksNodes ? this.#monitor.mayHaveSurvived(task.ID) && !isLastWord : isPastPeriod) return undefined
     if (this.#isExcused(tx, task)) {
       const next = successorOf(tx, task)
       if (next && !isPastPeriod) this.#monitorInstead(task, next)
       return undefined
     }
-    if (!isTerminal(task.Status.State) || this.#awaitRestart(tx, task)) return undefined
+    const isLost = isLastWord && modeOf(this.spec) === "replicated" && wasOnLostNode(task)
+    if (!(isTerminal(task.Status.State) || isLost) || this.#awaitRestart(tx, task)) return undefined
     this.#monitor.conclude(task.ID)
     if (++this.#failures / this.#dirty <= maxFailureRatio) return undefined
     const reason = dueTo(task)
@@ -187,6 +190,11 @@ export class ServiceUpdate {
       (wake, slot) => earliest(wake, slot.phase === "delay" ? slot.until : undefined),
       earliest(this.#isOvertime ? undefined : this.#monitorUntil, this.#monitor.nextWake()),
     )
+  }
+
+  /** Whether no task has shown how the spec fares, and no replacement of this one will. */
+  #isLastWord(reader: Reader, task: Task): boolean {
+    return !this.#monitor.hasResult && !isDesiredRunning(task) && !mayRestart(reader, task)
   }
 
   /** Swarm counts every task that ends. But no update fails because of a move, and no project's because of a lost node. */

@@ -1,8 +1,9 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { RollCallAnswer } from "../../../../nodes/agent/roll-call.ts"
-import { messageOf } from "../../../../nodes/diagnosis/alerts.ts"
+import { Alerts, alertLook_ms, messageOf } from "../../../../nodes/diagnosis/alerts.ts"
 import { RollCall } from "../../../../nodes/manager/dispatcher/roll-call.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
+import { problemsOf as problemsIn } from "../../../../sim/cluster/problems.ts"
 import { expectTrueVerdict, type Upset } from "../../../cli/outcomes/upsets.ts"
 import { onWorker, Shop, server } from "../../../support/shop.ts"
 
@@ -89,6 +90,27 @@ describe("an update", () => {
     expect(state()).toBe("completed")
   })
 
+  it("fails if its only task is lost, and the restart policy allows no other", () => {
+    const { cluster, state } = updating(crashing, { restart_policy: { condition: "none" } })
+    cluster.isolate("worker1")
+    cluster.run("25s")
+    expect(state()).toBe("paused")
+  })
+
+  it.for([
+    [crashing, "paused"],
+    ["sleep 2d", "completed"],
+  ] as const)("to '%s' without restarts is %s if only the next leader hears of its task", ([script, end]) => {
+    const { cluster, state } = updating(script, { restart_policy: { condition: "none" } }, { managers: 3 })
+    cluster.isolate("worker1")
+    cluster.run("6s")
+    cluster.transferLeadership()
+    cluster.run("2s")
+    cluster.act({ do: "heal" })
+    cluster.run("30s")
+    expect(state()).toBe(end)
+  })
+
   it("is not failed by a crash after the monitor period of an earlier replica", () => {
     const { cluster, state } = updating("sleep 2d", { replicas: 2, update_config: { delay: "20s" } })
     cluster.run("6s")
@@ -126,6 +148,21 @@ it("a release on a silent host does not become good when the next one replaces i
   shop.save({ web: server })
   await shop.deploys(0, "--detach")
   expect(await shop.states()).toEqual(["superseded", "deploying"])
+})
+
+it("a migration finishes although its node's labels change, and the release is good", async () => {
+  const shop = new Shop({ workers: 1 })
+  const constraints = ["node.role==worker", "node.labels.tier!=batch"]
+  shop.save({
+    migrate: { image: "alpine", command: "sleep 4", deploy: { placement: { constraints } } },
+    web: { ...server, depends_on: { migrate: { condition: "service_completed_successfully" } } },
+  })
+  await shop.deploys(0, "--detach")
+  shop.cluster.runUntil(() => shop.cluster.tasks("shop_migrate")[0]?.Status.State === "running")
+  shop.cluster.act({ do: "label", host: "worker1", labels: { tier: "batch" } })
+  shop.cluster.run("30s")
+  expect(shop.each("web", "echo up")).toEqual(["up"])
+  expect(await shop.states()).toEqual(["good"])
 })
 
 it("a crash loop is not over because its host is silent", async () => {
@@ -177,16 +214,50 @@ describe("problems", () => {
     expect([...causes]).toEqual(expected)
   })
 
-  it("do not call a service affected whose container a stopped daemon has left running", () => {
-    const problem = {
-      Level: "failure",
-      Cause: "the daemon of worker1 was shut down",
-      Services: ["db"],
-      MayStillServe: true,
+  /** Returns a function that lets time pass, and returns the alerts so far. */
+  function listen({ cluster }: Shop): (span_ms: number) => ReadonlyArray<string> {
+    const alerts = new Alerts()
+    const messages: Array<string> = []
+    return (span_ms) => {
+      for (const end = cluster.now + span_ms; cluster.now < end; cluster.run(alertLook_ms)) {
+        alerts.see(problemsIn(cluster.world, cluster.world.bestStore()), true)
+        for (const alert of alerts.take(cluster.now)) {
+          messages.push(messageOf(alert, "manager1"))
+          alerts.sent(cluster.now, alert, true)
+        }
+      }
+      return messages
     }
-    expect(messageOf({ state: "firing", problem: problem as never }, "manager1")).toBe(
-      "Problem: the daemon of worker1 was shut down. Its containers were left running, without supervision: db (reported by manager1)",
-    )
+  }
+
+  it("do not call a service affected whose container runs while its daemon is away for 46 s", async () => {
+    const shop = new Shop({ workers: 1 })
+    shop.save({ web: { ...server, deploy: onWorker } })
+    await shop.deploys()
+    const alertsAfter = listen(shop)
+    shop.cluster.world.host("worker1")?.node?.runtime.announceStop(1_000, () => {})
+    expect(alertsAfter(46_000)).toEqual([
+      "Problem: worker1 is down: it was shut down and did not come back within 30 s. Its containers were left running, without supervision: shop_web (reported by manager1)",
+    ])
+    const containers = shop.cluster.world.host("worker1")?.engine.containers()
+    expect(containers?.map(({ State }) => State.Status)).toEqual(["running"])
+  })
+
+  it("do not arise from a slow 'docker restart'", async () => {
+    const shop = new Shop({ workers: 1 })
+    const command = ["sh", "-c", "trap 'sleep 8; exit 0' TERM; sleep 40; touch /ready; while :; do sleep 1; done"]
+    const healthcheck = { test: "test -f /ready", interval: "2s", start_period: "1m" }
+    shop.save({
+      web: { ...server, stop_signal: "SIGTERM", command, healthcheck, volumes: ["/data"], deploy: onWorker },
+    })
+    await shop.deploys()
+    const containerId = shop.tasks("web")[0]?.Status.ContainerStatus?.ContainerID ?? ""
+    const alertsAfter = listen(shop)
+    shop.cluster.apply({ type: "engine", host: "worker1", request: { op: "stop", containerId, grace_ms: 10_000 } })
+    shop.cluster.runUntil(() => shop.tasks("web").length === 0)
+    shop.cluster.apply({ type: "engine", host: "worker1", request: { op: "start", containerId } })
+    expect(alertsAfter(120_000)).toEqual([])
+    expect(shop.each("web", "ls /ready")).toEqual(["/ready"])
   })
 })
 
