@@ -152,7 +152,8 @@ function run(caller: Owner, helper: string, action: "get" | "list", input: strin
   const asked = spawnSync(program, [action], { input, encoding: "utf8", env, stdio: ["pipe", "pipe", "inherit"] })
   if (asked.status !== 0 && /credentials not found/.test(asked.stdout ?? "")) return {}
   try {
-    if (asked.error) throw asked.error
+    // A helper may answer without reading its input.
+    if (asked.error && (asked.error as NodeJS.ErrnoException).code !== "EPIPE") throw asked.error
     if (asked.status !== 0) throw new Error(asked.stdout.trim() || `it exited with ${asked.status ?? asked.signal}`)
     return JSON.parse(asked.stdout)
   } catch (error) {

@@ -2,9 +2,11 @@ import { membersBeyond } from "../core/go/json/walk.ts"
 import { taggedImage } from "../core/image-name.ts"
 import { ServiceSpec } from "../core/model/service.ts"
 import { isShipped } from "../core/model/shipped-image.ts"
+import { afterBothFailed, isLogin, isRefusal } from "../core/registry-errors.ts"
+import { shownLine } from "../core/shown-text.ts"
 import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
-import { CliError, ConnectionError } from "./errors.ts"
+import { CliError, ConnectionError, ResponseError, reasonOf } from "./errors.ts"
 import type { UpdatedService } from "./types.ts"
 
 export interface PreparedSpec {
@@ -25,22 +27,46 @@ export async function prepareImage(
 ): Promise<PreparedSpec> {
   const image = taggedImage(spec.TaskTemplate.ContainerSpec?.Image ?? "")
   if (!query || image === "" || isShipped(image)) return { spec: withImageOf(spec, undefined) }
-  const found = await lookUpImage(caller, image, headers)
+  const { found } = await lookUpImage(caller, image, headers)
   return { spec: withImageOf(spec, found), ...(found === undefined && { unpinned: image }) }
 }
 
-/** Undefined if the registry does not answer, or does not have the image. */
+/** "missing" includes a private image without a login: registries do not tell the two apart. */
+export type Lookup =
+  | { readonly state: "found"; readonly found: api.Distribution }
+  | { readonly state: "missing" | "unanswered"; readonly found?: undefined; readonly reason: string }
+
+/** If the registry refuses the login, it asks once more without. */
 export async function lookUpImage(
   caller: Pick<Caller, "engine">,
   image: string,
   headers: Readonly<Record<string, string>>,
-): Promise<api.Distribution | undefined> {
+): Promise<Lookup> {
+  const first = await lookUpOnce(caller, image, headers)
+  if (first.state !== "missing" || !isLogin(headers["X-Registry-Auth"]) || !isRefusal(first.reason)) return first
+  const second = await lookUpOnce(caller, image, {})
+  if (second.state !== "missing" || !isRefusal(second.reason)) return second
+  // Docker Hub has then accepted the login, and knows no such repository.
+  if (first.reason.includes("requested access to the resource is denied")) return first
+  return { state: "unanswered", reason: afterBothFailed(first.reason, second.reason) }
+}
+
+async function lookUpOnce(
+  { engine }: Pick<Caller, "engine">,
+  image: string,
+  headers: Readonly<Record<string, string>>,
+): Promise<Lookup> {
   try {
-    return await api.inspectDistribution(caller.engine, image, { headers })
+    return { state: "found", found: await api.inspectDistribution(engine, image, { headers }) }
   } catch (error) {
     // If the manager is what does not answer, nothing is known about the registry.
     if (error instanceof ConnectionError || !(error instanceof CliError)) throw error
-    return undefined
+    const reason = shownLine(reasonOf(error))
+    // Docker answers 500 for a registry that asks for a password, and for Harbor's code for a missing image.
+    const isMissing =
+      (error instanceof ResponseError && [400, 401, 403, 404].includes(error.status)) ||
+      /no basic auth credentials|unauthorized:|^unknown: .* not found/.test(reason)
+    return { state: isMissing ? "missing" : "unanswered", reason }
   }
 }
 

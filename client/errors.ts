@@ -74,6 +74,10 @@ export const isImmutable = (error: unknown): boolean => messageOf(error).include
 /** Text of anything that was thrown. */
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
+/** An error on one line, to be quoted in another message. */
+export const reasonOf = ({ message }: Error): string =>
+  message.replace("Error response from daemon: ", "").replace(/\s+/g, " ").trim()
+
 /** Runs an action for each name in turn. Errors are reported together at the end. */
 export async function forEach<A>(items: ReadonlyArray<A>, act: (item: A) => Promise<void>): Promise<void> {
   const errors: string[] = []

@@ -29,6 +29,7 @@ import { Pauses } from "./pauses.ts"
 import { Arrivals, type IsLostLeader } from "./placement/arrivals.ts"
 import type { IsOverdue } from "./placement/last-resort.ts"
 import { Scheduler } from "./placement/scheduler.ts"
+import { PrefetchCanceller } from "./prefetch-canceller.ts"
 import { JobTimer } from "./triggers/job-timer.ts"
 import { FolderSurveyor } from "./volumes/folder-survey.ts"
 import { HomeGate } from "./volumes/gate.ts"
@@ -188,6 +189,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new HostnameKeeper(),
     new ImportRecorder(),
     new Reaper(),
+    new PrefetchCanceller(),
     new ImageReaper(),
   ]
 

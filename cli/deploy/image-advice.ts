@@ -5,6 +5,7 @@ import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { platformName } from "../../client/deploy/images/platforms.ts"
 import type { BuildChoice } from "../../client/deploy/images/published.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
+import { descope } from "../../core/model/stack.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
 import type { News } from "./news.ts"
@@ -12,6 +13,27 @@ import type { News } from "./news.ts"
 export const imageRows = (deployment: BuiltDeployment, news: News): ReadonlyArray<Row> => [
   ...shippedRows(deployment, news),
   ...choiceRows(deployment, news),
+  ...versionRows(deployment),
+]
+
+const versionRows = ({ firstVersions, namespace, images }: BuiltDeployment): ReadonlyArray<Row> => [
+  ...[...firstVersions].flatMap(([name, { image, source }]) =>
+    image
+      ? rowFor("image", [descope(namespace, name)], `starts on existing data, so it keeps the version ${source}`)
+      : rowFor(
+          "warning",
+          [descope(namespace, name)],
+          `the version that wrote its data is unknown, because ${source}. Another version may open it, unless the tag names the right one`,
+        ),
+  ),
+  ...images.unpublished.flatMap((key) => {
+    const reason = images.copies.get(key)?.reason
+    return rowFor(
+      "warning",
+      reason ? [key] : [],
+      `gets the builder's copy, because the registry did not answer: ${reason}`,
+    )
+  }),
 ]
 
 /** Each plan names what is not built, because a change of its sources is then not deployed. */
@@ -40,15 +62,16 @@ function choiceRows({ builds, selected, images, shipped }: BuiltDeployment, news
       stillBuilt,
       "built despite pull_policy, which counts only for a new service. To pull: --no-build",
     ),
+    ...rowFor("build", chosen("unanswered"), "built despite pull_policy, because the registry did not answer"),
     ...rowFor("warning", failed, "the build has failed, so this plan lacks the image's volumes and health check"),
   ]
 }
 
 function shippedRows(
-  { images: { builder, platforms, unpublished }, nodes }: BuiltDeployment,
+  { images: { builder, platforms, unpublished, kept }, nodes }: BuiltDeployment,
   news: News,
 ): ReadonlyArray<Row> {
-  const added = news.where((spec) => isShipped(imageOf(spec)))
+  const added = news.where((spec) => isShipped(imageOf(spec))).filter((key) => !kept.has(key))
   const where = builder?.host ?? "the manager"
   return [...new Set([...platforms.values()].map(platformName))].flatMap((name) => {
     const keys = [...platforms].flatMap(([key, platform]) =>

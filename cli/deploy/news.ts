@@ -1,6 +1,7 @@
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { runOnceLabel } from "../../core/model/carried/dependencies.ts"
 import { sourcesLabel } from "../../core/model/in-place.ts"
+import { copiedLabel } from "../../core/model/own-labels.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
 import { imageNameLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -54,7 +55,7 @@ export function newsOf(
 function isRoutine({ path }: Change): boolean {
   const container = "TaskTemplate.ContainerSpec"
   if (path === `${container}.Image` || path.startsWith(`${container}.Env.`)) return true
-  return [imageLabel, imageNameLabel, filesLabel, runOnceLabel, sourcesLabel].some((label) =>
+  return [imageLabel, copiedLabel, imageNameLabel, filesLabel, runOnceLabel, sourcesLabel].some((label) =>
     path.endsWith(`Labels.${label}`),
   )
 }

@@ -72,7 +72,7 @@ export class DeployPrinter {
       case "path-shipped":
         return lines.remove(event.title)
       case "pull-started":
-        lines.set(event.title, "looking for its volumes", "busy")
+        lines.set(event.title, event.isForJob ? "pulling for its scheduled runs" : "looking for its volumes", "busy")
         return lines.startTicking()
       case "pull-ended":
         lines.stopTicking()

@@ -137,9 +137,20 @@ export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<No
 export const inspectNodeVolume = (engine: Engine, nodeId: string, name: string): Promise<VolumeContent> =>
   getObject(engine, at("drydock/nodes", nodeId, `/volumes/${encodeURIComponent(name)}`))
 
-/** Fails if the node's engine does not have the image. */
-export const inspectNodeImage = (engine: Engine, nodeId: string, name: string): Promise<NodeImage> =>
-  getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name } })
+/** Fails if the node's engine does not have the image. With `data`, a volume or folder, the last container that had it comes first. */
+export const inspectNodeImage = (engine: Engine, nodeId: string, name: string, data?: string): Promise<NodeImage> =>
+  getObject(engine, at("drydock/nodes", nodeId, "/image"), { query: { name, data } })
+
+/** The IDs of the nodes that could take another task of a service, the best first. */
+export const listPullTargets = (engine: Engine, service: string): Promise<List<string>> =>
+  getList(engine, at("drydock/pulls", service))
+
+export const pullOnNode = (
+  engine: Engine,
+  service: string,
+  node: string,
+  slots: ReadonlyArray<number>,
+): Promise<object> => postObject(engine, at("drydock/pulls", service), { query: { node, slots: slots.join() } })
 
 /** `body`: a tar archive. Query: `node`; `dryRun`, to choose the node only. The outcome is the volume's `LastImport`. */
 export const importVolume = (

@@ -1,4 +1,6 @@
 import type { Healthcheck } from "../../core/model/container-spec.ts"
+import { readNodeImage } from "../../nodes/engine/node-image.ts"
+import type { NodeImage } from "../../nodes/protocol/node-image.ts"
 import type { Engine, RequestOptions } from "../engine-client.ts"
 import type { ImageSummary } from "../types.ts"
 import { getList, getObject, type List, postObject } from "./call.ts"
@@ -81,3 +83,10 @@ export const inspectDistribution = (engine: Engine, name: string, options?: Requ
 
 export const logIn = (engine: Engine, options?: RequestOptions): Promise<{ readonly Status: string }> =>
   postObject(engine, "/auth", options)
+
+/** The image of the last container of a tag that has mounted this folder, or else that of the tag. */
+export function inspectImageOnFolder(engine: Engine, tag: string, folder: string | undefined): Promise<NodeImage> {
+  const get = async <A>(path: string, query?: { readonly all: 1 }) =>
+    (await (query ? getList(engine, path, { query }) : getObject(engine, path))) as A
+  return readNodeImage(get, tag, (source) => source === folder)
+}

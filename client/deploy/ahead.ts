@@ -5,6 +5,7 @@ import { imageOf as imageInFile, mapServices } from "../../compose/engine/projec
 import type { ComposeError } from "../../compose/errors.ts"
 import { renderErrors } from "../../compose/render.ts"
 import { taggedImage } from "../../core/image-name.ts"
+import { isKnownDatabase } from "../../core/model/databases.ts"
 import { describeCheckout } from "../../core/model/in-place.ts"
 import { imageNameLabel } from "../../core/model/project-labels.ts"
 import { referencesOf } from "../../core/model/reference-ids.ts"
@@ -149,8 +150,11 @@ export async function withCheckoutImage(
   if (!mustBuild && !wasShipped && policy !== "always" && otherImage(spec, name) === undefined) return spec
 
   const lookUp = (deadline: Deadline) => lookUpBriefly(deadline, name, registryAuth(caller, name))
-  const published =
-    mustBuild || policy === "never" ? undefined : await Deadline.within(caller, timeout_ms_default, lookUp)
+  const lookup = mustBuild || policy === "never" ? undefined : await Deadline.within(caller, timeout_ms_default, lookUp)
+  const published = lookup?.found
+  // The same holds for the builder's copy that a deploy has shipped, and an engine's copy must not downgrade a database.
+  const isHeld = published ? policy !== "always" : lookup?.state === "unanswered" && isKnownDatabase(spec)
+  if (isHeld && tagOf(spec) === name) return spec
   if (published) return withImageOf(withImage(spec, name), published)
 
   const shipped = await withShippedImage(caller, { ...given, project }, spec)

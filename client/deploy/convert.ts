@@ -11,6 +11,7 @@ import type { Labels } from "../../core/model/common.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
+import { copiedLabel } from "../../core/model/own-labels.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import {
   containerNameLabel,
@@ -43,6 +44,8 @@ export interface ProjectOptions {
   readonly labels?: Labels
   /** By service: the only platform on which it may run. */
   readonly platforms?: ReadonlyMap<string, Platform>
+  /** By service: the value of `copiedLabel`. */
+  readonly copied?: ReadonlyMap<string, string>
 }
 
 export interface ConvertedProject {
@@ -78,7 +81,8 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
       const [builder = key] = [...shipped.images].find(([, { name }]) => name === imageOf(spec)) ?? []
       const placed = onPlatform(spec, platforms?.get(key) ?? platforms?.get(builder))
       const deployed = options.present?.find((service) => service.spec.Name === spec.Name)?.spec
-      const proxied = withProxySupport(withImageName(placed, key, loaded, deployed), key, loaded.project, deployed)
+      const named = withCopiedLabel(withImageName(placed, key, loaded, deployed), options.copied?.get(key), deployed)
+      const proxied = withProxySupport(named, key, loaded.project, deployed)
       return withSafeUpdates(proxied, shipped.images.get(key)?.hasHealthCheck)
     }),
   )
@@ -138,6 +142,12 @@ function withImageName(
   const isKept = deployed && imageOf(deployed) === imageOf(spec) && (!earlier || isJobMode(modeOf(spec)))
   const name = isKept ? earlier : taggedImage(imageInFile(project, key))
   return name ? { ...spec, Labels: { ...spec.Labels, [imageNameLabel]: name } } : spec
+}
+
+/** The label changes only with the image, for the same reason. */
+function withCopiedLabel(spec: ServiceSpec, copied: string | undefined, deployed?: ServiceSpec): ServiceSpec {
+  const value = deployed && imageOf(deployed) === imageOf(spec) ? deployed.Labels?.[copiedLabel] : copied
+  return value && isShipped(imageOf(spec)) ? { ...spec, Labels: { ...spec.Labels, [copiedLabel]: value } } : spec
 }
 
 export const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.ContainerSpec?.Image ?? ""

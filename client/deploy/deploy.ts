@@ -7,6 +7,7 @@ import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { overlay } from "../caller.ts"
+import { proxyVariables } from "../compose/environment.ts"
 import { CliError, ifAnswered, interrupted } from "../errors.ts"
 import { linesOf } from "../output.ts"
 import { checkPlan } from "../release/commit.ts"
@@ -22,6 +23,7 @@ import { warnOfStepVolumes } from "./data/step-volumes.ts"
 import { findDataWaits } from "./data/waits.ts"
 import type { BuiltDeployment } from "./deployment.ts"
 import type { Deployer, DeployListener } from "./events.ts"
+import { pullJobImages } from "./images/job-images.ts"
 import { buildAndShip } from "./images/shipments.ts"
 import type { DeployContext, DeployOptions, ProjectToDeploy } from "./options.ts"
 import { originOf } from "./origin.ts"
@@ -51,6 +53,7 @@ export async function deploy(
   const built = await buildAndShip(caller, deployment, { dryRun, timeout_ms })
   const empty = [...built.empty, ...(built.failure ? [] : await checkImageVolumes(caller, built))]
   await warnOfStepVolumes(caller, built)
+  warnOfProxies(caller, built.specs)
   caller.err(droppedText(built.specs.dropped?.filter(({ key }) => key === checkLabel) ?? []))
 
   const submission: SubmitOptions = {
@@ -73,6 +76,7 @@ export async function deploy(
     await warnOfLateData(caller, empty, detach)
     await warnOfSetAside(deadline.caller, built.namespace, built.volumes)
     caller.emit({ type: "addresses", addresses: await findAddresses(deadline.caller, built.namespace) })
+    await pullJobImages(caller, built, timeout_ms)
     return { built, release }
   })
 }
@@ -102,6 +106,16 @@ export function deployerOf(context: DeployContext, { onEvent: emit = () => {}, a
   }
   const onInterrupt: Deployer["onInterrupt"] = (act) => context.onInterrupt?.(act) ?? (() => {})
   return overlay(context, { emit, ask, err, onInterrupt })
+}
+
+/** docker compose passes them to every container. A project that sets one of these variables has made its own choice. */
+function warnOfProxies(caller: Deployer, { services }: StackSpecs): void {
+  const names = proxyVariables(caller).map(([name]) => name)
+  const variables = services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Env ?? [])
+  if (names.length === 0 || variables.some((variable) => names.includes(variable.split("=")[0] ?? ""))) return
+  caller.err(
+    `Warning: services do not get the proxies in Docker's config.json, which belong to this machine's network. If a service needs one, set ${names[0]} in its environment\n`,
+  )
 }
 
 const submitOptions = ({ held, after }: BuiltDeployment, { prune = false }: DeployOptions): SubmitOptions => ({

@@ -1,6 +1,7 @@
 // What a deploy has found out: before its build, and after it.
 
 import type { StackSpecs } from "../../compose/convert.ts"
+import type { FormerImage } from "../../core/model/cluster.ts"
 import type { Checkout } from "../../core/model/in-place.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -21,7 +22,7 @@ import type { ShippedFiles } from "./mounts.ts"
 import type { Answers, ProjectPath } from "./paths.ts"
 import type { Umasks } from "./umask.ts"
 
-export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPaths {
+export interface PlannedDeployment extends Omit<ProjectOptions, "shipped">, PlannedPaths {
   readonly volumes: ReadonlyArray<ShownVolume>
   /** The anonymous volumes that it drops without a question. */
   readonly empty: ReadonlyArray<ShownVolume>
@@ -44,9 +45,7 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   /** The names of the deployed jobs that this deploy pauses, because the files no longer have them. */
   readonly retired: ReadonlyArray<string>
   readonly umasks: Umasks
-  readonly held: HeldTags
-  /** The services that come back to their data after `down`, with the images that they had. */
-  readonly returning: ReadonlyArray<ServiceSpec>
+  readonly formerImages: ReadonlyArray<FormerImage>
   /** Secrets that only builds use, and that release 0.5.0 has stored in the cluster. */
   readonly leakedSecrets: ReadonlyArray<string>
   /** In place: the label with the digests of their files, by the names of jobs. */
@@ -54,6 +53,19 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   /** With placeholders for what is not built yet. */
   readonly draft: StackSpecs
   readonly ignored: ConvertedProject["ignored"]
+}
+
+export interface Deployment extends PlannedDeployment {
+  readonly held: HeldTags
+  /** By the names of the databases that first start on existing data. */
+  readonly firstVersions: ReadonlyMap<string, FirstVersion>
+}
+
+export interface FirstVersion {
+  /** With its digest. Absent if the version is unknown. */
+  readonly image?: string
+  /** For the plan: where the version is from, or why it is unknown. */
+  readonly source: string
 }
 
 /** What it takes to build and ship the images. */
@@ -93,4 +105,15 @@ export interface ImageSources {
   readonly platforms: ReadonlyMap<string, Platform>
   /** Those of them whose image is not built, but exists only in the builder. */
   readonly unpublished: ReadonlyArray<string>
+  /** By service: what the builder has of an image whose registry did not answer. */
+  readonly copies: ReadonlyMap<string, BuilderCopy>
+  /** By service: such a copy that an earlier deploy has shipped, and that stays. */
+  readonly kept: ReadonlyMap<string, string>
+}
+
+export interface BuilderCopy {
+  readonly tag: string
+  readonly image: InspectedImage
+  /** The error of the lookup. */
+  readonly reason: string
 }

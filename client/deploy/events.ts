@@ -28,8 +28,8 @@ export type DeployEvent =
   /** `uploads` is empty if no selected service has got the image. */
   | { readonly type: "image-shipped"; readonly title: Title; readonly uploads: ReadonlyArray<Shipped> }
   | { readonly type: "path-shipped"; readonly title: Title }
-  /** The manager pulls an image, to learn which volumes it declares. */
-  | { readonly type: "pull-started" | "pull-ended"; readonly title: Title }
+  /** The manager pulls an image, to learn which volumes it declares. Or a node pulls that of a scheduled job. */
+  | { readonly type: "pull-started" | "pull-ended"; readonly title: Title; readonly isForJob?: true }
   /** A volume whose data was lost has got a new seed. `report`: lines that say where it is. */
   | { readonly type: "seeded"; readonly volume: string; readonly report: string }
   /** No service has changed yet. */

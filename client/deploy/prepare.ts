@@ -32,12 +32,12 @@ import { type ConvertedProject, convertProject, imageOf, type ProjectOptions } f
 import { sortOutEmptyVolumes } from "./data/empty-volumes.ts"
 import { liveSeedRefusals } from "./data/live-seeds.ts"
 import { dataQuestions } from "./data/questions.ts"
-import type { Deployment } from "./deployment.ts"
+import type { Deployment, PlannedDeployment } from "./deployment.ts"
 import type { Deployer } from "./events.ts"
-import { heldTags, returningServices, serviceKeyOf } from "./images/held-tags.ts"
-import { announceNewVersions, withoutOwnImages } from "./images/moved-tags.ts"
+import { serviceKeyOf } from "./images/held-tags.ts"
 import { chooseBuilds, withoutSkippedBuilds } from "./images/published.ts"
 import { planImages } from "./images/sources.ts"
+import { chooseVersions } from "./images/versions.ts"
 import { findCheckout } from "./in-place/find-checkout.ts"
 import { hashJobSources, withJobSources } from "./in-place/job-sources.ts"
 import { withPathsInPlace } from "./in-place/mounts.ts"
@@ -81,29 +81,15 @@ export async function prepareDeployment(
       return prepare(deadline, loaded, request, flagged)
     }),
   )
-  const held = await withoutOwnImages(caller, deployment)
-  await announceNewVersions(
-    caller,
-    deployment.namespace,
-    deployment.returning.filter(({ Name }) => !held.has(Name)),
-  )
-  return { ...deployment, held }
+  return chooseVersions(caller, deployment, request.pull ?? false)
 }
 
 async function prepare(
   deadline: Deadline<Deployer>,
   given: DeployableProject,
-  {
-    services = [],
-    buildOn = "",
-    nodesEmulate = false,
-    noBuild = false,
-    prune = false,
-    pull = false,
-    inPlace,
-  }: DeployOptions,
+  { services = [], buildOn = "", nodesEmulate = false, noBuild = false, prune = false, inPlace }: DeployOptions,
   flagged: Answers,
-): Promise<Deployment> {
+): Promise<PlannedDeployment> {
   const { caller } = deadline
   const namespace = given.project.name
   const info = await api.getInfo(caller.engine)
@@ -207,8 +193,6 @@ async function prepare(
     throw first && more.length === 0 ? new Unanswered(text, first) : new CliError(text)
   }
 
-  const returning = pull ? [] : returningServices(specs, deployed, history.FormerImages ?? [], volumes)
-  const held = heldTags(loaded.project, specs, pull ? [] : present, volumes, returning)
   const leakedSecrets = await storedBuildSecrets(caller, loaded)
   const ranges = await readRanges(caller, specs)
   deadline.checkInterrupt()
@@ -221,8 +205,7 @@ async function prepare(
     empty,
     flagged,
     images,
-    held,
-    returning,
+    formerImages: history.FormerImages ?? [],
     leakedSecrets,
     ranges,
     jobSources: hashJobSources(facts, specs),

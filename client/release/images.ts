@@ -6,7 +6,7 @@ import { imageLabel } from "../../core/model/stack.ts"
 import { encodeAuth } from "../../core/registry-auth.ts"
 import type { WantedStack } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
-import { lookUpImage, withImageOf } from "../distribution.ts"
+import { type Lookup, lookUpImage, withImageOf } from "../distribution.ts"
 import { ConnectionError } from "../errors.ts"
 import { credentialsFor } from "../registry-auth.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
@@ -40,15 +40,16 @@ export function loginsFor(caller: ReleaseCaller, { Services }: WantedStack): Log
 /** How long a project waits for a registry. That does not count towards `--timeout`. */
 export const lookup_ms_max = 20_000
 
-/** Undefined also after a long silence. If that is the manager's, the next request fails. */
+/** A long silence is no answer. If that is the manager's, the next request fails. */
 export const lookUpBriefly = (
   deadline: Deadline,
   image: string,
   headers: Readonly<Record<string, string>>,
-): Promise<api.Distribution | undefined> =>
+): Promise<Lookup> =>
   deadline.aside(lookup_ms_max, (own) =>
-    lookUpImage(own.caller, image, headers).catch((error: unknown) => {
-      if (error instanceof ConnectionError && own.isOver && !own.isInterrupted) return undefined
+    lookUpImage(own.caller, image, headers).catch((error: unknown): Lookup => {
+      if (error instanceof ConnectionError && own.isOver && !own.isInterrupted)
+        return { state: "unanswered", reason: "timed out" }
       throw error
     }),
   )
@@ -83,7 +84,7 @@ export async function resolveImages(
       const headers = loginHeader(logins, spec.Name)
       found.set(
         image,
-        await (isProject ? lookUpBriefly(deadline, image, headers) : lookUpImage(caller, image, headers)),
+        (await (isProject ? lookUpBriefly(deadline, image, headers) : lookUpImage(caller, image, headers))).found,
       )
     }
     const hasFailed = isWanted && found.get(image) === undefined

@@ -356,6 +356,12 @@ export const features = {
     shownBy: "release",
     what: "running a [changed migration in place](in-place.md#migrations)",
   },
+  "pull-ahead": {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "pulls before a drain or a scheduled run",
+  },
   processes: {
     since: "0.11.0",
     on: "the managers and the task's node",

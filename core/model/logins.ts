@@ -31,6 +31,14 @@ const loginAt = (logins: Logins, registry: string | undefined): string | undefin
 export const loginFor = (template: TaskSpec, image: string): string | undefined =>
   loginAt(loginsIn(template), registryHost(image))
 
+/** What a node has to pull for a new task of a service. */
+export function pullsOf(
+  service: Service | undefined,
+): ReadonlyArray<{ readonly image: string; readonly auth: string | undefined }> {
+  const template = service ? withNewestLogin(service.Spec.TaskTemplate, service) : {}
+  return [...new Set(pulledImagesOf(template))].map((image) => ({ image, auth: loginFor(template, image) }))
+}
+
 const fieldsOf = (auth = ""): Readonly<Record<string, unknown>> =>
   Object(jsonOr(Buffer.from(auth, "base64").toString()))
 

@@ -24,9 +24,13 @@ export const ignoredLabel = "drydock.ignored"
  */
 export const pulledLabel = "drydock.pulled"
 
+/** The builder's copy of this image was shipped, because its registry did not answer. With the digest, if that is known. */
+export const copiedLabel = "drydock.copied"
+
 const descriptiveLabels: ReadonlySet<string> = new Set([
   checkoutOwnerLabel,
   containerNameLabel,
+  copiedLabel,
   detailsLabel.name,
   earlyNamesLabel,
   ignoredLabel,

@@ -126,6 +126,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly CopyFirst?: ReadonlyArray<RollbackCopy>
   /** Only for a job with triggers. */
   readonly Runs?: JobRuns
+  /** Where deploys have pulled such a job's images (not shown by the Engine API). */
+  readonly Pulled?: ReadonlyArray<{ readonly NodeID: string; readonly Image: string }>
   /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
   readonly Hostnames?: Readonly<Record<string, string>>
   /** For a project's replicas with host folders, by slot (not shown by the Engine API). */

@@ -97,6 +97,8 @@ export interface Task extends Meta {
     readonly Image: string
     readonly Files?: ReadonlyArray<UpcomingFiles>
   }
+  /** A node that has pulled the image for its replacement, before a drain (not shown by the Engine API). */
+  readonly Pulled?: { readonly NodeID: string; readonly Image: string }
   /** Counts how often its project's files have got other times (not shown by the Engine API). */
   readonly Retimed?: number
   /** How many of its predecessors in a row were `NeverHealthy` (not shown by the Engine API). */

@@ -18,6 +18,7 @@ import type { AgentInput, AgentOptions, AgentOutput } from "./io.ts"
 import { LeaveNotice } from "./leave-notice.ts"
 import { LogPublisher } from "./log-publisher.ts"
 import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
+import { type Demand, OpenPulls } from "./open-pulls.ts"
 import { PageReader } from "./page-reader.ts"
 import { RollCallAnswer } from "./roll-call.ts"
 import { sendable } from "./sendable.ts"
@@ -53,6 +54,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly #volumes: VolumeController | undefined
   readonly #tasks: Tasks
   readonly #asked = new Map<number, Asked>()
+  readonly #pulls = new OpenPulls()
   readonly #engine = new EngineAvailability()
   #listAt: Instant | undefined
   #commands = 0
@@ -143,6 +145,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     }
 
     this.#wakeUp()
+    for (const command of this.#pulls.takeUnwanted(now)) this.#command({ op: "pull-stop", command }, undefined)
     if (this.#leaving === undefined) this.#flush(before)
     else this.#continueLeaving(this.#leaving)
 
@@ -154,7 +157,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   nextWake(): Instant | undefined {
     if (!this.#mayConnect) return this.#listAt
     const volumes = this.#volumes?.nextWake(this.#connection.session !== undefined && this.#leaving === undefined)
-    const own = earliest(earliest(this.#listAt, volumes), this.#tasks.nextWake())
+    const own = earliest(earliest(this.#listAt, volumes), earliest(this.#tasks.nextWake(), this.#pulls.nextWake()))
     if (this.#leaving !== undefined) return earliest(this.#leaving.nextWake(), own)
     const next = earliest(this.#connection.nextWake(), own)
     if (this.#connection.session === undefined) return next
@@ -395,8 +398,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   #command(command: EngineCommand, controller: TaskController | undefined): number {
     const number = ++this.#commands
     this.#asked.set(number, { op: command.op, controller })
+    if (command.op === "pull") this.#pulls.begun(number, () => controller?.pullDemand ?? this.#demandFor(number))
     this.#outputs.push({ type: "command", number, command })
     return number
+  }
+
+  /** For the pull of an update or a move. A move that has failed is tried again. */
+  #demandFor(command: number): Demand {
+    return this.#tasks.prefetches.demandFor(command) ?? (this.#volumes?.awaits(command) ? "wanted" : "replaced")
   }
 
   #engineEvent(event: EngineEvent): void {
@@ -406,6 +415,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
         const asked = this.#asked.get(event.command)
         this.#asked.delete(event.command)
         this.#rollCall?.engineReplied(this.#now, event.command)
+        this.#pulls.ended(event.command)
         if (this.#logs.done(this.#now, event) || this.#volumes?.engineReplied(event)) break
         if (asked !== undefined && !this.#tasks.prefetches.engineReplied(event)) this.#answered(asked, event)
         break

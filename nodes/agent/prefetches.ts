@@ -2,8 +2,11 @@ import type { TaskStatus } from "../../core/model/task.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { failureWithDetail } from "./failure.ts"
+import type { Demand } from "./open-pulls.ts"
+import type { TaskController } from "./task-controller.ts"
 
 interface Host {
+  readonly controllers: ReadonlyMap<string, TaskController>
   /** Returns the command's number. */
   readonly command: (command: EngineCommand) => number
   readonly answer: (taskId: string, answer: NonNullable<TaskStatus["Prefetched"]>) => void
@@ -39,12 +42,22 @@ export class Prefetches {
     this.#continue(assignment, commands)
   }
 
+  /** Undefined if the command is not one of its own. */
+  demandFor(command: number): Demand | undefined {
+    const { task } = this.#running.get(command)?.[0] ?? {}
+    if (task === undefined) return undefined
+    const controller = this.#host.controllers.get(task.ID)
+    if (controller?.task?.Prefetch === undefined) return "none"
+    return controller.task.Prefetch.Revision === task.Prefetch?.Revision ? controller.pullDemand : "replaced"
+  }
+
   /** Returns whether the reply was to one of its commands. */
   engineReplied(event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
     const running = this.#running.get(event.command)
     if (running === undefined) return false
+    const isAbandoned = event.type === "failed" && this.demandFor(event.command) !== "wanted"
     this.#running.delete(event.command)
-    this.#continue(...running, event.type === "failed" ? event.error : undefined)
+    if (!isAbandoned) this.#continue(...running, event.type === "failed" ? event.error : undefined)
     return true
   }
 

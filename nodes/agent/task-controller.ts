@@ -40,6 +40,7 @@ import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { FirstStart } from "./first-start.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import { NeededFolders } from "./needed-folders.ts"
+import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { isReplicaWithData } from "./reprieve.ts"
@@ -224,6 +225,11 @@ export class TaskController implements LocalTask {
 
   get isRemoving(): boolean {
     return this.#tenure !== "assigned"
+  }
+
+  get pullDemand(): Demand {
+    if (this.isRemoving || this.#desired === "remove") return "none"
+    return this.#shouldStop || isTerminal(this.status.State) ? "replaced" : "wanted"
   }
 
   /** Whether the removal is complete. */

@@ -34,6 +34,7 @@ export class Tasks {
   readonly drains: DrainRequests
   readonly withdrawals: DrainRequests
   readonly prefetches = new Prefetches({
+    controllers: this.controllers,
     command: (command) => this.#options.command(command, undefined),
     answer: (taskId, answer) => {
       const controller = this.controllers.get(taskId)

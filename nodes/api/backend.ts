@@ -145,8 +145,10 @@ export interface NodeAccess {
    * nothing is measured while nobody calls this.
    */
   readonly usage: () => ClusterUsage
-  /** Fails if the node does not have the image. */
-  readonly image: (nodeId: string, name: string) => Effect.Effect<NodeImage, ApiError>
+  /** Fails if the node does not have the image. With `data`, a volume or folder, the last container that had it comes first. */
+  readonly image: (nodeId: string, name: string, data?: string) => Effect.Effect<NodeImage, ApiError>
+  /** Returns once the node has a service's images. Fails if it runs a release before 0.11.0. */
+  readonly pull: (nodeId: string, serviceId: string) => Effect.Effect<unknown, ApiError>
   /** Fails if the node runs a release before 0.10.0. */
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
   /** Fails if the node runs a release before 0.11.0. */

@@ -33,7 +33,21 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
       onManager(() => {
         const name = call.query("name") ?? ""
         const error = imageReferenceError(name)
-        return error ? Effect.fail(apiError(400, error)) : nodes.image(call.param("id"), name)
+        return error ? Effect.fail(apiError(400, error)) : nodes.image(call.param("id"), name, call.query("data"))
+      }),
+    ),
+    route("GET", "/drydock/pulls/:service", (call) =>
+      onManager(() => ask(gateway, { op: "pull.targets", name: call.param("service") })),
+    ),
+    route("POST", "/drydock/pulls/:service", (call) =>
+      Effect.gen(function* () {
+        const [name, node] = [call.param("service"), call.query("node") ?? ""]
+        const slots = (call.query("slots")?.match(/\d+/g) ?? []).map(Number)
+        const service = objectAt(yield* ask(gateway, { op: "service.inspect", name, insertDefaults: false }))
+        const image = String(objectAt(service, "Spec", "TaskTemplate", "ContainerSpec").Image)
+        yield* nodes.pull(node, String(service.ID))
+        yield* ask(gateway, { op: "pull.note", name, node, image, slots })
+        return json({})
       }),
     ),
     // It shows which paths a host has, so proxies that allow only reads must not pass it.

@@ -22,7 +22,10 @@ export const callEngine = (engine: UnixAddress, request: ApiRequest): Effect.Eff
 export const openEngine = (engine: UnixAddress, request: ApiRequest): Effect.Effect<IncomingMessage, ApiError> =>
   attempt(engine, (signal) => open(engine, { ...request, signal }))
 
-const attempt = <A>(engine: UnixAddress, request: (signal: AbortSignal) => Promise<A>): Effect.Effect<A, ApiError> =>
+export const attempt = <A>(
+  engine: UnixAddress,
+  request: (signal: AbortSignal) => Promise<A>,
+): Effect.Effect<A, ApiError> =>
   Effect.tryPromise({
     try: request,
     catch: (error) =>

@@ -3,6 +3,7 @@
 import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { namespaceLabel } from "../../core/model/stack.ts"
+import { refusedLogin } from "../../core/registry-errors.ts"
 import type { Suspect } from "./rollback.ts"
 
 export interface KnownError {
@@ -17,6 +18,9 @@ function commandWithLogin(spec: ServiceSpec | undefined): string {
   if (spec?.Labels?.[namespaceLabel]) return "'drydock stack deploy --with-registry-auth'"
   return "'drydock service update --with-registry-auth'"
 }
+
+export const loginAdvice = (spec: ServiceSpec | undefined): string =>
+  `run 'docker login', and then ${commandWithLogin(spec)}`
 
 /** The first that matches counts: the engine wraps a precise error in general ones. */
 const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownError["advice"]]> = [
@@ -48,6 +52,11 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
     (host) => `check the volume's driver_opts, and that ${host} reaches its server`,
   ],
   [
+    new RegExp(refusedLogin),
+    "image",
+    (_, spec) => `the login has probably expired: ${loginAdvice(spec)}. If it has not, check the image's name`,
+  ],
+  [
     /toomanyrequests|429 Too Many Requests|pull rate limit/,
     "image",
     (_, spec) => `log in to the registry and run ${commandWithLogin(spec)}, or wait until its rate limit ends`,
@@ -61,6 +70,11 @@ const knownErrors: ReadonlyArray<readonly [RegExp, KnownError["blames"], KnownEr
     /addresses may be exhausted/,
     "container",
     () => "run fewer tasks on its networks, or create them again with larger subnets",
+  ],
+  [
+    /\b50[0234] (Internal Server|Bad Gateway|Service Unavailable|Gateway Time)/,
+    "container",
+    () => "wait until that server works again",
   ],
   [/x509: /, "image", (host) => `make Docker on ${host} trust the registry's certificate`],
   [

@@ -25,6 +25,8 @@ export type EngineCommand =
       /** For a shipped image: load all its layers, even if the engine lists it. */
       readonly reload?: boolean
     }
+  /** Ends a `pull`, which then fails. Its download goes on while another command waits for it. */
+  | { readonly op: "pull-stop"; readonly command: number }
   /** Unpacks files for a running task's replacement. This only saves time: `create` unpacks whatever is missing. */
   | { readonly op: "unpack"; readonly taskId: string; readonly files: UpcomingFiles }
   | { readonly op: "create"; readonly container: ContainerRequest }
@@ -66,6 +68,14 @@ export type EngineCommand =
   | { readonly op: "logs-stop"; readonly command: number }
 
 export type EngineOp = EngineCommand["op"]
+
+export type PullCommand = Extract<EngineCommand, { readonly op: "pull" }>
+
+/** The error of a pull after `pull-stop`. */
+export const pullStopped = "context canceled"
+
+/** A pull starts again after this long without progress. */
+export const pullStall_s = 120
 
 export interface ContainerRequest {
   /** service.slot.taskID */
@@ -148,6 +158,7 @@ export interface ContainerSummary {
 
 export type EngineReply =
   | { readonly op: "pull" }
+  | { readonly op: "pull-stop" }
   | { readonly op: "unpack" }
   | { readonly op: "retime" }
   /** `volumes`: those that the spec does not name. Unless they are kept, they may come only with the start. */

@@ -138,6 +138,8 @@ function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undef
 /** Refuses a request that needs a newer format. The manager that takes it does this: an older leader would not know the request. */
 export function formatError(reader: Reader, request: ControlRequest): ApiError | undefined {
   if (request.op.startsWith("stack.") || request.op.startsWith("image.")) return releasesError(reader, request)
+  if (request.op.startsWith("pull.") && managersOf(reader).some((node) => !supports(node, "pull-ahead")))
+    return apiError(501, `pulling ahead needs ${releaseFor("pull-ahead")} on all managers`)
   if (request.op === "job.control") return jobsError(reader)
   if (needsHomes(reader, request)) return homesError(reader, "managers")
   const feature = historyRequests[request.op]

@@ -26,6 +26,7 @@ const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> =
   "config.inspect": "any manager",
   "volume.homes": "any manager",
   "stack.history": "any manager",
+  "pull.targets": "any manager",
   "image.find": "any manager",
   why: "any manager",
   history: "any manager",

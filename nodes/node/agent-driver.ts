@@ -33,7 +33,7 @@ export class EngineCommands {
 
   execute({ number, command }: Extract<AgentOutput, { readonly type: "command" }>): void {
     this.#last = this.#earlier + number
-    // Pausing or stopping a log refers to an earlier command by its number.
+    // Pausing a log, or stopping it or a pull, refers to an earlier command by its number.
     const renumbered = "command" in command ? { ...command, command: this.#earlier + command.command } : command
     this.#platform.engine(this.#last, renumbered)
   }

@@ -102,6 +102,7 @@ export class NodeShipping {
 
   /** Passes an agent's command to the engine, unless it is the pull of a shipped image. */
   engine(number: number, command: EngineCommand): void {
+    if (command.op === "pull-stop") this.#loader?.abandon(command.command)
     if (command.op !== "pull" || !isShipped(command.image)) {
       this.#platform.engine(number, command)
       return
@@ -114,7 +115,7 @@ export class NodeShipping {
       () => this.#managers(),
       () => this.#ownManager(),
     )
-    this.#loader.pull(command.image, command.reload ?? false, (answer) =>
+    this.#loader.pull(number, command.image, command.reload ?? false, (answer) =>
       this.#node.engineEvent(
         Result.isSuccess(answer)
           ? { type: "done", command: number, reply: { op: "pull" } }

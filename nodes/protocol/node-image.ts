@@ -4,4 +4,8 @@ export interface NodeImage {
   readonly Volumes: ReadonlyArray<string>
   /** What registries call it, such as "nginx@sha256:...". */
   readonly RepoDigests: ReadonlyArray<string>
+  /** When it was built. Nodes before 0.11.0 do not say. */
+  readonly Created?: string
+  /** It is the image of this container, and the tag may have moved on. */
+  readonly Container?: string
 }

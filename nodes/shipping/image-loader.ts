@@ -1,6 +1,8 @@
 import * as Result from "effect/Result"
+import { refuse } from "../../core/errors.ts"
 import { diffIdOf, type ImagePart, type ShippedImage } from "../../core/model/shipped-image.ts"
 import { fileHeader, padding } from "../../core/tar/tar.ts"
+import { pullStopped } from "../engine/engine.ts"
 import { type Chunk, Fetcher, fetchWindow, type Sources } from "./fetcher.ts"
 import type { Done, EngineImages, ImageLoad, ShippingContext } from "./host.ts"
 import type { ImageServer } from "./image-server.ts"
@@ -29,6 +31,8 @@ export class ImageLoader {
   readonly #findOwnManager: () => OwnManager | undefined
   /** Who waits for each pull in progress. */
   readonly #pulls = new Map<string, Array<Done<void>>>()
+  /** The image of each command that was not stopped. */
+  readonly #wanted = new Map<number, string>()
   /** Images are loaded one at a time, which bounds memory and fetches a common base once. The first has its turn. */
   readonly #turns: Array<Done<void>> = []
   /** Images whose last load had every layer. A task that keeps failing for another reason must not reload them. */
@@ -47,15 +51,25 @@ export class ImageLoader {
   }
 
   /** `reload`: load every layer, whatever the engine claims to have. */
-  pull(name: string, reload: boolean, done: Done<void>): void {
+  pull(command: number, name: string, reload: boolean, done: Done<void>): void {
     const key = `${name} ${reload}`
     const waiting = this.#pulls.get(key) ?? []
     this.#pulls.set(key, waiting)
-    if (waiting.push(done) > 1) return
+    this.#wanted.set(command, name)
+    const count = waiting.push((answer) => {
+      this.#wanted.delete(command)
+      done(answer)
+    })
+    if (count > 1) return
     this.#routines.run(this.#pull(name, reload && !this.#whole.has(name)), (answer) => {
       this.#pulls.delete(key)
       for (const waiter of waiting) waiter(answer)
     })
+  }
+
+  /** The load fails before its next chunk, unless another command wants the image. */
+  abandon(command: number): void {
+    this.#wanted.delete(command)
   }
 
   stop(): void {
@@ -118,6 +132,7 @@ export class ImageLoader {
     yield* write(load, fileHeader(blobPath(part), part.Size))
     const requested: Array<Routine<Chunk>> = []
     for (const chunk of part.Chunks) {
+      if (![...this.#wanted.values()].includes(image)) yield* call((done) => done(refuse(500, pullStopped)))
       requested.push(this.#routines.fork(this.#fetchChunk(image, chunk)))
       const oldest = requested.length === fetchWindow && requested.shift()
       if (oldest) yield* this.#writeChunk(load, yield* oldest)

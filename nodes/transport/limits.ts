@@ -144,6 +144,8 @@ export const wireLimits = {
   /** Most data in one frame, so that streams take turns; the rest of the frame is its head and its checksum. */
   streamChunk_bytes: 64 * 1024 - 16,
   streamHeader_bytes: 4 * 1024,
+  /** A request to pull has a registry's token, which alone may take 4 kB. Nodes before 0.11.0 never get one. */
+  pullHeader_bytes: 32 * 1024,
   /**
    * Streams that a peer may open on one link: so many for visitors of published ports, and as many for the cluster's
    * own work. Times the window, this is the most memory it can use.

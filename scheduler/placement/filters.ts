@@ -142,6 +142,11 @@ const withTag = (name: string): string => (name.includes(":") ? name : `${name}:
 const architectures: ReadonlyMap<string, string> = new Map([
   ["x86_64", "amd64"],
   ["aarch64", "arm64"],
+  ["armv6l", "arm"],
+  ["armv7l", "arm"],
+  ["armv8l", "arm"],
+  ["i386", "386"],
+  ["i686", "386"],
 ])
 
 export const architecture = ({ Architecture = "" }: Platform): string => architectures.get(Architecture) ?? Architecture

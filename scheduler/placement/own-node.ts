@@ -3,7 +3,7 @@
 // 1. A label pins the task's slot to a node. It waits for that node, however long that takes.
 // 2. Its volumes are on a node, or the outside expects its ports there (returning.ts).
 // 3. Some nodes have more of the files that it bind-mounts than others.
-// 4. A node has pulled its image for an update.
+// 4. A node has pulled its image for an update, a drain or a job.
 
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
@@ -14,6 +14,7 @@ import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { Pipeline } from "./pipeline.ts"
+import { nodesPulledAhead } from "./pulled.ts"
 import type { Failures, Ranking } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import { nodesWithMostFiles, nodeWithData, nodeWithImage, nodeWithTies, pullerFor, staysOnNode } from "./returning.ts"
@@ -37,6 +38,7 @@ export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): bo
   Boolean(
     request.hasLocalVolumes ||
       pullerFor(reader, task) ||
+      nodesPulledAhead(reader, task).length > 0 ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
       mayHaveWhereabouts(reader, task),
   )
@@ -67,8 +69,26 @@ export function destinationOf(search: Search, facts: NodeFacts, task: Task, isGr
   const byFiles = nodeWithFiles(search, facts, task)
   if (byFiles.type !== "anywhere") return byFiles
 
-  const info = nodeWithImage(reader, nodes, task)
+  const info = nodeWithImage(reader, nodes, task) ?? nodePulledAhead(search, facts, task)
   return info ? { type: "node", info } : { type: "anywhere" }
+}
+
+/** `among`: the only nodes that its files allow. */
+function nodePulledAhead(
+  { reader, now }: Search,
+  facts: NodeFacts,
+  task: Task,
+  among?: ReadonlyArray<NodeInfo>,
+): NodeInfo | undefined {
+  const ids = new Set(nodesPulledAhead(reader, task))
+  if (ids.size === 0) return undefined
+  const request = facts.nodes.requestOf(reader, task)
+  const pipeline = new Pipeline(request)
+  const avoided = facts.failures.avoided(request.specId, now)
+  const passing = [...(among ?? facts.nodes.present())].filter(
+    (info) => ids.has(info.id) && pipeline.passes(info) && !avoided?.has(info),
+  )
+  return facts.ranking(now, { ...request, preferences: [] }, passing).next()
 }
 
 function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabouts): Destination {
@@ -87,7 +107,8 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
 }
 
 /** "anywhere" if its host folders make no difference between the nodes that have room. */
-function nodeWithFiles({ reader, now }: Search, facts: NodeFacts, task: Task): Destination {
+function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
+  const { reader, now } = search
   if (task.Folders === undefined) return { type: "anywhere" }
   if (task.Folders.IsOpen) return { type: "wait" }
 
@@ -98,7 +119,8 @@ function nodeWithFiles({ reader, now }: Search, facts: NodeFacts, task: Task): D
   const best = nodesWithMostFiles(reader, task, allowed)
   if (best.length === passing.length) return { type: "anywhere" }
 
-  const info = facts.ranking(now, { ...request, preferences: [] }, best).next()
+  const info =
+    nodePulledAhead(search, facts, task, best) ?? facts.ranking(now, { ...request, preferences: [] }, best).next()
   if (info) return { type: "node", info }
   const nodeIds = passing.map(({ id }) => id)
   return { type: "wait", reason: folderWaitReason(reader, task, nodeIds) }

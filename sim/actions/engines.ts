@@ -3,6 +3,7 @@ import type { Input } from "../cluster/input.ts"
 import type { World } from "../cluster/world.ts"
 import { isUp } from "../docker/engine/container.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
+import { type RegistryCondition, registryConditions } from "../docker/engine/registry-condition.ts"
 import { type Choice, type ClusterRows, draw, nth, type OnHost, type Planned, undoWhere } from "./cluster-row.ts"
 import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 
@@ -23,7 +24,7 @@ export interface EngineActions {
   unhealthy: OnContainers
   hang: OnContainers
   "fail-next": OnHost & { readonly operation: EngineOperation; readonly error?: string }
-  registry: OnHost & { readonly reachable: boolean }
+  registry: OnHost & { readonly reachable: boolean; readonly condition?: RegistryCondition }
   "slow-engine": OnHost & { readonly factor: number }
   "engine-down": OnHost
   "engine-hangs": OnHost
@@ -107,8 +108,10 @@ export const engineRows: ClusterRows<EngineActions> = {
     },
   },
   registry: {
-    fields: { host, reachable: flag },
-    apply: ({ host, reachable }) => [inject(host, { kind: "registry", reachable })],
+    fields: { host, reachable: flag, condition: optional(oneOf(registryConditions)) },
+    apply: ({ host, reachable, condition }) => [
+      inject(host, { kind: "registry", reachable, ...(condition && { condition }) }),
+    ],
     undo: undoWhere(
       ({ engine }) => engine.faults.isOffline,
       (host) => inject(host, { kind: "registry", reachable: true }),

@@ -157,7 +157,7 @@ function describeFault(fault: EngineFault): string {
     case "up":
       return "the engine runs"
     case "registry":
-      return `registries are ${fault.reachable ? "reachable" : "unreachable"}`
+      return `registries are ${fault.reachable ? (fault.condition ?? "reachable") : "unreachable"}`
   }
 }
 

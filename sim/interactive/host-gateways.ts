@@ -11,6 +11,7 @@ import type { Host } from "../cluster/host.ts"
 import { factsOf } from "../cluster/problems.ts"
 import type { World } from "../cluster/world.ts"
 import type { SimulatedGateway } from "../docker/api/local-engine.ts"
+import { statusOfLookup } from "../docker/engine/registry-condition.ts"
 import type { ClusterRequests } from "./cluster-requests.ts"
 import { localEngineOf } from "./local-engine.ts"
 import { localViewOf } from "./local-view.ts"
@@ -79,7 +80,7 @@ export class HostGateways {
           const refused = host.engine.pullError(image, auth)
           return refused === undefined
             ? Effect.succeed(host.engine.digest(image, auth))
-            : Effect.fail(apiError(404, refused))
+            : Effect.fail(apiError(statusOfLookup(refused), refused))
         }),
     }
   }

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
+import { pullsOf } from "../../core/model/logins.ts"
 import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
 import { startMovedReplica } from "../../nodes/api/replica-starts.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
@@ -21,6 +22,7 @@ import { plainVolume } from "../docker/engine/mounts.ts"
 import { UsageMeter } from "../docker/engine/usage-meter.ts"
 import { packVolume } from "../docker/engine/volume-archives.ts"
 import { inspect } from "../docker/engine/volume-host.ts"
+import { describeImage, pullAhead } from "./node-images.ts"
 
 /** The hosts that a request passes, from the manager to the node. */
 type Path = ReadonlyArray<Host>
@@ -50,13 +52,12 @@ export class SimulatedNodes {
   accessFrom(manager: Host): NodeAccess {
     const linkTo = (nodeId: string) => Effect.suspend(() => fromAnswer(this.link(manager, nodeId)))
     return {
-      image: (nodeId, name) =>
-        Effect.flatMap(linkTo(nodeId), ({ engine }) => {
-          const image = engine.image(name)
-          return image
-            ? Effect.succeed({ Volumes: Object.keys(image.Settings.Volumes ?? {}), RepoDigests: image.Digests })
-            : Effect.fail(apiError(404, `No such image: ${name}`))
-        }),
+      image: (nodeId, name, data) =>
+        Effect.flatMap(linkTo(nodeId), ({ engine }) => fromAnswer(describeImage(engine, name, data))),
+      pull: (nodeId, serviceId) =>
+        Effect.forEach(pullsOf(manager.manager?.store.get("services", serviceId)), ({ image, auth }) =>
+          Effect.flatMap(linkTo(nodeId), ({ engine }) => pullAhead(engine, image, auth)),
+        ),
       folder: (nodeId, name) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
           Effect.map(({ host }) => inspect(host.engine, { name, id: "" })),

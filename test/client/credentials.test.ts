@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { allCredentials } from "../../client/credentials.ts"
+import { allCredentials, credentialsOf } from "../../client/credentials.ts"
 import { credentialsFor } from "../../client/registry-auth.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-credentials-"))
@@ -166,4 +166,12 @@ test.each([
   expect(credentialsFor(cli, "a.example/app")?.password).toBe(password)
   allCredentials(cli)
   expect(cli.said).toHaveLength(warnings)
+})
+
+test("a helper may answer without reading its input", () => {
+  const cli = user({ credsStore: "deaf" }, { deaf: {} })
+  writeFileSync(join(cli.env.PATH, "docker-credential-deaf"), `#!/bin/sh\necho '{"Username":"ann","Secret":"pw"}'\n`)
+  // More than a pipe holds, so that the write always fails.
+  expect(credentialsOf(cli, "a".repeat(2 ** 21))?.password).toBe("pw")
+  expect(cli.said).toEqual([])
 })

@@ -3,6 +3,7 @@ import { at } from "../../../client/engine-client.ts"
 import { CliError, isUnknownRoute } from "../../../client/errors.ts"
 import { withHint } from "../../../client/name-hint.ts"
 import { nodeReference } from "../../../client/node-reference.ts"
+import { Deadline } from "../../../client/release/deadline.ts"
 import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
 import { nodeName } from "../../../core/model/node.ts"
@@ -21,6 +22,7 @@ import { inSequence } from "../in-sequence.ts"
 import { dataLeftOn, idleVolumesOn } from "../volumes-left.ts"
 import { beforeDrain, followDrain } from "./follow.ts"
 import type { DrainProgress, Progress } from "./progress.ts"
+import { pullOnTargets } from "./pulls.ts"
 
 const defaultTimeout_ms = minutes(30)
 
@@ -31,8 +33,10 @@ export const command = define({
   arity: exactly(1),
   flags: {
     "dry-run": bool("Only show the plan"),
-    force: bool("Do not ask when data would be left behind or a task would find no node", { short: "f" }),
-    timeout: duration("How long to follow the drain; 0 for no limit (default 30m)"),
+    force: bool("Do not pull first, nor ask when data would be left behind or a task would find no node", {
+      short: "f",
+    }),
+    timeout: duration("How long to pull and to follow the drain; 0 for no limit (default 30m)"),
   },
   examples: [
     ["drydock node drain worker1", "Move all tasks off worker1, and wait until they run elsewhere"],
@@ -49,14 +53,23 @@ export const command = define({
     const { volumes: leftBehind, folders } = plan
       ? { volumes: [...leftBehindLines(plan), ...idle], folders: leftFolderLines(plan) }
       : await dataLeftOn(cli, node.ID, nodeName(node))
-    const isHarmful = leftBehind.length > 0 || (plan?.Unplaced.length ?? 0) > 0
-    const asks = isHarmful && !flags.force && cli.console?.isTerminal
-    const refusal = leftBehind.length > 0 && !flags.force && !asks ? await refusalInScript(cli, plan) : undefined
+    const mayAsk = !flags.force && cli.console?.isTerminal
+    const refusal = leftBehind.length > 0 && !flags.force && !mayAsk ? await refusalInScript(cli, plan) : undefined
+
+    const timeout_ms = flags.timeout === undefined ? defaultTimeout_ms : nanosToMillis(flags.timeout)
+    const start = cli.now()
+    const pulled =
+      plan && !flags.force && !refusal
+        ? await Deadline.within(cli, timeout_ms, (deadline) => pullOnTargets(deadline, node, plan))
+        : plan
+    const left_ms = (timeout_ms || Number.POSITIVE_INFINITY) - (cli.now() - start)
+
+    const asks = mayAsk && (leftBehind.length > 0 || (pulled?.Unplaced.length ?? 0) > 0)
     const unplanned = ["This is Docker's swarm, which shows no plan and stops all of the node's tasks at once."]
     print(
       cli,
-      plan
-        ? [...planLines(plan, asks || refusal ? "would" : "will"), ...idle]
+      pulled
+        ? [...planLines(pulled, asks || refusal ? "would" : "will"), ...idle]
         : [...unplanned, ...leftBehind, ...folders],
     )
     if (flags["dry-run"]) return
@@ -69,8 +82,7 @@ export const command = define({
     const drain = await beforeDrain(cli, current)
     if (current.Spec.Availability !== "drain") await inSequence(cli, current, setDrain)
     print(cli, [`Draining ${nodeName(node)}`])
-    const timeout_ms = flags.timeout === undefined ? defaultTimeout_ms : nanosToMillis(flags.timeout)
-    const result = await followDrain(cli, node, drain, timeout_ms || Number.POSITIVE_INFINITY)
+    const result = await followDrain(cli, node, drain, left_ms)
     if (result.outcome !== "drained") throw new CliError(failure(node, result).map(shownLine).join("\n"))
     print(cli, [await success(cli, node, drain.replicas)])
     const done = plan && asHappened(plan, drain)

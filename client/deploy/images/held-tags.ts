@@ -1,13 +1,12 @@
 // A change of the application must not upgrade its database, so an unchanged tag keeps its version where there is data.
 
-import type { StackSpecs } from "../../../compose/convert.ts"
-import type { Project } from "../../../compose/spec/types.ts"
-import { taggedImage } from "../../../core/image-name.ts"
+import { repositoryOf, taggedImage } from "../../../core/image-name.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"
 import { isKnownDatabase } from "../../../core/model/databases.ts"
+import { copiedLabel } from "../../../core/model/own-labels.ts"
+import { imageNameLabel } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
-import { descope } from "../../../core/model/stack.ts"
 import { mayHaveData } from "../../../scheduler/data/holdings.ts"
 import { mayFindData } from "../../../scheduler/data/outside.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
@@ -18,15 +17,25 @@ import type { PresentService } from "../present.ts"
 /** By the name of a service, the deployed spec whose version of the image it gets. */
 export type HeldTags = ReadonlyMap<string, ServiceSpec>
 
-export const tagOf = (deployed: ServiceSpec): string => imageOf(deployed).replace(/@.*/, "")
+/** Its image, or the registry's image of which it runs the builder's copy. Before 0.11.0 copies had no label. */
+export function versionOf(spec: ServiceSpec): string {
+  if (!isShipped(imageOf(spec))) return imageOf(spec)
+  const name = isKnownDatabase(spec) ? spec.Labels?.[imageNameLabel] : undefined
+  return spec.Labels?.[copiedLabel] ?? name ?? imageOf(spec)
+}
+
+export const tagOf = (deployed: ServiceSpec): string => versionOf(deployed).replace(/@.*/, "")
+
+/** A tag with the digest of an engine's image. Undefined if that is not from the tag's repository. */
+export const pinnedTo = (tag: string, repoDigests: ReadonlyArray<string> | null | undefined): string | undefined =>
+  repoDigests?.find((name) => repositoryOf(name) === repositoryOf(tag))?.replace(/^.*@/, `${tag}@`)
 
 /** The jobs of `pre_start` belong to their service. */
 export const serviceKeyOf = (key: string): string => key.replace(/-pre-start-\d+$/, "")
 
 /** Services with one tag stay together, so that a migration is not newer than its application. */
 export function heldTags(
-  project: Project,
-  { services, namespace }: StackSpecs,
+  services: ReadonlyArray<ServiceSpec>,
   present: ReadonlyArray<PresentService>,
   volumes: ReadonlyArray<ShownVolume>,
   returning: ReadonlyArray<ServiceSpec>,
@@ -34,9 +43,6 @@ export function heldTags(
   const held = new Map<string, ServiceSpec>()
   for (const wanted of services) {
     const tag = taggedImage(imageOf(wanted))
-    const key = serviceKeyOf(descope(namespace, wanted.Name))
-    if (isShipped(tag) || project.services.get(key)?.pull_policy === "always") continue
-
     const users = present.filter(({ spec }) => tagOf(spec) === tag)
     const withData = users.find(({ spec, hasStarted }) => mayHaveData(spec, hasStarted, volumes))
     // Many projects upgrade their application with `down` and a new start, so then only a database keeps its version.
@@ -50,7 +56,7 @@ export function heldTags(
 
 /** The services that come back to their data under the same tag, each with the version that it had before its removal. */
 export function returningServices(
-  { services }: StackSpecs,
+  services: ReadonlyArray<ServiceSpec>,
   deployed: ReadonlyArray<ServiceSpec>,
   formerImages: ReadonlyArray<FormerImage>,
   volumes: ReadonlyArray<ShownVolume>,

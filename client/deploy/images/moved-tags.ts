@@ -5,15 +5,16 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"
 import type { NodeImage } from "../../../nodes/protocol/node-image.ts"
 import * as api from "../../api/index.ts"
-import { CliError, ifAnswered, ResponseError } from "../../errors.ts"
+import { type Lookup, lookUpImage } from "../../distribution.ts"
+import { ifAnswered } from "../../errors.ts"
 import { linesOf } from "../../output.ts"
 import { credentialsFor, registryAuth } from "../../registry-auth.ts"
 import { Deadline } from "../../release/deadline.ts"
-import { lookup_ms_max } from "../../release/images.ts"
+import { lookUpBriefly, lookup_ms_max } from "../../release/images.ts"
 import type { Node } from "../../types.ts"
 import { imageOf } from "../convert.ts"
 import type { Deployer } from "../events.ts"
-import { type HeldTags, serviceKeyOf, tagOf } from "./held-tags.ts"
+import { type HeldTags, serviceKeyOf, tagOf, versionOf } from "./held-tags.ts"
 
 const nodesAskedAtOnce = 16
 
@@ -33,7 +34,14 @@ export async function withoutOwnImages(caller: Deployer, { namespace, nodes, hel
   const tags = [...new Set([...held.values()].map(tagOf))]
   const usersOf = (tag: string) => [...held].filter(([, spec]) => tagOf(spec) === tag)
   const findings = await Promise.all(
-    tags.map((tag) => examineTag(caller, tag, [...new Set(usersOf(tag).map(([, spec]) => imageOf(spec)))], nodes)),
+    tags.map((tag) =>
+      examineTag(
+        caller,
+        tag,
+        usersOf(tag).map(([, spec]) => spec),
+        nodes,
+      ),
+    ),
   )
 
   const remaining = new Map<string, ServiceSpec>(held)
@@ -77,23 +85,24 @@ export async function announceNewVersions(
   caller.err(linesOf((await Promise.all(notices)).flat()))
 }
 
-async function digestOf(caller: Deployer, tag: string): Promise<string | undefined> {
-  const headers = registryAuth(caller, tag)
-  return (await ask(caller, (engine) => api.inspectDistribution(engine, tag, { headers })))?.Descriptor?.digest
-}
+export const lookUpTag = (caller: Deployer, tag: string): Promise<Lookup> =>
+  Deadline.within(caller, 0, (deadline) => lookUpBriefly(deadline, tag, registryAuth(caller, tag)))
 
-/** `deployed`: the images that services have for this tag, as a rule with a digest. */
+const digestOf = async (caller: Deployer, tag: string): Promise<string | undefined> =>
+  (await lookUpTag(caller, tag)).found?.Descriptor?.digest
+
+/** `deployed`: the specs that have this tag, as a rule with a digest. */
 async function examineTag(
   caller: Deployer,
   tag: string,
-  deployed: ReadonlyArray<string>,
+  deployed: ReadonlyArray<ServiceSpec>,
   nodes: ReadonlyArray<Node>,
 ): Promise<Finding> {
   const digest = await digestOf(caller, tag)
   if (!digest) return { state: "unanswered" }
 
   const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)
-  const others = deployed.filter((image) => !isPresent(image))
+  const others = [...new Set(deployed.filter((spec) => !isPresent(versionOf(spec))).map(imageOf))]
   if (others.length === 0) return { state: "unchanged" }
 
   const images: Array<string> = []
@@ -118,21 +127,8 @@ async function examineTag(
 /** For a tag that the registry has just served. A rate limit or an outage is no refusal. */
 async function needsLogin(caller: Deployer, tag: string): Promise<boolean> {
   if (credentialsFor(caller, tag) === undefined) return false
-  const isRefused = await ask(caller, (engine) =>
-    api.inspectDistribution(engine, tag).then(
-      () => false,
-      (error: unknown) => {
-        if (!(error instanceof CliError)) throw error
-        return error instanceof ResponseError && isRefusal(error)
-      },
-    ),
-  )
-  return isRefused === true
+  return (await ask(caller, (engine) => lookUpImage({ engine }, tag, {})))?.state === "missing"
 }
-
-/** Some registries hide a private repository behind 404. For one that asks for a password, Docker answers 500. */
-const isRefusal = ({ status, message }: ResponseError): boolean =>
-  [401, 403, 404].includes(status) || message.includes("no basic auth credentials")
 
 /** A node keeps an image after its tasks are gone, so this also works for a service that is scaled to 0. */
 export async function findOnNodes(
@@ -161,7 +157,7 @@ export async function findOnNodes(
 }
 
 /** Undefined after an error or a long silence. Only ctrl-C ends the command. */
-const ask = <A>(caller: Deployer, request: (engine: Deployer["engine"]) => Promise<A>): Promise<A | undefined> =>
+export const ask = <A>(caller: Deployer, request: (engine: Deployer["engine"]) => Promise<A>): Promise<A | undefined> =>
   Deadline.within(caller, lookup_ms_max, async (deadline) => {
     const answer = await ifAnswered(request(deadline.caller.engine))
     deadline.checkInterrupt()

@@ -19,9 +19,10 @@ import { type PlatformFacts, platformName, platformsFor } from "./platforms.ts"
  * - `pulled`: by its policy.
  * - `not-built`: because of --no-build, for this deploy only.
  * - `unpublished`: built in spite of its policy, because no registry has the image.
+ * - `unanswered`: the same, because its registry did not answer.
  * - `still-built`: built in spite of its policy, because it is not new.
  */
-export type BuildChoice = "pulled" | "not-built" | "unpublished" | "still-built"
+export type BuildChoice = "pulled" | "not-built" | "unpublished" | "unanswered" | "still-built"
 
 /** By service. One that is simply built has no entry. */
 export type BuildChoices = ReadonlyMap<string, BuildChoice>
@@ -62,8 +63,12 @@ export async function chooseBuilds(
       choices.set(key, choice)
       // The builder or a node may have an old build under that name.
       const mustPull = isSkipped && services.get(key)?.pull_policy !== "never"
-      if (mustPull && !(await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))))
-        refusals.push(notPublished(loaded, key, image))
+      const lookup = mustPull ? await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image)) : undefined
+      if (lookup?.state === "missing") refusals.push(notPulled(loaded, key, `no registry offers ${image}`, "push it"))
+      if (lookup?.state === "unanswered")
+        refusals.push(
+          notPulled(loaded, key, `the registry did not answer for ${image} (${lookup.reason})`, "try again"),
+        )
     }
   }
   return choices
@@ -77,12 +82,12 @@ const nothingToPull = (loaded: DeployableProject, key: string): ComposeError =>
     "add the key image, name only the other services, or deploy without --no-build",
   )
 
-const notPublished = (loaded: DeployableProject, key: string, image: string): ComposeError =>
+const notPulled = (loaded: DeployableProject, key: string, fact: string, remedy: string): ComposeError =>
   refusalAt(
     loaded,
     ["services", key, "image"],
-    `service ${key}: no registry offers ${image}, so --no-build cannot pull it`,
-    "push it, or deploy without --no-build. To ship your engine's image as it is, write pull_policy: never",
+    `service ${key}: ${fact}, so --no-build cannot pull it`,
+    `${remedy}, or deploy without --no-build. To ship your engine's image as it is, write pull_policy: never`,
   )
 
 interface SharedImage {
@@ -110,8 +115,8 @@ async function chooseByPolicy(
   if (running.some((name) => name === image || name.startsWith(`${image}@`))) return "pulled"
   if (!users.some((key) => facts.selected.includes(key))) return undefined
 
-  const found = await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))
-  if (found === undefined) return "unpublished"
+  const { state, found } = await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))
+  if (found === undefined) return state === "missing" ? "unpublished" : "unanswered"
   const offered = (found.Platforms ?? []).map(({ os = "", architecture = "" }) =>
     platformName({ OS: os, Architecture: architecture }),
   )

@@ -108,8 +108,9 @@ export async function shipImages(
     if (failure && !options.dryRun) throw failure
 
     for (const key of deployedFirst(deployment)) {
-      if (failure && ownTags.has(nameOf(key))) {
-        shipped.set(key, { name: unbuiltImage, hasHealthCheck: startsFirst(deployment, key) })
+      const fixed = failure && ownTags.has(nameOf(key)) ? unbuiltImage : images.kept.get(key)
+      if (fixed) {
+        shipped.set(key, { name: fixed, hasHealthCheck: startsFirst(deployment, key) })
         continue
       }
 

@@ -5,23 +5,21 @@ import type { ComposeError } from "../../../compose/errors.ts"
 import { taggedImage } from "../../../core/image-name.ts"
 import type { Platform } from "../../../core/model/node.ts"
 import { imageLabel } from "../../../core/model/stack.ts"
-import { encodeAuth } from "../../../core/registry-auth.ts"
 import { architecture } from "../../../scheduler/placement/filters.ts"
 import * as api from "../../api/index.ts"
 import { isSimulated } from "../../compose/state.ts"
 import type { Endpoint, Env } from "../../context.ts"
-import { lookUpImage } from "../../distribution.ts"
 import { namedEndpoint } from "../../endpoint.ts"
 import type { Engine } from "../../engine-client.ts"
 import { ifAnswered } from "../../errors.ts"
 import { httpEngine } from "../../http.ts"
 import { localEngines } from "../../local-engines.ts"
-import { credentialsFor } from "../../registry-auth.ts"
 import { inspectForPlatform } from "../../shipping/platform.ts"
-import type { Builder, ImageSources } from "../deployment.ts"
+import type { Builder, BuilderCopy, ImageSources } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
 import { refusalAt } from "../load.ts"
 import type { PresentService } from "../present.ts"
+import { lookUpTag } from "./moved-tags.ts"
 import { type PlatformFacts, parsePlatform, platformName, platformsFor } from "./platforms.ts"
 import type { BuildChoices } from "./published.ts"
 
@@ -44,13 +42,17 @@ export async function planImages(caller: Deployer, facts: Facts, refusals: Array
 
   const platforms = new Map<string, Platform>()
   const unpublished: Array<string> = []
+  const copies = new Map<string, BuilderCopy>()
   const pulled = [...facts.builds].flatMap(([key, choice]) => (choice === "pulled" ? nameOf(key) : []))
   for (const key of facts.selected) {
     // What the builder has under such a name may be an old build.
     if (pulled.includes(nameOf(key))) continue
     // A service may name the image that another one builds.
     const built = byImage.get(nameOf(key))
-    const platform = built ?? (await platformIfUnpublished(caller, builder?.engine ?? caller.engine, key, facts))
+    const { image, reason } =
+      (!built && (await findUnpublished(caller, builder?.engine ?? caller.engine, key, facts))) || {}
+    if (image && reason !== undefined) copies.set(key, { tag: nameOf(key), image, reason })
+    const platform = built ?? (image && { OS: image.Os, Architecture: image.Architecture })
     if (platform === undefined) continue
     platforms.set(key, platform)
     if (!built) unpublished.push(key)
@@ -62,7 +64,7 @@ export async function planImages(caller: Deployer, facts: Facts, refusals: Array
       : "no registry has answered for it. Push it, or add the key build"
     refusals.push(refusalAt(loaded, ["services", key, "platform"], message, hint))
   }
-  return { builder, platforms, unpublished }
+  return { builder, platforms, unpublished, copies, kept: new Map() }
 }
 
 /** A local engine that takes longer is starting or hangs. */
@@ -100,25 +102,24 @@ function connect({ host, tls }: Endpoint, env: Env): Builder {
   return { host, tls, env, engine: httpEngine(host, "drydock", tls) }
 }
 
-/** The platform of an image that the builder has, and that nodes could not pull. Undefined for any other. */
-async function platformIfUnpublished(
+/** An image that the builder has, and that nodes could not pull. `reason`: why its registry did not answer. */
+async function findUnpublished(
   caller: Deployer,
   builder: Engine,
   key: string,
   facts: Facts,
-): Promise<Platform | undefined> {
+): Promise<{ readonly image: api.InspectedImage; readonly reason?: string } | undefined> {
   const { image = "", pull_policy, platform } = facts.loaded.project.services.get(key) ?? {}
   const mayPull = pull_policy !== "never"
   // A registry that is down for a moment must not restart a service.
   const wasPulled = ({ spec, hasStarted, wasRejected }: PresentService): boolean =>
-    spec.Labels?.[imageLabel] === image &&
+    taggedImage(spec.Labels?.[imageLabel] ?? "") === taggedImage(image) &&
     (spec.TaskTemplate.ContainerSpec?.Image?.includes("@") || (hasStarted && !wasRejected))
   if (mayPull && facts.present.some(wasPulled)) return undefined
   const wanted = parsePlatform(platform || platformsFor(key, facts)[0] || "amd64")
   const local = await ifAnswered(inspectForPlatform(builder, image, wanted))
   if (local === undefined) return undefined
-  const login = credentialsFor(caller, image)
-  if (mayPull && (await lookUpImage(caller, taggedImage(image), login ? { "X-Registry-Auth": encodeAuth(login) } : {})))
-    return undefined
-  return { OS: local.Os, Architecture: local.Architecture }
+  const lookup = mayPull ? await lookUpTag(caller, taggedImage(image)) : undefined
+  if (lookup?.state === "found") return undefined
+  return { image: local, ...(lookup?.state === "unanswered" && { reason: lookup.reason }) }
 }

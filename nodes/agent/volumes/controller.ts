@@ -47,7 +47,10 @@ export class VolumeController {
   #byVolume = new Map<string, ReadonlyArray<Job>>()
   /** The jobs that have a timer or a result. A node may watch thousands of volumes, and seldom has any of these. */
   readonly #active = new Set<Job>()
-  readonly #engineCommands = new Map<number, (error: string | undefined) => void>()
+  readonly #engineCommands = new Map<
+    number,
+    { readonly key: string; readonly done: (error: string | undefined) => void }
+  >()
   /** The copies under way, by their task. */
   readonly #copies = new Map<string, (error: string | undefined) => void>()
   /** The tasks' looks at host folders, by their ID. */
@@ -172,10 +175,15 @@ export class VolumeController {
 
   /** Whether the reply is to a command of a job. */
   engineReplied(event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
-    const done = this.#engineCommands.get(event.command)
+    const asked = this.#engineCommands.get(event.command)
     this.#engineCommands.delete(event.command)
-    done?.(event.type === "failed" ? event.error : undefined)
-    return done !== undefined
+    if (asked && this.#jobs.has(asked.key)) asked.done(event.type === "failed" ? event.error : undefined)
+    return asked !== undefined
+  }
+
+  /** Whether the job that gave this command still has its order. */
+  awaits(command: number): boolean {
+    return this.#jobs.has(this.#engineCommands.get(command)?.key ?? "")
   }
 
   /** Gives the copies that are in use new revisions. A shutdown does too, since a restored snapshot may follow it. */
@@ -242,7 +250,7 @@ export class VolumeController {
       resume,
       command,
       folderCount: () => this.#folderCount,
-      engine: (asked, done) => this.#engineCommands.set(engine(asked), (error) => this.#jobs.has(key) && done(error)),
+      engine: (asked, done) => this.#engineCommands.set(engine(asked), { key, done }),
     }
   }
 }

@@ -1,15 +1,30 @@
 import * as Effect from "effect/Effect"
-import type { ApiError } from "../../../core/errors.ts"
-import { objectAt } from "../../api/json.ts"
-import type { UnixAddress } from "../../engine/client/client.ts"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+import { isFolderName } from "../../../core/model/folders.ts"
+import { send, type UnixAddress } from "../../engine/client/client.ts"
+import { DockerClient } from "../../engine/docker/client.ts"
+import { orLocalImage, pullImage } from "../../engine/docker/pull.ts"
+import { readNodeImage } from "../../engine/node-image.ts"
 import type { NodeImage } from "../../protocol/node-image.ts"
-import { callEngine } from "../engine-client.ts"
+import { readRealPath } from "../copier/folder-state.ts"
+import { attempt } from "../engine-client.ts"
 
-export const describeImage = (engine: UnixAddress, name: string): Effect.Effect<NodeImage, ApiError> =>
-  Effect.map(callEngine(engine, { path: `/images/${encodeURIComponent(name)}/json` }), (body) => {
-    const { Config, RepoDigests } = objectAt(body)
-    return {
-      Volumes: Object.keys(objectAt(objectAt(Config).Volumes)),
-      RepoDigests: Array.isArray(RepoDigests) ? RepoDigests.map(String) : [],
-    }
+const resolved = async (source: string): Promise<string> =>
+  (isFolderName(source) && (await readRealPath(source))) || source
+
+export const describeImage = (engine: UnixAddress, name: string, data?: string): Effect.Effect<NodeImage, ApiError> =>
+  attempt(engine, async (signal) => {
+    const get = async <A>(path: string, query = {}) => (await send(engine, { path, query, signal })).body as A
+    if (data === undefined) return readNodeImage(get, name)
+    const real = await resolved(data)
+    const isData = async (source: string) =>
+      source === data || (isFolderName(data) && (await resolved(source)) === real)
+    return readNodeImage(get, name, isData)
   })
+
+export function pullAhead(engine: UnixAddress, image: string, auth?: string): Effect.Effect<null, ApiError> {
+  const docker = new DockerClient(engine)
+  return orLocalImage(pullImage(docker, image, auth), docker, image).pipe(
+    Effect.mapBoth({ onSuccess: () => null, onFailure: ({ message }) => apiError(502, message) }),
+  )
+}

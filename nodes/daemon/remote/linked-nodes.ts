@@ -3,6 +3,7 @@ import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError, notFound } from "../../../core/errors.ts"
 import { features, releaseOf, supports } from "../../../core/model/features.ts"
+import { pullsOf } from "../../../core/model/logins.ts"
 import type { Node } from "../../../core/model/node.ts"
 import { homeElsewhere } from "../../../scheduler/data/outside.ts"
 import type { Gateway, NodeAccess } from "../../api/backend.ts"
@@ -11,7 +12,7 @@ import type { NodeUsage } from "../../protocol/usage.ts"
 import { StreamLimitError } from "../../transport/link/stream-quota.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
 import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
-import { describeImage } from "./engine-image.ts"
+import { describeImage, pullAhead } from "./engine-image.ts"
 import { listProcesses } from "./engine-processes.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes } from "./engine-volumes.ts"
@@ -28,6 +29,7 @@ import {
   type NodeRequest,
   notAnswering,
   processesAnswer,
+  pullAnswer,
   readAnswer,
   requestType,
   taskStatsAnswer,
@@ -39,6 +41,11 @@ import { UsageCollector } from "./usage-collector.ts"
 
 /** Finds a client that is gone, and keeps firewalls from dropping an idle session. */
 const keepAlive_ms = 30_000
+
+const laterRequests: Partial<Record<NodeRequest["op"], "moved-replicas" | "pull-ahead">> = {
+  "start-replica": "moved-replicas",
+  pull: "pull-ahead",
+}
 
 /** A daemon's access to other nodes, over its links. */
 export class LinkedNodes implements NodeAccess {
@@ -69,10 +76,17 @@ export class LinkedNodes implements NodeAccess {
       ? measureTasks(this.#options.runner.address, serviceIds)
       : this.#ask(nodeId, { op: "task-stats", serviceIds }, taskStatsAnswer)
 
-  readonly image: NodeAccess["image"] = (nodeId, name) =>
+  readonly image: NodeAccess["image"] = (nodeId, name, data) =>
     this.#isSelf(nodeId)
-      ? describeImage(this.#options.runner.address, name)
-      : this.#ask(nodeId, { op: "image", name }, imageAnswer)
+      ? describeImage(this.#options.runner.address, name, data)
+      : this.#ask(nodeId, { op: "image", name, data }, imageAnswer)
+
+  readonly pull: NodeAccess["pull"] = (nodeId, serviceId) =>
+    Effect.forEach(pullsOf(this.#options.node()?.manager?.store.get("services", serviceId)), ({ image, auth }) =>
+      this.#isSelf(nodeId)
+        ? pullAhead(this.#options.runner.address, image, auth)
+        : this.#ask(nodeId, { op: "pull", image, auth }, pullAnswer),
+    )
 
   readonly folder: NodeAccess["folder"] = (nodeId, path) =>
     this.#isSelf(nodeId)
@@ -190,7 +204,7 @@ export class LinkedNodes implements NodeAccess {
   #checkRelease(nodeId: string, { op }: NodeRequest): Effect.Effect<string, ApiError> {
     const node = this.#options.node()?.manager?.store.get("nodes", nodeId)
     if (node === undefined) return Effect.fail(notFound("node", nodeId))
-    const error = releaseError(node, op === "start-replica" ? "moved-replicas" : "remote-tasks")
+    const error = releaseError(node, laterRequests[op] ?? "remote-tasks")
     return error ? Effect.fail(error) : Effect.succeed(node.Description.Hostname || nodeId)
   }
 
@@ -211,7 +225,7 @@ function notOpened(name: string, stream: Duplex | undefined): ApiError {
 /** Why a node is too old to serve or relay requests. */
 export function releaseError(
   node: Pick<Node, "ID" | "Description">,
-  feature: "remote-tasks" | "moved-replicas",
+  feature: "remote-tasks" | "moved-replicas" | "pull-ahead",
 ): ApiError | undefined {
   if (supports(node, feature)) return undefined
   const name = node.Description.Hostname || node.ID

@@ -16,7 +16,7 @@ import type { NodeStreamOptions } from "../platform/node-streams.ts"
 import { replicaHost } from "../replica-host.ts"
 import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
-import { describeImage } from "./engine-image.ts"
+import { describeImage, pullAhead } from "./engine-image.ts"
 import { listProcesses } from "./engine-processes.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes, removeVolume } from "./engine-volumes.ts"
@@ -108,7 +108,10 @@ export class NodeServer {
     else if (request.op === "export-volume" || request.op === "stage-volume") this.archive(request, stream)
     else if (request.op === "usage") sendAnswer(stream, this.usage)
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
-    else if (request.op === "image") sendAnswer(stream, describeImage(this.#options.runner.address, request.name))
+    else if (request.op === "image")
+      sendAnswer(stream, describeImage(this.#options.runner.address, request.name, request.data))
+    else if (request.op === "pull")
+      sendAnswer(stream, pullAhead(this.#options.runner.address, request.image, request.auth))
     else if (request.op === "folder") sendAnswer(stream, describeFolder(this.#options.runner, request.path))
     else if (request.op === "processes")
       sendAnswer(stream, listProcesses(this.#options.runner.address, request.containerId))

@@ -24,7 +24,8 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
   Schema.Struct({ op: Schema.Literal("task-stats"), serviceIds: Schema.Array(Id) }),
   Schema.Struct({ op: Schema.Literal("usage") }),
-  Schema.Struct({ op: Schema.Literal("image"), name: Schema.String }),
+  Schema.Struct({ op: Schema.Literal("image"), name: Schema.String, data: Schema.optional(Schema.String) }),
+  Schema.Struct({ op: Schema.Literal("pull"), image: Schema.String, auth: Schema.optional(Schema.String) }),
   Schema.Struct({ op: Schema.Literal("folder"), path: Schema.String }),
   Schema.Struct({ op: Schema.Literal("processes"), containerId: Id }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
@@ -109,7 +110,12 @@ export const taskStatsAnswer = {
 
 export const imageAnswer = {
   decode: Schema.decodeUnknownResult(
-    Schema.Struct({ Volumes: Schema.Array(Schema.String), RepoDigests: Schema.Array(Schema.String) }),
+    Schema.Struct({
+      Volumes: Schema.Array(Schema.String),
+      RepoDigests: Schema.Array(Schema.String),
+      Created: Schema.optionalKey(Schema.String),
+      Container: Schema.optionalKey(Schema.String),
+    }),
   ),
   bytes_max: 2 ** 20,
   timeout_ms: 30_000,
@@ -161,6 +167,9 @@ export const doneAnswer = {
   bytes_max: 2 ** 16,
   timeout_ms: 600_000,
 }
+
+/** The client decides how long it waits. */
+export const pullAnswer = { ...doneAnswer, timeout_ms: Number.POSITIVE_INFINITY }
 
 /** Sends the result as JSON, `{ value }` or `{ error }`. The work stops if the manager gives up. */
 export function sendAnswer(stream: Duplex, answer: Effect.Effect<unknown, ApiError>): void {

@@ -150,9 +150,9 @@ export class Commands {
   ): Effect.Effect<void, EngineError> {
     switch (command.op) {
       case "pull":
-        return Effect.map(this.#pulls[command.orLocal ? "pullOrFind" : "pull"](command.image, command.auth), () =>
-          answer({ op: "pull" }),
-        )
+        return Effect.map(this.#pulls.pull(number, command), () => answer({ op: "pull" }))
+      case "pull-stop":
+        return Effect.map(this.#pulls.stop(command.command), () => answer({ op: "pull-stop" }))
       case "unpack":
         return Effect.map(this.#projectFiles.unpack(command.taskId, command.files), () => answer({ op: "unpack" }))
       case "create":

@@ -1,37 +1,45 @@
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import { type PullCommand, pullStopped } from "../engine.ts"
 import type { DockerClient } from "./client.ts"
-import type { EngineError } from "./error.ts"
-import { pullImage } from "./pull.ts"
+import { EngineError } from "./error.ts"
+import { orLocalImage, pullImage } from "./pull.ts"
 
-/** Pulls under way: fifty tasks of one image ask the registry once. */
+/** Pulls under way: fifty tasks of one image ask the registry once. A download ends with the last command that waits for it. */
 export class Pulls {
   readonly #docker: DockerClient
-  readonly #going = new Map<string, Effect.Effect<void, EngineError>>()
+  readonly #downloads = new Map<string, { readonly fiber: Fiber.Fiber<void, EngineError>; waiting: number }>()
+  /** By the number of the command. */
+  readonly #stops = new Map<number, Deferred.Deferred<never, EngineError>>()
 
   constructor(docker: DockerClient) {
     this.#docker = docker
   }
 
-  pull(image: string, auth: string | undefined): Effect.Effect<void, EngineError> {
+  pull(number: number, { image, auth, orLocal }: PullCommand): Effect.Effect<void, EngineError> {
     const key = JSON.stringify([image, auth])
-    const once = pullImage(this.#docker, image, auth).pipe(Effect.ensuring(Effect.sync(() => this.#going.delete(key))))
-    return Effect.suspend(() => {
-      const going = this.#going.get(key)
-      if (going !== undefined) return going
-      return Effect.flatMap(Effect.cached(once), (shared) => {
-        this.#going.set(key, shared)
-        return shared
-      })
+    const download = this.#downloads.get(key) ?? {
+      fiber: Effect.runFork(pullImage(this.#docker, image, auth)),
+      waiting: 0,
+    }
+    this.#downloads.set(key, download)
+    download.waiting++
+    const stop = Deferred.makeUnsafe<never, EngineError>()
+    this.#stops.set(number, stop)
+
+    const leave = Effect.suspend(() => {
+      this.#stops.delete(number)
+      if (--download.waiting > 0) return Effect.void
+      this.#downloads.delete(key)
+      return Fiber.interrupt(download.fiber)
     })
+    const pulled = Effect.ensuring(Effect.raceFirst(Fiber.join(download.fiber), Deferred.await(stop)), leave)
+    return orLocal ? orLocalImage(pulled, this.#docker, image) : pulled
   }
 
-  /** An image that was built or loaded on this host is in no registry. */
-  pullOrFind(image: string, auth: string | undefined): Effect.Effect<void, EngineError> {
-    return Effect.catch(this.pull(image, auth), (error) =>
-      this.#docker.callOnce({ path: `/images/${image}/json` }).pipe(
-        Effect.asVoid,
-        Effect.mapError(() => error),
-      ),
-    )
+  stop(number: number): Effect.Effect<unknown> {
+    const stop = this.#stops.get(number)
+    return stop ? Deferred.fail(stop, new EngineError({ message: pullStopped })) : Effect.void
   }
 }

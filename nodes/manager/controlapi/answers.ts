@@ -29,6 +29,8 @@ export interface ControlAnswers {
   "service.update": { readonly Warnings: ReadonlyArray<string> | null }
   "service.restore": { readonly Warnings: null }
   "service.remove": null
+  "pull.targets": ReadonlyArray<string>
+  "pull.note": null
   "job.control": { readonly Run?: number }
   "stack.deploy": Deployed
   "stack.rollback": Deployed

@@ -15,6 +15,7 @@ import { collectItems, type Listing } from "./listing.ts"
 import { createNetwork, inspectNetwork, listNetworks, removeNetwork } from "./networks.ts"
 import { inspectNode, leaveGroup, listNodes, removeNode, updateNode } from "./nodes.ts"
 import { explain, plan, rebalance, showCapacity } from "./planning.ts"
+import { notePull, pullTargets } from "./pulls.ts"
 import type { ControlRequest } from "./request.ts"
 import { createData, inspectData, listData, removeData, updateData } from "./secrets-and-configs.ts"
 import {
@@ -63,6 +64,8 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.update": (context, request) => updateService(context, request),
   "service.restore": (context, request) => restoreService(context, request),
   "service.remove": (context, request) => removeService(context, request.name),
+  "pull.targets": (context, request) => pullTargets(context, request.name),
+  "pull.note": notePull,
   "job.control": controlJob,
   "stack.deploy": releaseOrPreview,
   "stack.rollback": releaseOrPreview,

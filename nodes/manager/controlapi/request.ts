@@ -55,6 +55,15 @@ export type ControlRequest =
   | ({ readonly op: "service.remove"; readonly name: string } & Attributed)
   /** Rolls a service back to one of the specs that the cluster keeps. */
   | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
+  | { readonly op: "pull.targets"; readonly name: string }
+  /** A node has pulled a service's image. `slots`: those whose tasks a drain is about to replace. */
+  | {
+      readonly op: "pull.note"
+      readonly name: string
+      readonly node: string
+      readonly image: string
+      readonly slots: ReadonlyArray<number>
+    }
   | { readonly op: "job.control"; readonly name: string; readonly action: JobAction }
   | ({ readonly op: "stack.deploy"; readonly stack: WantedStack } & PlanOptions & Releasing)
   | ({ readonly op: "stack.rollback"; readonly name: string; readonly to?: number } & Releasing)

@@ -2,8 +2,10 @@
 
 import type { FormerImage } from "../../../core/model/cluster.ts"
 import { isKnownDatabase } from "../../../core/model/databases.ts"
+import { copiedLabel } from "../../../core/model/own-labels.ts"
 import { isOfProject } from "../../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { isShipped } from "../../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -22,7 +24,8 @@ export function noteFormerImage(tx: Transaction, spec: ServiceSpec): void {
   const Stack = stackNameOf(spec)
   if (cluster === undefined || Stack === undefined || !isOfProject(spec.Labels)) return
 
-  const { Image = "" } = spec.TaskTemplate.ContainerSpec ?? {}
+  const named = spec.TaskTemplate.ContainerSpec?.Image ?? ""
+  const Image = (isShipped(named) && spec.Labels?.[copiedLabel]) || named
   const { Platforms = [] } = spec.TaskTemplate.Placement ?? {}
   const { FormerImages = [] } = cluster
   const all = FormerImages.filter(({ Service }) => Service !== spec.Name)

@@ -67,8 +67,8 @@ export class Streams {
 
   open(header: StreamHeader): Duplex | StreamLimitError {
     const body = Buffer.from(JSON.stringify(header))
-    if (body.length > wireLimits.streamHeader_bytes)
-      return new StreamLimitError(`a request to a node may have at most ${wireLimits.streamHeader_bytes} bytes`)
+    if (body.length > limitOf(header))
+      return new StreamLimitError(`a request to a node may have at most ${limitOf(header)} bytes`)
     const refusal = this.#localQuota.admit(this.#lastLocalId + 2, header)
     if (refusal) return refusal
 
@@ -122,8 +122,8 @@ export class Streams {
   #opened(id: number, body: Uint8Array): boolean {
     if (this.#isLocal(id) || id <= this.#lastRemoteId || id > 0xffff_fff0) return false
     this.#lastRemoteId = id
-    const header = body.length > wireLimits.streamHeader_bytes ? undefined : parsedHeader(body)
-    if (header === undefined) return false
+    const header = body.length > wireLimits.pullHeader_bytes ? undefined : parsedHeader(body)
+    if (header === undefined || body.length > limitOf(header)) return false
     if (this.#remoteQuota.admit(id, header) !== undefined) {
       this.#sendControl({ type: "reset", stream: id })
       return true
@@ -161,6 +161,9 @@ export class Streams {
     return this.#isLocal(id) ? this.#lastLocalId : this.#lastRemoteId
   }
 }
+
+const limitOf = ({ op }: StreamHeader): number =>
+  op === "pull" ? wireLimits.pullHeader_bytes : wireLimits.streamHeader_bytes
 
 function parsedHeader(body: Uint8Array): StreamHeader | undefined {
   const header = jsonOr(Buffer.from(body).toString())

@@ -1,3 +1,4 @@
+import { isShipped } from "../../../core/model/shipped-image.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import type { Build } from "./builds.ts"
@@ -22,7 +23,7 @@ export class LayersKept {
       if (manager === undefined || manager.store.index <= this.#index) continue
       this.#index = manager.store.index
       const specs = [...manager.store.all("releases")].flatMap(({ Services }) => Services)
-      this.#kept = specs.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [])
+      this.#kept = specs.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? []).filter(isShipped)
     }
     const managers = hosts.filter(({ role }) => role === "manager")
     const needed = this.haveManagersChanged ? 1 : Math.floor(managers.length / 2) + 1

@@ -2,10 +2,12 @@ import { minutes } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import { Random } from "../../../core/random.ts"
 import type { Choice } from "../../actions/cluster-row.ts"
+import { nth } from "../../actions/cluster-row.ts"
 import { type Action, perform } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
+import { type RegistryCondition, registryConditions } from "../../docker/engine/registry-condition.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { type Operations, weightedKinds } from "../cluster/operation.ts"
 import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
@@ -49,8 +51,21 @@ function operationsFor(uploader: Uploader, kept: LayersKept): Operations {
   }
 }
 
+const setRegistry = (hosts: ReadonlyArray<Host>, condition: RegistryCondition = "working"): ReadonlyArray<Action> =>
+  hosts.filter(({ running }) => running).map(({ name: host }) => ({ do: "registry", host, reachable: true, condition }))
+
+const registryOperations = (uploader: Uploader): Operations => ({
+  "change the registry": {
+    weight: 4,
+    pick: ({ world, n, m }) => setRegistry(world.hosts.slice(n % 3), nth(registryConditions, m)),
+  },
+  "deploy a pulled image": { weight: 4, pick: ({ n }) => void uploader.deployPulled(n % versions) },
+  "roll back a pulled image": { weight: 1, pick: () => void uploader.request({ op: "stack.rollback", name: "hub" }) },
+  "remove a pulled image": { weight: 1, pick: () => void uploader.request({ op: "service.remove", name: "hub_web" }) },
+})
+
 function repairs({ hosts }: World): ReadonlyArray<Action> {
-  const actions: Array<Action> = [{ do: "heal" }, { do: "network", loss: 0, duplication: 0 }]
+  const actions: Array<Action> = [...setRegistry(hosts), { do: "heal" }, { do: "network", loss: 0, duplication: 0 }]
   for (const { name: host, running } of hosts) {
     actions.push({ do: "disk", host, fault: {} })
     if (!running) actions.push({ do: "start", host })
@@ -68,14 +83,19 @@ function drawPlan(seed: number): ReleasePlan {
       run_ms: random.range(0, random.pick([100, 500, 3_000, 40_000]) ?? 0),
     }))
   const pause = { act: { kind: "recover", n: 0, m: 0 }, run_ms: limits.uploadKept_ms - random.int(minutes(1)) }
-  return { seed, steps: [...half(), pause, ...half()] }
+  const registryKinds = weightedKinds(registryOperations(new Uploader()))
+  const steps = [...half(), pause, ...half()].flatMap((step) => {
+    const act = { kind: random.pick(registryKinds) ?? "recover", n: random.int(1_000), m: random.int(1_000) }
+    return step !== pause && random.int(2) === 0 ? [{ act, run_ms: 0 }, step] : [step]
+  })
+  return { seed, steps }
 }
 
 function prepare(): ReleaseRun<Count> {
   const uploader = new Uploader()
   const kept = new LayersKept(uploader.builds)
   return {
-    operations: operationsFor(uploader, kept),
+    operations: { ...operationsFor(uploader, kept), ...registryOperations(uploader) },
     checkers: [],
     checks: [releasesHaveLayers(uploader, kept)],
     settle: (cluster, _, runUntil) => void settle(cluster, uploader, kept, runUntil),
@@ -114,13 +134,31 @@ function settle(cluster: Cluster, uploader: Uploader, kept: LayersKept, runUntil
   // Requests that clients have given up may still arrive.
   runUntil(() => false, minutes(1))
   expect("managers catch up", (host) => host.role !== "manager" || kept.hasAll(host))
+  expect("stalled pulls start again", isNotPulling)
+
+  const deployUnder = (condition: RegistryCondition, version: number): string => {
+    for (const action of setRegistry(world.hosts, condition)) perform(cluster, action)
+    return uploader.deployPulled(version)
+  }
+  expect("an expired login blocks no public image", runs(deployUnder("expired", versions)))
+  const stalled = deployUnder("stalled", versions + 1)
+  expect("an update pulls", ({ engine }) => engine.pulling.includes(stalled))
+  uploader.deployPulled(versions)
+  expect("unwanted pulls end", isNotPulling)
+  uploader.request({ op: "service.remove", name: "hub_web" })
+
   const image = uploader.deploy(versions)
-  expect("a new image runs", ({ engine }) =>
-    engine
-      .containers()
-      .some(({ State, Request }) => State.Status === "running" && Request.spec.ContainerSpec?.Image === image),
-  )
+  expect("a new image runs", runs(image))
   uploader.request({ op: "service.remove", name: "shop_web" })
   expect("unused layers are deleted", ({ chunks }) => chunks.size === 0, limits.uploadKept_ms + minutes(5))
   expect("unused images are removed", ({ engine }) => engine.image(image) === undefined)
 }
+
+const isNotPulling = ({ engine }: Host): boolean => engine.pulling.length === 0
+
+const runs =
+  (image: string) =>
+  ({ engine }: Host): boolean =>
+    engine
+      .containers()
+      .some(({ State, Request }) => State.Status === "running" && Request.spec.ContainerSpec?.Image === image)

@@ -2,9 +2,11 @@ import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { repositoryOf } from "../../../core/image-name.ts"
 import type { Instant } from "../../../core/instant.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { chunksOf } from "../../../core/model/shipped-image.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
+import { encodeAuth } from "../../../core/registry-auth.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
 import type { Deployed } from "../../../nodes/protocol/release.ts"
 import type { UploadStatus } from "../../../nodes/protocol/shipping.ts"
@@ -48,11 +50,24 @@ export class Uploader {
       if (isPatched) yield* patchTopLayer(host, build, rebuilt)
       yield* upload(host, build, build.chunks.size)
       for (let tries = 0; tries < 50; tries++) {
-        const deployed = (yield { type: "request", host, request: release(build) }) as Deployed
+        const deployed = (yield {
+          type: "request",
+          host,
+          request: release("shop", { Image: build.image.Name }),
+        }) as Deployed
         if (deployed.Refusals.length === 0) return
       }
     })
     return build.image.Name
+  }
+
+  /** Deploys a registry's public image as the stack "hub", with a login. Returns the image's name. */
+  deployPulled(version: number): string {
+    const Image = `nginx:1.${version}`
+    this.request(
+      release("hub", { Image, PullOptions: { RegistryAuth: encodeAuth({ username: "ci", password: "token" }) } }),
+    )
+    return Image
   }
 
   abandonUpload(version: number, chunks: number): void {
@@ -116,14 +131,14 @@ function* upload(host: string, { image, chunks }: Build, chunks_max: number): Re
   }
 }
 
-function release({ image }: Build): ControlRequest {
+function release(Name: string, ContainerSpec: ContainerSpec): ControlRequest {
   const web: ServiceSpec = {
-    Name: "shop_web",
-    Labels: { [namespaceLabel]: "shop" },
+    Name: `${Name}_web`,
+    Labels: { [namespaceLabel]: Name },
     Mode: { Global: {} },
     UpdateConfig: { Parallelism: 0, FailureAction: "continue" },
-    TaskTemplate: { ContainerSpec: { Image: image.Name } },
+    TaskTemplate: { ContainerSpec },
   }
-  const stack = { Name: "shop", Networks: [], ExternalNetworks: [], Secrets: [], Configs: [], Services: [web] }
+  const stack = { Name, Networks: [], ExternalNetworks: [], Secrets: [], Configs: [], Services: [web] }
   return { op: "stack.deploy", stack }
 }

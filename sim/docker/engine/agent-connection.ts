@@ -1,6 +1,16 @@
 import { textOf } from "../../../core/files/bytes.ts"
 import type { Instant } from "../../../core/instant.ts"
-import { type EngineCommand, type EngineOp, type EngineReply, hookOutput_max } from "../../../nodes/engine/engine.ts"
+import { seconds } from "../../../core/instant.ts"
+import { afterBothFailed, isLogin, isRefusal } from "../../../core/registry-errors.ts"
+import {
+  type EngineCommand,
+  type EngineOp,
+  type EngineReply,
+  hookOutput_max,
+  type PullCommand,
+  pullStall_s,
+  pullStopped,
+} from "../../../nodes/engine/engine.ts"
 import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
 import { containerFiles } from "./container-kernel.ts"
 import type { ContainerLifecycle } from "./container-lifecycle.ts"
@@ -34,9 +44,13 @@ interface EngineParts extends FileStores {
   readonly timers: { add(at: Instant, item: CommandDue): void }
 }
 
+const slowDownload_ms = seconds(60)
+
 /** The agent's connection to the engine. Its requests take time and can be made to fail; it also lists tasks and streams their logs. */
 export class AgentConnection {
   readonly projectFiles: ProjectFiles
+  /** The pulls in progress, by the number of their command. A download that is slow or has stalled has an end. */
+  readonly pulls = new Map<number, { readonly image: string; readonly until?: Instant }>()
   readonly #engine: EngineParts
   /** Errors that are to come, whatever is asked. */
   readonly #failNext = new Map<EngineOp, Array<string>>()
@@ -83,16 +97,24 @@ export class AgentConnection {
       outbox.emit({ type: "done", command: number, reply: { op: command.op } })
       return
     }
+    if (command.op === "pull-stop") {
+      if (this.pulls.has(command.command)) this.#answer(command.command, pullStopped)
+      this.#answer(number, { op: "pull-stop" })
+      return
+    }
+    if (command.op === "pull") this.pulls.set(number, { image: command.image })
     if (command.op === "logs") readers.expect(number)
     timers.add(now + latency.of(command, imageRequests), { kind: "finish", number, command })
   }
 
   finish(now: Instant, { number, command }: CommandDue): void {
+    if (command.op === "pull" && !this.pulls.has(number)) return
     this.#answer(number, this.#failNext.get(command.op)?.shift() ?? this.#execute(now, number, command))
   }
 
   #answer(number: number, result: EngineReply | string | undefined): void {
     const { outbox } = this.#engine
+    if (result !== undefined) this.pulls.delete(number)
     if (typeof result === "string") outbox.emit({ type: "failed", command: number, error: result })
     else if (result !== undefined) outbox.emit({ type: "done", command: number, reply: result })
   }
@@ -147,10 +169,8 @@ export class AgentConnection {
         const container = withVolumesFrom(request, [volumesFrom], (id) => containers.get(id))
         return this.projectFiles.renew(volumesFrom, "start") ?? requests.execute(now, { op: "create", container })
       }
-      case "pull": {
-        const reply = requests.execute(now, command)
-        return command.orLocal && this.#engine.imageRequests.has(command.image) ? { op: "pull" } : reply
-      }
+      case "pull":
+        return this.#pull(now, number, command)
       case "unpack":
         // Simulated files take no time to copy.
         return { op: "unpack" }
@@ -182,6 +202,26 @@ export class AgentConnection {
         return undefined
       }
     }
+  }
+
+  #pull(now: Instant, number: number, command: PullCommand): EngineReply | string | undefined {
+    const { requests, imageRequests, timers } = this.#engine
+    const { image, auth, orLocal } = command
+    const condition = imageRequests.downloadCondition(image, auth)
+    if (condition === "stalled" || (condition === "slow" && this.pulls.get(number)?.until === undefined)) {
+      const shared = [...this.pulls.values()].find((other) => other.image === image && (other.until ?? now) > now)
+      const until = shared?.until ?? now + (condition === "slow" ? slowDownload_ms : seconds(pullStall_s))
+      this.pulls.set(number, { image, until })
+      timers.add(until, { kind: "finish", number, command })
+      return undefined
+    }
+
+    let reply = requests.execute(now, command)
+    if (typeof reply === "string" && isLogin(auth) && isRefusal(reply)) {
+      const again = requests.execute(now, { op: "pull", image })
+      reply = typeof again === "string" ? afterBothFailed(reply, again) : again
+    }
+    return orLocal && imageRequests.has(image) ? { op: "pull" } : reply
   }
 
   #start(

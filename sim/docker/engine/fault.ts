@@ -1,6 +1,7 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { EngineOp, Health } from "../../../nodes/engine/engine.ts"
 import type { ExitOutcome } from "./container.ts"
+import type { RegistryCondition } from "./registry-condition.ts"
 
 /** A fault that a user or a test injects into an engine. Faults of stopped containers have no effect. */
 export type EngineFault =
@@ -21,8 +22,8 @@ export type EngineFault =
   /** The engine itself ends. `runs`: its containers do not, as under live-restore, or where it only hangs. */
   | { readonly kind: "down"; readonly runs?: boolean }
   | { readonly kind: "up" }
-  /** Whether pulls reach a registry. */
-  | { readonly kind: "registry"; readonly reachable: boolean }
+  /** Whether pulls reach a registry, and how it treats them. */
+  | { readonly kind: "registry"; readonly reachable: boolean; readonly condition?: RegistryCondition }
 
 /** The parts of an engine that faults act on. */
 interface FaultParts {
@@ -33,7 +34,7 @@ interface FaultParts {
   }
   readonly agent: { failNext(op: EngineOp, error: string): void; failNone(): void }
   readonly latency: { factor: number }
-  readonly registries: { isOnline: boolean }
+  readonly registries: { isOnline: boolean; condition: RegistryCondition }
 }
 
 /** "down" and "up" concern the engine's process, which its host stops and starts. */
@@ -67,5 +68,6 @@ export function injectFault(
       break
     case "registry":
       registries.isOnline = fault.reachable
+      registries.condition = fault.condition ?? "working"
   }
 }

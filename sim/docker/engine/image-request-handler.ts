@@ -11,6 +11,7 @@ import type { StoredLayer } from "./layer-store.ts"
 import type { Outbox } from "./outbox.ts"
 import type { TaskRules } from "./policy.ts"
 import type { RegistryClient } from "./registry-client.ts"
+import type { RegistryCondition } from "./registry-condition.ts"
 import { type ReadArchive, Uploads } from "./uploads.ts"
 
 type Request<Op extends ImageRequest["op"]> = Extract<ImageRequest, { readonly op: Op }>
@@ -99,11 +100,20 @@ export class ImageRequestHandler {
     return !this.#engine.images.find(image) && this.#engine.registries.pullError(image) === undefined
   }
 
+  /** How a download that begins now would go. */
+  downloadCondition(image: string, auth?: string): RegistryCondition {
+    const { registries } = this.#engine
+    const isAffected = registries.condition !== "working" && !this.has(image) && !registries.pullError(image, auth)
+    return isAffected ? registries.condition : "working"
+  }
+
   /** Returns the error if the pull fails. */
   pull(now: Instant, image: string, auth?: string): string | undefined {
     const { registries, rules, outbox } = this.#engine
     const name = familiarName(image)
     const isForgiven = registries.isUnpushed(image) && !this.has(name)
+    // A client's request takes no simulated time, so it cannot wait.
+    if (this.downloadCondition(image, auth) === "stalled") return "context deadline exceeded"
     const error = registries.pullError(image, auth) ?? this.#fetch(image, auth)
     if (error !== undefined) return error
 

@@ -4,10 +4,10 @@ import type { EngineCommand } from "../../../nodes/engine/engine.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
 
-/** Commands that take time: all but `hook`, which takes as long as its program, `fence`, `logs-pause` and `logs-stop`. */
+/** Commands that take time: all but `hook`, which takes as long as its program, `fence`, and those that pause or stop another. */
 export type LaterCommand = Exclude<
   EngineCommand,
-  { readonly op: "logs-pause" | "logs-stop" | "hook" | "fence" | "activity" }
+  { readonly op: "logs-pause" | "logs-stop" | "pull-stop" | "hook" | "fence" | "activity" }
 >
 
 /** Draws the duration of each operation from the engine's latencies. A slow engine has a factor above 1. */

@@ -5,6 +5,7 @@ import { isLocalName, official } from "../images/official.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
 import { manifestOf, type manifestType, type SimulatedImage, sha256 } from "./image.ts"
 import type { TaskRules } from "./policy.ts"
+import { conditionError, type RegistryCondition } from "./registry-condition.ts"
 import { remember } from "./remember.ts"
 
 interface Machine {
@@ -28,6 +29,7 @@ export class RegistryClient {
   readonly #machineAt: (name: string, port: number) => Machine | undefined
   readonly #rules: TaskRules
   isOnline = true
+  condition: RegistryCondition = "working"
 
   /** `machineAt` finds the server at a host's port, or undefined if that host is not simulated. */
   constructor(
@@ -53,6 +55,8 @@ export class RegistryClient {
     const { repository, exists } = this.#catalogue.behaviour(image)
     if (!this.isOnline)
       return 'Get "https://registry-1.docker.io/v2/": net/http: request canceled while waiting for connection (Client.Timeout exceeded while awaiting headers)'
+    const refusal = conditionError(this.condition, auth)
+    if (refusal !== undefined) return refusal
     if (exists === false || this.#catalogue.isMisspelt(repository)) return accessDenied(repository)
     // Only a registry can have told a digest.
     const isPinned = image.includes("@") && !isLocalName(image)

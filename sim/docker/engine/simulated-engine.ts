@@ -395,11 +395,16 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return run !== undefined && run.stops.length > 0 ? "is being stopped" : undefined
   }
 
+  /** The images that its agent is pulling. */
+  get pulling(): ReadonlyArray<string> {
+    return [...this.#agent.pulls.values()].map(({ image }) => image)
+  }
+
   /** The injected faults that last. */
   get faults(): { readonly isSlow: boolean; readonly isOffline: boolean; readonly failsNext: boolean } {
     return {
       isSlow: this.#latency.factor !== 1,
-      isOffline: !this.#registries.isOnline,
+      isOffline: !this.#registries.isOnline || this.#registries.condition !== "working",
       failsNext: this.#agent.failsNext,
     }
   }

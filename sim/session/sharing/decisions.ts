@@ -80,6 +80,8 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "service.update": { ...changed, ...attributed, rollback: "plain", authFrom: "plain" },
   "service.restore": { ...named, ...attributed, revision: "plain" },
   "service.remove": { ...named, ...attributed },
+  "pull.targets": named,
+  "pull.note": { ...named, node: "text", image: "text", slots: "text" },
   "job.control": { ...named, action: "plain" },
   "stack.deploy": { ...releasing, stack: "text", prune: "plain", rotate: "plain", keepImages: "plain" },
   "stack.rollback": { ...releasing, ...named, to: "plain" },

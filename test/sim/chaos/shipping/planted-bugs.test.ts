@@ -1,8 +1,10 @@
 import { afterEach, expect, it, vi } from "vitest"
 import { each } from "../../../../core/files/work.ts"
+import { OpenPulls } from "../../../../nodes/agent/open-pulls.ts"
 import { ChunkStore } from "../../../../nodes/shipping/chunk-store.ts"
 import { Replica } from "../../../../nodes/shipping/replica.ts"
 import { ImageReaper } from "../../../../scheduler/image-reaper.ts"
+import { PrefetchCanceller } from "../../../../scheduler/prefetch-canceller.ts"
 import { shippingSuite } from "../../../../sim/chaos/shipping/run.ts"
 
 const planted = vi.hoisted(() => ({ skipsMajority: false }))
@@ -56,4 +58,14 @@ it("chaos finds that a manager rebuilds a layer from the wrong chunk", () => {
 it("chaos finds that chunks are never deleted", () => {
   vi.spyOn(ChunkStore.prototype, "remove").mockImplementation(function* () {})
   expect(failedCheck(["deploy"])).toBe("unused layers are deleted")
+})
+
+it("chaos finds that an agent never stops a pull", () => {
+  vi.spyOn(OpenPulls.prototype, "takeUnwanted").mockReturnValue([])
+  expect(failedCheck(["deploy a pulled image"])).toBe("unwanted pulls end")
+})
+
+it("chaos finds that the pull of an update outlasts that update", () => {
+  vi.spyOn(PrefetchCanceller.prototype, "turn").mockImplementation(function* () {})
+  expect(failedCheck(["deploy a pulled image"])).toBe("unwanted pulls end")
 })

@@ -1,0 +1,44 @@
+import * as api from "../../../client/api/index.ts"
+import { ifAnswered } from "../../../client/errors.ts"
+import { pullAhead } from "../../../client/pull-ahead.ts"
+import type { Deadline } from "../../../client/release/deadline.ts"
+import type { Node, Service } from "../../../client/types.ts"
+import { pulledImagesOf } from "../../../core/model/logins.ts"
+import type { Plan, PlanStep } from "../../../scheduler/plan/plan.ts"
+import type { Cli } from "../../cli.ts"
+
+/** Lets the plan's targets pull. In the plan that it returns, a task whose image no node can get finds no node. */
+export async function pullOnTargets(deadline: Deadline<Cli>, drained: Node, plan: Plan): Promise<Plan> {
+  const { caller: cli } = deadline
+  const startsOf = ({ Spec }: Service) =>
+    plan.Steps.filter(({ Action, Service }) => Action === "start" && Service === Spec.Name)
+  const services = (await api.listServices(cli.engine)).filter(
+    (service) => startsOf(service).length > 0 && pulledImagesOf(service.Spec.TaskTemplate).length > 0,
+  )
+  if (services.length > 0 && cli.isTerminal) cli.err("Pulling the images on the other nodes\n")
+
+  const failed = new Map<PlanStep, string>()
+  const pull = async (service: Service, target: string): Promise<void> => {
+    const steps = startsOf(service).filter(({ NodeID }) => NodeID === target)
+    const slots = steps.flatMap(({ Slot }) => Slot ?? [])
+    const first = await pullAhead(deadline, service.Spec, [target], slots)
+    if (first === undefined || first.isUntried) return
+
+    const able = (await ifAnswered(api.listPullTargets(cli.engine, service.ID))) ?? []
+    const others = able.filter((id) => id !== target && id !== drained.ID)
+    if (await pullAhead(deadline, service.Spec, others, slots)) for (const step of steps) failed.set(step, first.reason)
+  }
+  // Each node pulls one image at a time.
+  await Promise.all(
+    [...new Set(services.flatMap(startsOf).map(({ NodeID }) => NodeID))].map(async (target) => {
+      for (const service of services)
+        if (startsOf(service).some(({ NodeID }) => NodeID === target)) await pull(service, target)
+    }),
+  )
+  deadline.checkInterrupt()
+
+  const unplaced = [...failed].map(([step, reason]) => ({ ...step, Reason: `no node can pull its image: ${reason}` }))
+  for (const name of new Set(unplaced.map(({ Service }) => Service)))
+    cli.err(`Warning: no other node can pull the image of ${name}\n`)
+  return { ...plan, Steps: plan.Steps.filter((step) => !failed.has(step)), Unplaced: [...plan.Unplaced, ...unplaced] }
+}
