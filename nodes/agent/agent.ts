@@ -7,7 +7,7 @@ import { isTerminal } from "../../core/model/task-state.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
-import { NetworkView } from "../network/view.ts"
+import type { NetworkView } from "../network/view.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage, ManagerRedirect } from "../protocol/dispatcher.ts"
 import type { Peer } from "../protocol/peer.ts"
 import { tasksDigest } from "../protocol/task-digest.ts"
@@ -17,7 +17,8 @@ import { EngineAvailability, oneLine } from "./engine-availability.ts"
 import type { AgentInput, AgentOptions, AgentOutput } from "./io.ts"
 import { LeaveNotice } from "./leave-notice.ts"
 import { LogPublisher } from "./log-publisher.ts"
-import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
+import { UnappliedChanges } from "./network-changes.ts"
+import { NodeNetworks } from "./node-networks.ts"
 import { type Demand, OpenPulls } from "./open-pulls.ts"
 import { PageReader } from "./page-reader.ts"
 import { RollCallAnswer } from "./roll-call.ts"
@@ -65,8 +66,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly #unapplied = new UnappliedChanges()
   #rollCall: RollCallAnswer | undefined
   #leaving: LeaveNotice | undefined
-  /** This node's view of its networks. */
-  readonly view = new NetworkView()
+  readonly records = new NodeNetworks()
   readonly #news: ChangeDetector
   #now: Instant
   #wallOffset: Millis = 0
@@ -203,7 +203,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
 
   /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {
-    return this.view.networks.flatMap((id) => this.view.network(id) ?? [])
+    return this.records.networks
+  }
+
+  /** From the first use on, the node indexes every endpoint of its networks. */
+  get view(): NetworkView {
+    return this.records.view
   }
 
   #wakeUp(): void {
@@ -292,7 +297,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const hasDigest =
       tasks.length > 0 && !tasks.some(({ task, state, volumes }) => volumes ?? (task.Prefetch && state === "running"))
     return {
-      ...withDigests(message, this.view),
+      ...message,
+      ...this.records.digests(),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
       ...(this.#offersTasks && this.#tasks.offer()),
       ...(this.#volumes && { features: announcedFeatures }),
@@ -356,10 +362,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       if (message.complete) this.#tasks.replaceAll(message)
       for (const taskId of message.remove) this.#tasks.remove(taskId)
       const { complete } = message
-      const changes = networkChangesIn(message, this.view)
+      const changes = this.records.take(message)
       if (changes) {
-        this.view.apply(changes, complete)
-        if (complete) this.#attachments.restart(this.view.attachedOn(this.nodeId))
+        if (complete) this.#attachments.restart(this.records.attachedOn(this.nodeId))
         this.#outputs.push({ type: "networks", changes, complete })
         if (this.#confirmsNetworks) this.#unapplied.add(message)
       }
@@ -384,9 +389,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   #avoid(nodes: ReadonlyArray<string>): void {
-    const { revision } = this.view
-    this.view.setUnreachable(nodes)
-    if (this.view.revision !== revision) this.#outputs.push({ type: "unreachable", nodes })
+    if (this.records.setUnreachable(nodes)) this.#outputs.push({ type: "unreachable", nodes })
   }
 
   #applied(): void {

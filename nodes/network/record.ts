@@ -145,6 +145,7 @@ export function arePortsEqual(a: ReadonlyArray<PublishedPort> = [], b: ReadonlyA
   return a === b || (a.length === b.length && a.every(isInBoth))
 }
 
+/** The network's ID is its second word. */
 export function keyOf(record: NetworkRecord): string {
   switch (record.kind) {
     case "network":

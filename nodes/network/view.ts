@@ -254,7 +254,8 @@ export class NetworkView {
 
   #find(id: string, by: "named" | "at", value: string): ReadonlyArray<Member> {
     this.#index ??= indexOf(this.#records)
-    return [...this.#index.get(`${id} ${by} ${value}`)].flatMap((key) => {
+    // Sorted, so that no answer depends on when the view was built.
+    return [...this.#index.get(`${id} ${by} ${value}`)].sort().flatMap((key) => {
       const record = this.#records.get(key)
       return record?.kind === "service" || record?.kind === "endpoint" ? [record] : []
     })

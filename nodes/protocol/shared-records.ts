@@ -28,9 +28,19 @@ export function divide(records: Records): ReadonlyArray<Records> {
   return divided
 }
 
+const origins = new WeakMap<RecordChanges, ReadonlyArray<RecordChanges>>()
+
+/** The changes from which these were joined in this process. Nodes share those, however their messages were cut. */
+export const originsOf = (changes: RecordChanges): ReadonlyArray<RecordChanges> => origins.get(changes) ?? [changes]
+
+function madeFrom(changes: ReadonlyArray<RecordChanges>, whole: RecordChanges | undefined): RecordChanges | undefined {
+  if (whole) origins.set(whole, changes.flatMap(originsOf))
+  return whole
+}
+
 /** Changes of different networks as one. */
 export const combineNetworks = (changes: ReadonlyArray<RecordChanges>): RecordChanges | undefined =>
-  changes.length < 2 ? changes[0] : concatenate(changes)
+  changes.length < 2 ? changes[0] : madeFrom(changes, concatenate(changes))
 
 /** Keeps the parts. A node applies all removals first, and of two records with the same key the later one. */
 function concatenate(changes: ReadonlyArray<RecordChanges>): RecordChanges {
@@ -67,6 +77,6 @@ export function joinShared(changes: ReadonlyArray<RecordChanges>): RecordChanges
     sequence.next.set(change, next)
     sequence = next
   }
-  sequence.joined ??= joinKeepingParts(changes)
+  sequence.joined ??= madeFrom(changes, joinKeepingParts(changes))
   return sequence.joined
 }

@@ -146,9 +146,9 @@ function* reasonsOf<T extends SeenTask>(
     // Slots beyond the desired number are left from an earlier size.
     const isFilled = slots.filter(({ state }) => state !== "given-up" && state !== "stopped").length >= desired
     for (const type of ["unplaced", "failing", "given-up", "lost"] as const) {
-      const tasks = slots.flatMap(({ state, task }) =>
-        (state === "stopped" ? "given-up" : state) === type ? task : [],
-      )
+      const tasks = slots
+        .filter(({ state }) => (state === "stopped" ? "given-up" : state) === type)
+        .map(({ task }) => task)
       if (tasks.length > 0 && !(type === "given-up" && isFilled)) yield { type, tasks: latestFirst(tasks) }
     }
   }

@@ -45,6 +45,17 @@ export function unrestOf(
   return { text: `${Name}: ${progressOf(service, condition)}`, isFinal: outlook === "stuck" }
 }
 
+/** What `unrestOf` says of a replicated service that is being updated. It needs no task for that. */
+export function unfinishedUpdateOf(
+  { Spec, UpdateStatus }: Service,
+  stack: ReadonlyArray<ServiceSpec>,
+): Unrest | undefined {
+  const state = UpdateStatus?.State
+  if (state !== "updating" && state !== "rollback_started") return undefined
+  if (modeOf(Spec) !== "replicated" || rulesOf(Spec, stack).awaited === "nothing") return undefined
+  return { text: `${Spec.Name}: ${updateWords[state]}`, isFinal: false }
+}
+
 /** How long a slot's task must have run. */
 export const timeToProve = ({ Spec }: Service, slot: SlotCondition<Task>): Millis =>
   Math.max(monitorOf(Spec), probationOf(slot))

@@ -48,12 +48,27 @@ export function hasFinishedRound(spec: ServiceSpec, task: SeenTask): boolean {
   return State === "complete" && !Failure && !NeverHealthy && !wasInterrupted(task) && lifeOf(task) >= life_ms_min
 }
 
+/** Most slots need no sorting: one task runs, and all others were shut down. */
+function onlyServing<T extends SeenTask>(tasks: ReadonlyArray<T>): T | undefined {
+  let only: T | undefined
+  for (const task of tasks) {
+    if (task.Status.State === "shutdown") continue
+    if (only || task.Status.State !== "running" || task.DesiredState !== "running") return undefined
+    only = task
+  }
+  return only
+}
+
 /** Undefined for a slot without tasks. */
 export function slotCondition<T extends SeenTask>(
   spec: ServiceSpec,
   tasks: ReadonlyArray<T>,
   { isDown, isCurrent }: SlotFacts<T>,
 ): SlotCondition<T> | undefined {
+  const only = onlyServing(tasks)
+  if (only?.NodeID !== undefined)
+    return { state: isDown(only.NodeID) ? "lost" : "running", task: only, next: only, failures: [] }
+
   const latest = tasks.toReversed().sort((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
   const live = latest.filter(({ DesiredState, Status }) => isToRun(DesiredState) && !isTerminal(Status.State))
   const [next] = live

@@ -1,6 +1,7 @@
 import type { Service, Task } from "../../core/model/index.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type ClusterStore, specOf } from "../../core/store/index.ts"
+import { withFields } from "../../core/with-fields.ts"
 import type { Manager } from "../../nodes/manager/manager.ts"
 import { shown } from "./arguments.ts"
 import { TimeoutError } from "./errors.ts"
@@ -37,10 +38,14 @@ export function serviceIn(store: ClusterStore, name: string): Service {
   return service
 }
 
-export function tasksIn(store: ClusterStore, service: string | undefined): ReadonlyArray<TaskView> {
+export function tasksIn(
+  store: ClusterStore,
+  service: string | undefined,
+  isWanted: (task: Task) => boolean = () => true,
+): ReadonlyArray<TaskView> {
   const tasks =
     service === undefined ? [...store.all("tasks")] : store.find("tasks", "service", serviceIn(store, service).ID)
-  return tasks.map((task) => ({ ...task, Spec: specOf(store, task) ?? {} }))
+  return tasks.filter(isWanted).map((task) => withFields(task, { Spec: specOf(store, task) ?? {} }))
 }
 
 export function checkedName(name: HostName): string {

@@ -198,12 +198,9 @@ export class Simulation {
 
   /** The tasks of a service (all, if none is named) that run, are meant to, and whose host is up. */
   running(service?: string): ReadonlyArray<TaskView> {
-    return tasksIn(this.#newestStore() ?? this.storeOf(), service).filter(
-      (task) =>
-        task.Status.State === "running" &&
-        task.DesiredState === "running" &&
-        this.world.host(task.NodeID ?? "")?.running,
-    )
+    const runs = ({ Status, DesiredState, NodeID = "" }: Task): boolean =>
+      Status.State === "running" && DesiredState === "running" && this.world.host(NodeID)?.running === true
+    return tasksIn(this.#newestStore() ?? this.storeOf(), service, runs)
   }
 
   /** The name of the host a task is on; undefined while it has none. */

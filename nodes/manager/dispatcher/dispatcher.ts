@@ -172,6 +172,7 @@ export class Dispatcher {
     return (
       this.#incoming.needsCycle ||
       this.rollCall.needsCycle ||
+      this.#distributor.pace.isDue ||
       this.#liveness.hasExpired ||
       this.#engines.needsCycle ||
       this.#problems.needsCycle ||
@@ -242,7 +243,7 @@ export class Dispatcher {
   }
 
   nextWake(): Instant | undefined {
-    const call = this.rollCall.nextWake()
+    const call = earliest(this.rollCall.nextWake(), this.#distributor.pace.nextWake())
     const send = earliest(this.#sessions.nextWake(), call === undefined ? undefined : Math.max(call, this.#now))
     return earliest(this.#liveness.nextWake(), earliest(this.#engines.nextWake(), send))
   }
@@ -260,6 +261,7 @@ export class Dispatcher {
     this.#now = now
     this.#liveness.update(now)
     this.#engines.update(now)
+    this.#distributor.pace.update(now)
   }
 
   #register(now: Instant, peer: Peer, message: Extract<SessionMessage, { readonly type: "register" }>): void {

@@ -14,6 +14,7 @@ import { heartbeatPeriodOf, sameRoot } from "./desired-node.ts"
 import type { EngineWatch } from "./engine-watch.ts"
 import type { Liveness } from "./liveness.ts"
 import { NetworkUpdates } from "./network-updates.ts"
+import { NewsPace } from "./news-pace.ts"
 import type { Registration } from "./node-records.ts"
 import { PendingUpdates } from "./pending-updates.ts"
 import { Session } from "./session.ts"
@@ -35,6 +36,7 @@ export interface DistributorOptions {
 export class Distributor {
   /** Written into the transaction, not committed yet. */
   readonly written = new PendingUpdates()
+  readonly pace = new NewsPace()
   readonly #options: DistributorOptions
   readonly #networks: NetworkUpdates
   /** The leader's node ID, until all nodes were notified of it. */
@@ -60,10 +62,16 @@ export class Distributor {
       else if (change.table === "clusters") yield* this.#clusterChanged(store, change)
       if ((i + 1) % itemsPerYield === 0) yield itemsPerYield
     }
-    yield* this.#networks.changes(store, changes, sessions.all, (nodeId, networkId, news) => {
-      sessions.get(nodeId)?.putNetwork(networkId, news)
-      sessions.unsent.add(nodeId)
+    yield* this.#networks.changes(store, changes, sessions.all, (nodeId, networkId, news, pause = 0) => {
+      sessions.get(nodeId)?.putNetwork(networkId, news, pause > 0)
+      if (pause > 0) this.pace.add(nodeId, pause)
+      else sessions.unsent.add(nodeId)
     })
+    // A container that is being attached waits for its own record.
+    for (const nodeId of [...this.pace.take(now()), ...this.written.attachments.keys()]) {
+      sessions.get(nodeId)?.hurryNetworks()
+      sessions.unsent.add(nodeId)
+    }
     yield* this.#options.volumes.distribute(changes, sessions)
     sessions.isCollecting = false
     for (const registration of this.written.registrations.values()) yield* this.#startSession(registration, store)

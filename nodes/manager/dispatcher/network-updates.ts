@@ -1,4 +1,5 @@
 import { complete, each, scan, type Work } from "../../../core/files/work.ts"
+import type { Millis } from "../../../core/instant.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
@@ -6,6 +7,7 @@ import { computeDigest } from "../../network/digest.ts"
 import type { NetworkRecord, RecordChanges } from "../../network/record.ts"
 import { divide } from "../../protocol/shared-records.ts"
 import { changedRecords, collectRecords, isIdleIngress, networksOf, ownRecords } from "./network-records.ts"
+import { pauseFor } from "./news-pace.ts"
 import type { Session } from "./session.ts"
 
 /** The network records for a node's new session. */
@@ -16,8 +18,8 @@ export interface InitialRecords {
   readonly unchanged: ReadonlyArray<string>
 }
 
-/** Passes on a change of a network to a node. */
-type Notify = (nodeId: string, networkId: string, changes: RecordChanges) => void
+/** Passes on a change of a network to a node. With a `pause`, it may be gathered with others. */
+type Notify = (nodeId: string, networkId: string, changes: RecordChanges, pause?: Millis) => void
 
 const putting = (put: ReadonlyArray<NetworkRecord>): RecordChanges => ({ leave: [], drop: [], put })
 
@@ -75,9 +77,10 @@ export class NetworkUpdates {
         yield* this.#ingressChanged(store, { id, news, wasIdle, changes }, [...sessions.keys()], notify)
         continue
       }
-      yield* scan(store.find("nodes", "network", id), ({ ID }) => {
+      const members = store.find("nodes", "network", id)
+      yield* scan(members, ({ ID }) => {
         // A node that has just joined the network gets all its records below, and they include the news.
-        if (!moves.get(ID)?.joined.includes(id)) notify(ID, id, news)
+        if (!moves.get(ID)?.joined.includes(id)) notify(ID, id, news, pauseFor(members.length))
       })
       yield
     }
@@ -103,7 +106,7 @@ export class NetworkUpdates {
         yield
       }
     } else if (!isIdle) {
-      for (const nodeId of everybody) notify(nodeId, id, news)
+      for (const nodeId of everybody) notify(nodeId, id, news, pauseFor(everybody.length))
     } else {
       // On an idle ingress network, a node gets only the network's record and its own attachment.
       for (const change of changes) {

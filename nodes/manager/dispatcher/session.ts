@@ -53,6 +53,8 @@ export class Session {
   readonly #changes = new Map<string, Assignment | undefined>()
   /** The unsent changes of the node's networks, by network ID. */
   readonly #networks = new Map<string, Array<RecordChanges>>()
+  /** They are worth a message of their own. */
+  #areNetworksDue = false
   #volumes: ReadonlyArray<VolumeOrder> = []
   /** Whether the node lacks the latest orders, and whether that is worth a message of its own. */
   #volumeNews: "urgent" | "can wait" | undefined
@@ -128,11 +130,16 @@ export class Session {
     this.#isStuck = false
   }
 
-  putNetwork(networkId: string, changes: RecordChanges): void {
+  putNetwork(networkId: string, changes: RecordChanges, canWait = false): void {
+    this.#areNetworksDue ||= !canWait
     const unsent = this.#networks.get(networkId)
     if (unsent) unsent.push(changes)
     else this.#networks.set(networkId, [changes])
     if (changes.drop.length + changes.leave.length > 0) this.#isStuck = false
+  }
+
+  hurryNetworks(): void {
+    this.#areNetworksDue = this.#networks.size > 0
   }
 
   /**
@@ -181,7 +188,7 @@ export class Session {
   }
 
   #takeChanges(): ReadonlyArray<AssignmentMessage> {
-    const hasNews = this.#changes.size + this.#networks.size > 0 || this.#volumeNews === "urgent"
+    const hasNews = this.#changes.size > 0 || this.#areNetworksDue || this.#volumeNews === "urgent"
     if (this.#isStuck || !(hasNews || this.#beginning)) return []
     const message = this.#nextMessage()
     this.#isStuck = !this.#pages && !(fitsLink(message.assign) && !refusalOf({ kind: "dispatch", message }))
@@ -191,6 +198,7 @@ export class Session {
     for (const { task } of message.assign) this.#changes.delete(task.ID)
     for (const taskId of message.remove) this.#changes.delete(taskId)
     this.#networks.clear()
+    this.#areNetworksDue = false
     this.#volumeNews = undefined
     this.#beginning = undefined
     return this.#pages?.pagesOf(message) ?? [message]

@@ -69,6 +69,11 @@ const unfinishedReason =
 /** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
 export class Examiner {
   readonly #judges = new Map<string, Judge<Task>>()
+  /**
+   * The IDs of the services that had converged at the last look. Whoever sets this has to remove a service when it, its
+   * tasks or their nodes change. Until then, its tasks are not read again.
+   */
+  settled: Set<string> | undefined
   readonly #hasConfirmed: HasConfirmed
   readonly #slack_ms: number
   readonly #checks: CheckExaminer
@@ -198,7 +203,7 @@ export class Examiner {
       const { spec, service, judge } = entry
       const standing = standingOf(entry)
       const outcome = standing === "on trial" ? (entry.outcome ?? judge.timeOut(look, deadline)) : undefined
-      until = earliest(until, judge.nextChange(service, look))
+      if (!this.settled?.has(service.ID)) until = earliest(until, judge.nextChange(service, look))
       if (standing === "lacks a node") this.#judges.delete(service.ID)
       if ((standing === "lacks a node" && wereStrandedBefore) || isEarlierRun(record, service))
         notAwaitedByChecks.add(spec.Name)
@@ -216,7 +221,9 @@ export class Examiner {
 
   *#see(tx: Transaction, service: Service, look: Look, failsFast = false): Work<Pick<Seen, "judge" | "outcome">> {
     const judge = Judge.of(this.#judges, service.ID, failsFast)
+    if (this.settled?.has(service.ID)) return { judge, outcome: { verdict: "converged" } }
     const outcome = yield* judge.see(withoutEarlierRollback(service), yield* presentTasks(tx, service), look)
+    if (outcome?.verdict === "converged") this.settled?.add(service.ID)
 
     const keepsFailing = judge.condition?.slots.some(({ failures }) => failures.length >= rollbackJobAttempts_max)
     if (outcome === undefined && keepsFailing && isRunByRollback(tx, service.Spec.Name))

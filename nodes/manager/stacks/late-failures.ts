@@ -7,7 +7,7 @@ import { hasWorked } from "../../../core/model/worked.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { lifeOf, probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { hasEndedByItself, lifeOf, probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
@@ -24,9 +24,14 @@ type Asking = Pick<Look, "now" | "hasConfirmed">
  * again, by the wall clock.
  */
 export function* reviewLateFailures(tx: Transaction, stack: string, look: Asking): Work<Instant | undefined> {
+  const all = tx.find("services", "stack", stack).filter(({ JobStatus, Hold }) => !JobStatus && !Hold)
+  const isSuspect = ({ ID, Deploy }: Service): boolean =>
+    Deploy?.Action === "rollback" || tx.find("tasks", "service", ID).some(hasEndedByItself)
+  const hasFailed = releasesOf(tx, stack).some(({ Release }) => Release.Outcome?.State === "failed later")
+  if (!hasFailed && !all.some(isSuspect)) return undefined
+
   const services: Array<readonly [Service, ServiceCondition<Task>]> = []
-  for (const service of tx.find("services", "stack", stack))
-    if (!service.JobStatus && !service.Hold) services.push([service, yield* conditionOfSpec(tx, service)])
+  for (const service of all) services.push([service, yield* conditionOfSpec(tx, service)])
   const isNodeMissing = services.some(([service, condition]) => lacksNode(tx, service, condition))
 
   const isUnderReview = releasesOf(tx, stack).at(-1)?.Release.Outcome?.State === "failed later"

@@ -110,9 +110,17 @@ export class ReleaseSupervisor {
     this.#hasBegun = true
     if (tx.count("releases") + this.#watches.size === 0) return
 
-    yield* scan(tx.steps, (step) => stacks.add(this.#stackOf(tx, step)))
+    yield* scan(tx.steps, (step) => {
+      const stack = this.#stackOf(tx, step)
+      stacks.add(stack)
+      const serviceId = step.table === "tasks" ? (step.after ?? step.before)?.ServiceID : step.id
+      this.#watches.get(stack ?? "")?.examiner.settled?.delete(serviceId ?? "")
+    })
     const hasNodeChanged = tx.steps.some(({ table }) => table === "nodes")
-    if (hasNodeChanged) for (const stack of this.#watches.keys()) stacks.add(stack)
+    for (const [stack, { examiner }] of hasNodeChanged ? this.#watches : []) {
+      stacks.add(stack)
+      examiner.settled?.clear()
+    }
     if (hasNodeChanged || this.#answers !== this.#confirmations.answers)
       for (const stack of this.#unconfirmed) stacks.add(stack)
     this.#answers = this.#confirmations.answers
@@ -174,6 +182,7 @@ export class ReleaseSupervisor {
     if (known?.version === version) return known
 
     const watch = { version, since: now, examiner: new Examiner(this.#askingFor(record.Stack)) }
+    watch.examiner.settled = new Set()
     this.#watches.set(record.Stack, watch)
     return watch
   }

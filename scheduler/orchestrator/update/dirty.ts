@@ -15,15 +15,30 @@ import { templateFor } from "./read-only-copies.ts"
 export function isTaskDirty(reader: Reader, service: Service, task: Task): boolean {
   if (isLeaving(task)) return true
   if (task.SpecVersion.Index === service.SpecVersion.Index) return false
-  const has = withoutCredentials(specOf(reader, task))
-  const template = withoutCredentials(templateFor(reader, task, service.Spec.TaskTemplate))
-  if (!has || !isEqualSpec(endpointOf(reader, task), service.Spec.EndpointSpec)) return true
-  if (isEqualSpec(has, template)) return false
-  const { Placement: _, ...hasOtherwise } = has
-  const { Placement: __, ...templateWithoutPlacement } = template
-  if (!isEqualSpec(hasOtherwise, templateWithoutPlacement)) return true
+  const has = specOf(reader, task)
+  const template = templateFor(reader, task, service.Spec.TaskTemplate)
+  const difference = has ? differenceOf(has, template) : "more"
+  if (difference === "more" || !isEqualSpec(endpointOf(reader, task), service.Spec.EndpointSpec)) return true
+  if (difference === "none") return false
   const node = task.NodeID === undefined ? undefined : reader.get("nodes", task.NodeID)
   return node === undefined || !nodeMatches(constraintsOf(template), node)
+}
+
+type Difference = "none" | "placement" | "more"
+
+/** All replicas of a version share their spec, and stored specs never change. */
+const compared = new WeakMap<TaskSpec, { readonly template: TaskSpec; readonly difference: Difference }>()
+
+function differenceOf(has: TaskSpec, template: TaskSpec): Difference {
+  const known = compared.get(has)
+  if (known?.template === template) return known.difference
+
+  const unplaced = ({ Placement: _, ...spec }: TaskSpec): TaskSpec => spec
+  let difference: Difference = "more"
+  if (isSameTemplate(unplaced(has), unplaced(template)))
+    difference = isSameTemplate(has, template) ? "none" : "placement"
+  compared.set(has, { template, difference })
+  return difference
 }
 
 export const isSameTemplate = (a: TaskSpec, b: TaskSpec): boolean =>

@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
+import type { ClusterStore } from "../../../core/store/store.ts"
 import { guardedServices } from "../../../nodes/manager/stacks/outcomes.ts"
 import { releasesOf } from "../../../nodes/manager/stacks/records.ts"
 import { showVolume } from "../../../scheduler/volumes/view.ts"
@@ -10,7 +11,7 @@ import { disagreements, quorumProblem } from "./hosts.ts"
 import type { Problem } from "./problem.ts"
 import { isOneOffAtWork, serviceProblem, verifiedAt, wasRolledBack } from "./services.ts"
 
-/** Virtual time between two checks. A check reads every task, which is too much to do after each event. */
+/** Virtual time between two checks. A check looks at every node, which is too much to do after each event. */
 const poll_ms = 100
 
 export type ConvergenceResult =
@@ -28,6 +29,7 @@ export class Convergence {
   readonly #world: World
   /** Rollbacks that were reported. Each fails one wait, as it fails one `stack deploy`. */
   readonly #reported = new Set<string>()
+  #verified: { readonly store: ClusterStore; readonly index: number; readonly at: Instant } | undefined
 
   constructor(world: World) {
     this.#world = world
@@ -52,7 +54,11 @@ export class Convergence {
     let verified: Instant | undefined
     let lastProblems: ReadonlyArray<Problem> = [{ text: "tasks keep being replaced" }]
     for (;;) {
-      const problems = [...this.#problems(), ...(queue.now < deadline ? this.#oneOffs() : [])]
+      const isEarly = queue.now + poll_ms < deadline
+      const problems = [
+        ...(isEarly ? this.#someProblems() : this.#problems()),
+        ...(queue.now < deadline ? this.#oneOffs() : []),
+      ]
       if (problems.length === 0) {
         const at = this.#verifiedAt()
         // A task that was replaced between two checks starts the verification again.
@@ -105,6 +111,24 @@ export class Convergence {
   }
 
   *#problems(): Generator<Problem> {
+    yield* this.#problemsInStore()
+    if (quorumProblem(this.#world) === undefined) yield* this.#disagreements()
+  }
+
+  /** Enough to know whether to go on waiting. No problem of a host is final. */
+  #someProblems(): ReadonlyArray<Problem> {
+    const problems = [...this.#problemsInStore()]
+    if (problems.length > 0) return problems
+    const [first] = this.#disagreements()
+    return first ? [first] : []
+  }
+
+  #disagreements(): Iterable<Problem> {
+    const leader = this.#world.leader()
+    return leader?.manager ? disagreements(this.#world, leader, leader.manager.store) : []
+  }
+
+  *#problemsInStore(): Generator<Problem> {
     const world = this.#world
     const leader = world.leader()
     const noQuorum = quorumProblem(world)
@@ -132,7 +156,6 @@ export class Convergence {
     }
     for (const record of store.find("volumes", "state", "moving"))
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }
-    yield* disagreements(world, leader, store)
   }
 
   /** A test may go on to check what `compose run -d` has done. But that may also be a server, so it fails no wait. */
@@ -144,9 +167,11 @@ export class Convergence {
 
   #verifiedAt(): Instant {
     const store = this.#world.bestStore()
+    if (store === undefined) return 0
+    if (this.#verified?.store === store && this.#verified.index === store.index) return this.#verified.at
     let latest = 0
-    if (store)
-      for (const service of store.all("services")) latest = Math.max(latest, verifiedAt(this.#world, store, service))
+    for (const service of store.all("services")) latest = Math.max(latest, verifiedAt(this.#world, store, service))
+    this.#verified = { store, index: store.index, at: latest }
     return latest
   }
 }

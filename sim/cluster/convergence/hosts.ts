@@ -90,7 +90,31 @@ function* workingNode(store: ClusterStore, node: Node, host: Host): Generator<Pr
     yield { text: `${host.name} is up, but the managers list it as ${node.Status.State}` }
     return
   }
-  for (const task of store.find("tasks", "node", node.ID)) {
+  const { engine } = host
+  const last = agreed.get(engine)
+  const isUnchanged = last?.store === store && last.steps === engine.steps
+  if (isUnchanged && last.index === store.index) return
+
+  const tasks = store.find("tasks", "node", node.ID)
+  const hasSameTasks =
+    isUnchanged && tasks.length === last.tasks.length && tasks.every((task, i) => task === last.tasks[i])
+  const problems = hasSameTasks ? [] : [...containerProblems(store, tasks, host)]
+  if (problems.length === 0) agreed.set(engine, { store, index: store.index, tasks, steps: engine.steps })
+  yield* problems
+}
+
+/** A moment at which an engine's containers were as the store said. */
+interface Agreement {
+  readonly store: ClusterStore
+  readonly index: number
+  readonly tasks: ReadonlyArray<Task>
+  readonly steps: number
+}
+
+const agreed = new WeakMap<Host["engine"], Agreement>()
+
+function* containerProblems(store: ClusterStore, tasks: ReadonlyArray<Task>, host: Host): Generator<Problem> {
+  for (const task of tasks) {
     const text = taskDisagreement(task, host)
     if (text !== undefined) yield { text: `${taskLabel(store, task)} on ${host.name} ${text}` }
   }

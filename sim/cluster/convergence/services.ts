@@ -6,21 +6,38 @@ import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
-import { timeToProve, unrestOf } from "../../../scheduler/condition/rest.ts"
+import { timeToProve, unfinishedUpdateOf, unrestOf } from "../../../scheduler/condition/rest.ts"
 import type { World } from "../world.ts"
 import type { Problem } from "./problem.ts"
 import { containerOf } from "./tasks.ts"
 
+/** Remembers a result until the store applies another entry. */
+function perEntry<A>(
+  compute: (store: ClusterStore, service: Service) => A,
+): (store: ClusterStore, service: Service) => A {
+  const known = new WeakMap<ClusterStore, { readonly index: number; readonly results: Map<Service, A> }>()
+  return (store, service) => {
+    const last = known.get(store)
+    const results = last?.index === store.index ? last.results : new Map<Service, A>()
+    if (results !== last?.results) known.set(store, { index: store.index, results })
+    if (!results.has(service)) results.set(service, compute(store, service))
+    return results.get(service) as A
+  }
+}
+
 /** Tests set the hosts' clocks, so `verifiedAt` measures a crash loop's probation by the world's time instead. */
-const conditionOf = (store: ClusterStore, service: Service): ServiceCondition<Task> =>
-  complete(conditionIn(store, service, Number.POSITIVE_INFINITY))
+const conditionOf = perEntry(
+  (store, service): ServiceCondition<Task> => complete(conditionIn(store, service, Number.POSITIVE_INFINITY)),
+)
 
 /** Why a service is not well, or not at rest. Undefined if it is both. */
-export function serviceProblem(store: ClusterStore, service: Service): Problem | undefined {
+export const serviceProblem = perEntry((store, service): Problem | undefined => {
   const dependants = store.find("services", "dependency", service.Spec.Name).map(({ Spec }) => Spec)
-  const unrest = unrestOf(service, conditionOf(store, service), store.all("nodes"), dependants)
+  const unrest =
+    unfinishedUpdateOf(service, dependants) ??
+    unrestOf(service, conditionOf(store, service), store.all("nodes"), dependants)
   return unrest && { ...unrest, service }
-}
+})
 
 /** Whether it is a container of `compose run` that has not ended yet. */
 export const isOneOffAtWork = (store: ClusterStore, service: Service): boolean =>

@@ -1,6 +1,7 @@
 import { Duplex } from "node:stream"
 import type { Instant } from "../../../core/instant.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
+import { NodeNetworks } from "../../../nodes/agent/node-networks.ts"
 import type { TaskAddress } from "../../../nodes/network/ingress/dial.ts"
 import { NetworkView } from "../../../nodes/network/view.ts"
 import { baseOf, isUp } from "../engine/container.ts"
@@ -13,6 +14,7 @@ export class DaemonNetwork implements DataPlaneHost {
   readonly name = "own"
   readonly running = true
   readonly view = new NetworkView()
+  readonly outline = new NodeNetworks(this.view)
   readonly dataPlane: DataPlane
   /** Known from the agent's first command. */
   nodeId = ""

@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
+import type { NodeNetworks } from "../../../nodes/agent/node-networks.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { Direction, Route } from "../kernel/route.ts"
 import { Socket } from "../kernel/socket.ts"
@@ -21,6 +22,8 @@ export interface DataPlaneHost {
   readonly engine: SimulatedEngine
   /** What its node believes of its networks. */
   readonly view: NetworkView | undefined
+  /** A part of that, which costs no index of all endpoints. */
+  readonly outline: Pick<NodeNetworks, "networks" | "services"> | undefined
 }
 
 export interface DataPlaneOptions {
@@ -136,8 +139,7 @@ export class DataPlane {
   #isOutside(name: string): boolean {
     const [, domain] = /\.([a-z][\w-]*)\.?$/i.exec(name) ?? []
     if (domain === undefined || name.startsWith("tasks.")) return false
-    const views = this.#options.hosts().flatMap(({ view }) => view ?? [])
-    return !views.some((view) => view.networks.some((id) => view.network(id)?.Spec.Name === domain))
+    return !this.#options.hosts().some(({ outline }) => outline?.networks.some(({ Spec }) => Spec.Name === domain))
   }
 
   #connect(container: SimulatedContainer, address: string, port: number | undefined): Connection {
@@ -260,8 +262,7 @@ export class DataPlane {
 
   /** The containers' ports that a service publishes through the routing mesh. */
   #published(serviceId: string): ReadonlyArray<number> {
-    const { view } = this.#host
-    const records = view?.networks.flatMap((id) => view.services(id)) ?? []
+    const records = this.#host.outline?.services ?? []
     return records.flatMap((record) =>
       record.serviceId === serviceId ? (record.ports ?? []).map(({ targetPort }) => targetPort) : [],
     )

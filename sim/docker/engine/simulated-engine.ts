@@ -140,6 +140,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly servers: ContainerServers
   #now: Instant
   #isStepping = false
+  /** Grows whenever the state of a container may have changed. */
+  steps = 0
 
   constructor(options: SimulatedEngineOptions) {
     this.#now = options.now
@@ -193,6 +195,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       postponeCheck: options.postponeCheck,
       after: (delay_ms: Millis, item: RuntimeEvent) => {
         this.#timers.add(clock() + delay_ms, item)
+        this.steps++
         if (!this.#isStepping) options.driver?.wakeAfter(delay_ms)
       },
       fault: (fault: EngineFault) => this.#fault(fault),
@@ -240,6 +243,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
 
   step(now: Instant, input: EngineInput | Wake): ReadonlyArray<EngineOutput> {
     this.#isStepping = true
+    this.steps++
     for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) {
       this.#now = now
       if (due.item.kind === "finish") this.#agent.finish(now, due.item)
@@ -494,6 +498,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   }
 
   #fault(fault: EngineFault): void {
+    this.steps++
     injectFault(
       { runtime: this.#runtime, agent: this.#agent, latency: this.#latency, registries: this.#registries },
       this.#now,

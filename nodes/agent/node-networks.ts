@@ -1,0 +1,94 @@
+import { limits } from "../../core/limits.ts"
+import type { Network } from "../../core/model/network.ts"
+import { digestOf } from "../network/digest.ts"
+import { type NetworkRecord, noChanges, type RecordChanges, type ServiceRecord } from "../network/record.ts"
+import { byNetwork, RecordLog } from "../network/record-log.ts"
+import { NetworkView } from "../network/view.ts"
+import type { AssignmentMessage } from "../protocol/dispatcher.ts"
+import { originsOf } from "../protocol/shared-records.ts"
+
+/**
+ * What a node knows of its networks. It keeps only logs until somebody asks for the view, and only the view from then
+ * on. Most nodes of a large simulation never look up a name or an address.
+ */
+export class NodeNetworks {
+  readonly #logs = new Map<string, RecordLog>()
+  #view: NetworkView | undefined
+  #unreachable: ReadonlyArray<string> = []
+
+  constructor(view?: NetworkView) {
+    this.#view = view
+  }
+
+  get view(): NetworkView {
+    if (this.#view) return this.#view
+    this.#view = new NetworkView()
+    this.#view.setUnreachable(this.#unreachable)
+    for (const { records } of this.#logs.values()) this.#view.apply({ ...noChanges, put: records })
+    this.#logs.clear()
+    return this.#view
+  }
+
+  /** Applies a message. Returns its changes, with the records of the networks that it lists as unchanged. */
+  take({ networks = noChanges, unchanged = [], complete }: AssignmentMessage): RecordChanges | undefined {
+    const known = unchanged.length > 0 ? this.#view?.byNetwork() : undefined
+    const kept = unchanged.map((id) => known?.get(id) ?? this.#logs.get(id)?.records ?? [])
+    const changes = kept.length > 0 ? { ...networks, put: networks.put.concat(...kept) } : networks
+    if (changes === noChanges && !complete) return undefined
+
+    if (this.#view) this.#view.apply(changes, complete)
+    else this.#log(networks, complete ? unchanged : undefined)
+    return changes
+  }
+
+  #log(changes: RecordChanges, kept: ReadonlyArray<string> | undefined): void {
+    if (kept) for (const id of this.#logs.keys()) if (!kept.includes(id)) this.#logs.delete(id)
+    for (const origin of originsOf(changes))
+      for (const [id, own] of byNetwork(origin)) {
+        const log = (this.#logs.get(id) ?? RecordLog.empty).after(own)
+        if (log.outline.length > 0 || log.records.length > 0) this.#logs.set(id, log)
+        else this.#logs.delete(id)
+      }
+  }
+
+  /** For a registration, so that the leader can skip unchanged networks. */
+  digests(): { readonly networks?: Readonly<Record<string, string>> } {
+    const digests = [...(this.#view?.byNetwork() ?? this.#logs)]
+      .slice(0, limits.networkDigestsPerNode)
+      .map(([id, known]) => [id, known instanceof RecordLog ? known.digest : digestOf(known)] as const)
+    return digests.length === 0 ? {} : { networks: Object.fromEntries(digests) }
+  }
+
+  /** Returns whether these are other nodes than before. */
+  setUnreachable(nodes: ReadonlyArray<string>): boolean {
+    const before = new Set(this.#unreachable)
+    this.#unreachable = nodes
+    this.#view?.setUnreachable(nodes)
+    return before.size !== new Set(nodes).size || nodes.some((node) => !before.has(node))
+  }
+
+  get networks(): ReadonlyArray<Network> {
+    const view = this.#view
+    if (view) return view.networks.flatMap((id) => view.network(id) ?? [])
+    return this.#outline.flatMap((record) => (record.kind === "network" ? record.network : []))
+  }
+
+  get services(): ReadonlyArray<ServiceRecord> {
+    const view = this.#view
+    return view
+      ? view.networks.flatMap((id) => view.services(id))
+      : this.#outline.filter((record) => record.kind === "service")
+  }
+
+  /** The IDs of a node's containers that are no tasks. */
+  attachedOn(nodeId: string): ReadonlyArray<string> {
+    if (this.#view) return this.#view.attachedOn(nodeId)
+    return this.#outline.flatMap((record) =>
+      record.kind === "endpoint" && record.nodeId === nodeId ? record.taskId : [],
+    )
+  }
+
+  get #outline(): ReadonlyArray<NetworkRecord> {
+    return ([] as ReadonlyArray<NetworkRecord>).concat(...Array.from(this.#logs.values(), ({ outline }) => outline))
+  }
+}
