@@ -54,6 +54,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   },
   reboot: { file: "bench/reboot.js", about: "how tasks exit when a real host reboots", requires: engines },
   rehearsal: { file: "bench/rehearsal.js", about: "rehearsals, beside real clusters" },
+  scale: { file: "bench/scale.js", about: "simulations of up to thousands of nodes, and small tests beside them" },
   "shipping-memory": {
     file: "bench/shipping-memory.js",
     about: "memory while a large image is shipped to real engines",

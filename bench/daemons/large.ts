@@ -23,6 +23,8 @@ export const largeDefaults = {
   timeout: 300,
   /** 1: writes the managers' CPU profiles of each phase into `data`. */
   profile: 0,
+  /** The dist/cli/main.js of another build, to measure its managers. */
+  program: "",
 }
 
 type LargeOptions = typeof largeDefaults
@@ -34,7 +36,7 @@ export async function largeCluster(options: LargeOptions): Promise<boolean> {
   actAsManyHosts()
   const folder = options.data === "" ? mkdtempSync(join(tmpdir(), "drydock-large-")) : resolve(options.data)
   mkdirSync(folder, { recursive: true })
-  const managers = new Managers(folder)
+  const managers = new Managers(folder, options.program)
   try {
     return (await Promise.race([runPhases(managers, folder, options), interrupted()])) === true
   } finally {

@@ -11,7 +11,8 @@ export class Managers {
   readonly all: ReadonlyArray<NodeProcess>
   readonly #folder: string
 
-  constructor(folder: string) {
+  /** `program`: the command of another build. */
+  constructor(folder: string, program = "") {
     this.#folder = folder
     const [a = 0, b = 0] = createHash("sha256").update(folder).digest()
     const probe = new URL("step-probe.js", import.meta.url).href
@@ -22,7 +23,14 @@ export class Managers {
         PROFILE_FILE: join(folder, `${name}.cpuprofile`),
       }
       const address = `127.${1 + (a % 250)}.${b}.${number}`
-      return new NodeProcess({ name, folder: join(folder, name), address, engine: "sim:", env })
+      return new NodeProcess({
+        name,
+        folder: join(folder, name),
+        address,
+        engine: "sim:",
+        env,
+        ...(program && { program }),
+      })
     })
   }
 

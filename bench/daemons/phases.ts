@@ -105,6 +105,21 @@ export const phases: Readonly<Record<string, Phase>> = {
       )
     },
   },
+  rolling: {
+    title: "it is updated, ten tasks at a time",
+    run: async (setting) => {
+      const path = `/services/global${(await countServices(setting, "global")) - 1}`
+      const { Spec, Version } = await get<ApiService>(setting, path)
+      const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: Version.Index }
+      await starting(setting, setting.workers.length, () =>
+        post(setting, `${path}/update?version=${Version.Index}`, {
+          ...Spec,
+          TaskTemplate,
+          UpdateConfig: { Parallelism: 10 },
+        }),
+      )
+    },
+  },
   lists: {
     title: "clients list all tasks at once",
     run: ({ managers, clients }) =>

@@ -7,6 +7,11 @@ import { NetworkView } from "../network/view.ts"
 import type { AssignmentMessage } from "../protocol/dispatcher.ts"
 import { originsOf } from "../protocol/shared-records.ts"
 
+const sharedViews = new WeakMap<RecordLog, NetworkView>()
+
+/** What can be read without making a node index all endpoints. */
+export type NetworkOutline = Pick<NodeNetworks, "networks" | "published" | "ingress">
+
 /**
  * What a node knows of its networks. It keeps only logs until somebody asks for the view, and only the view from then
  * on. Most nodes of a large simulation never look up a name or an address.
@@ -22,11 +27,16 @@ export class NodeNetworks {
 
   get view(): NetworkView {
     if (this.#view) return this.#view
-    this.#view = new NetworkView()
-    this.#view.setUnreachable(this.#unreachable)
-    for (const { records } of this.#logs.values()) this.#view.apply({ ...noChanges, put: records })
+    this.#view = this.#viewOf(this.#logs.values())
     this.#logs.clear()
     return this.#view
+  }
+
+  #viewOf(logs: Iterable<RecordLog>): NetworkView {
+    const view = new NetworkView()
+    view.setUnreachable(this.#unreachable)
+    for (const { records } of logs) view.apply({ ...noChanges, put: records })
+    return view
   }
 
   /** Applies a message. Returns its changes, with the records of the networks that it lists as unchanged. */
@@ -73,11 +83,27 @@ export class NodeNetworks {
     return this.#outline.flatMap((record) => (record.kind === "network" ? record.network : []))
   }
 
-  get services(): ReadonlyArray<ServiceRecord> {
+  /** The services that publish ports through the routing mesh. */
+  get published(): ReadonlyArray<ServiceRecord> {
     const view = this.#view
+    if (view) return this.networks.flatMap(({ ID, Spec }) => (Spec.Ingress ? view.services(ID) : []))
+    return this.#ingressLog.outline.filter((record) => record.kind === "service")
+  }
+
+  /** A view that has at least the ingress network. It is good only until the next message. */
+  get ingress(): NetworkView {
+    if (this.#view) return this.#view
+    const log = this.#ingressLog
+    if (this.#unreachable.length > 0) return this.#viewOf([log])
+    const view = sharedViews.get(log) ?? this.#viewOf([log])
+    sharedViews.set(log, view)
     return view
-      ? view.networks.flatMap((id) => view.services(id))
-      : this.#outline.filter((record) => record.kind === "service")
+  }
+
+  get #ingressLog(): RecordLog {
+    for (const log of this.#logs.values())
+      if (log.outline.find((record) => record.kind === "network")?.network.Spec.Ingress) return log
+    return RecordLog.empty
   }
 
   /** The IDs of a node's containers that are no tasks. */

@@ -83,6 +83,8 @@ export interface Endpoint {
   readonly names: ReadonlyArray<string>
   /** It may get new connections: it is running, healthy and not about to stop. */
   readonly isActive: boolean
+  /** It is inactive although its task has been running, as before a stop. Leaders before 0.11.0 do not say. */
+  readonly hasServed?: true
   /** A task of a compose project that is not healthy yet: it gets connections only while no endpoint is active. */
   readonly isStarting?: true
   /** The same task on the ingress network: it gets no connections, but clients wait for it while no endpoint is active. */

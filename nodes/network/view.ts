@@ -45,8 +45,6 @@ interface Members {
 export class NetworkView {
   readonly #networks = new Map<string, Members>()
   readonly #records = new Map<string, NetworkRecord>()
-  /** The inactive endpoints that were active before. */
-  readonly #retired = new WeakSet<NetworkRecord>()
   #unreachable: ReadonlySet<string> = new Set()
   /** How often it has changed. */
   revision = 0
@@ -70,8 +68,6 @@ export class NetworkView {
       if (isSameRecord(before, after)) news.delete(key)
       else {
         if (before) this.#drop(key, before)
-        const hasServed = before?.kind === "endpoint" && (before.isActive || this.#retired.has(before))
-        if (hasServed && after?.kind === "endpoint" && !after.isActive) this.#retired.add(after)
         changes.push({ before, after })
       }
     })
@@ -292,7 +288,7 @@ export class NetworkView {
       return { addresses: addressesOf([own]) }
 
     // Without a health check, a task is ready as soon as it can ask. The leader learns that later.
-    const isReady = own && asker.hasHealthCheck === false && !own.isActive && !this.#retired.has(own)
+    const isReady = own && asker.hasHealthCheck === false && !own.isActive && !own.hasServed
     const tasksOf = (serviceId: string): ReadonlyArray<Endpoint> => [
       ...(isReady && own.serviceId === serviceId ? [own] : []),
       ...this.activeEndpoints(id, serviceId),

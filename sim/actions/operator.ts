@@ -25,7 +25,8 @@ export interface OperatorActions {
   drain: OnHost & Requested
   pause: OnHost & Requested
   activate: OnHost & Requested
-  label: OnHost & Requested & { readonly labels: Readonly<Record<string, string>> }
+  /** `null` removes a label. */
+  label: OnHost & Requested & { readonly labels: Readonly<Record<string, string | null>> }
   /** Sets which standalone containers of a host are on the swarm's networks. */
   attach: OnHost & { readonly attachments: ReadonlyArray<AttachmentRequest> }
   /** Any request that `cluster.request` takes. */
@@ -37,8 +38,11 @@ type Action = Tagged<"do", OperatorActions>
 const spec: Field = { check: checkServiceSpec }
 const labels = field(
   "an object of strings",
-  (value) => isRecord(value) && Object.values(value).every((one) => typeof one === "string"),
+  (value) => isRecord(value) && Object.values(value).every((one) => typeof one === "string" || one === null),
 )
+
+const withoutNulls = (given: Readonly<Record<string, string | null>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(given).flatMap(([key, value]) => (value === null ? [] : [[key, value]])))
 
 const findService = (world: World, name: string): Service | undefined =>
   world.bestStore()?.find("services", "name", name)[0]
@@ -180,7 +184,8 @@ export const operatorRows: ClusterRows<OperatorActions> = {
   },
   label: {
     fields: { host, labels, at },
-    apply: (action, world) => updateNode(world, action, ({ Labels }) => ({ Labels: { ...Labels, ...action.labels } })),
+    apply: (action, world) =>
+      updateNode(world, action, ({ Labels }) => ({ Labels: withoutNulls({ ...Labels, ...action.labels }) })),
     describe: ({ host, labels }) => `${host} gets the labels ${JSON.stringify(labels)}`,
     draws: {
       label: drawRequest(1, (choice) => ({

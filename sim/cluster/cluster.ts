@@ -44,7 +44,7 @@ import type {
   SizeOptions,
 } from "./options.ts"
 import { type Placeholder, placeholdersOf } from "./placeholders.ts"
-import { readOptions, readSize, warnOfUnknown } from "./read-options.ts"
+import { askedAt, readOptions, readSize, warnOfMore, warnOfUnknown } from "./read-options.ts"
 import { type RollbackOptions, rollbackStack } from "./rollback-stack.ts"
 import { Simulation, type TaskView } from "./simulation.ts"
 import { listOfFiles, removeStack, type StackFiles } from "./stack.ts"
@@ -133,7 +133,8 @@ export class Cluster extends Simulation {
     rollbackStack(stackName(stack), (request) => this.request(request), options)
   }
 
-  removeStack(stack: string): void {
+  removeStack(stack: string, ...more: []): void {
+    warnOfMore("removeStack", more)
     if (removeStack(stackName(stack), (request) => this.request(request))) return
     const stacks = new Set(this.services().flatMap(({ Spec }) => stackNameOf(Spec) ?? []))
     warnOfUnknown("in removeStack, the stack", [stack], [...stacks])
@@ -154,15 +155,16 @@ export class Cluster extends Simulation {
     return startTraffic(this, url, options, (condition, within) => this.runUntil(condition, { within }))
   }
 
-  /** `docker service scale`. */
-  scale(name: string, replicas: number): void {
+  /** `docker service scale`. `at`: the manager to ask. */
+  scale(name: string, replicas: number, options: Pick<RequestOptions, "at"> = {}): void {
     if (!Number.isSafeInteger(replicas) || replicas < 0)
       throw new TypeError(`${shown(replicas)} is not a number of replicas`)
-    this.act({ do: "scale", service: name, replicas })
+    this.act({ do: "scale", service: name, replicas, ...askedAt("scale", options) })
   }
 
   /** `docker service rm`. */
-  removeService(name: string): void {
+  removeService(name: string, ...more: []): void {
+    warnOfMore("removeService", more)
     this.act({ do: "remove-service", service: name })
   }
 
@@ -172,11 +174,15 @@ export class Cluster extends Simulation {
     this.act({ do: "exit", ...this.#container(task), ...options })
   }
 
-  /** `docker node update --label-add`. */
-  labelNode(node: HostName, labels: Readonly<Record<string, string>>): void {
+  /** `docker node update --label-add`, or `--label-rm` for a label that is `null`. */
+  labelNode(
+    node: HostName,
+    labels: Readonly<Record<string, string | null>>,
+    options: Pick<RequestOptions, "at"> = {},
+  ): void {
     if (typeof labels !== "object") throw new TypeError(`labelNode takes an object of labels, not ${shown(labels)}`)
-    for (const [key, value] of Object.entries(labels)) checkedText(`label ${key}`, value)
-    this.act({ do: "label", host: this.nodeIdOf(node), labels })
+    for (const [key, value] of Object.entries(labels)) if (value !== null) checkedText(`label ${key}`, value)
+    this.act({ do: "label", host: this.nodeIdOf(node), labels, ...askedAt("labelNode", options) })
   }
 
   /** `docker node update --availability drain`: its tasks move to other nodes. */
@@ -219,12 +225,14 @@ export class Cluster extends Simulation {
   }
 
   /** Stops a host's engine and its containers. The host keeps running. */
-  stopEngine(name: HostName): void {
+  stopEngine(name: HostName, ...more: []): void {
+    warnOfMore("stopEngine", more)
     this.act({ do: "engine-down", host: this.host(name).name })
   }
 
   /** Starts an engine that was stopped, or wakes one that hangs. */
-  startEngine(name: HostName): void {
+  startEngine(name: HostName, ...more: []): void {
+    warnOfMore("startEngine", more)
     this.act({ do: "engine-up", host: this.host(name).name })
   }
 
@@ -254,7 +262,8 @@ export class Cluster extends Simulation {
   }
 
   /** Powers a host off and removes it. */
-  removeHost(name: HostName): void {
+  removeHost(name: HostName, ...more: []): void {
+    warnOfMore("removeHost", more)
     this.apply({ type: "remove", host: this.host(name).name })
   }
 
@@ -279,12 +288,14 @@ export class Cluster extends Simulation {
   }
 
   /** `docker node promote`. */
-  promote(node: HostName): void {
+  promote(node: HostName, ...more: []): void {
+    warnOfMore("promote", more)
     this.act({ do: "promote", host: this.nodeIdOf(node) })
   }
 
   /** `docker node demote`. */
-  demote(node: HostName): void {
+  demote(node: HostName, ...more: []): void {
+    warnOfMore("demote", more)
     this.act({ do: "demote", host: this.nodeIdOf(node) })
   }
 
@@ -295,12 +306,14 @@ export class Cluster extends Simulation {
   }
 
   /** Stops a host's daemon as SIGSTOP does. Its containers keep running, and messages wait for it. */
-  freeze(name: HostName): void {
+  freeze(name: HostName, ...more: []): void {
+    warnOfMore("freeze", more)
     this.act({ do: "freeze", host: this.host(name).name })
   }
 
   /** Resumes a frozen daemon. */
-  thaw(name: HostName): void {
+  thaw(name: HostName, ...more: []): void {
+    warnOfMore("thaw", more)
     this.act({ do: "thaw", host: this.host(name).name })
   }
 
@@ -308,7 +321,8 @@ export class Cluster extends Simulation {
    * Sets a host's wall clock forward, or back with a negative duration such as "-1h". Its daemon and containers see the
    * step, and their timers do not. The engine's timestamps keep the true time, as do the tools of an `AsyncCluster`.
    */
-  stepClock(name: HostName, step: Duration): void {
+  stepClock(name: HostName, step: Duration, ...more: []): void {
+    warnOfMore("stepClock", more)
     const isBack = String(step).startsWith("-")
     const size = !isBack ? step : typeof step === "number" ? -step : step.slice(1)
     const step_ms = toMillis("stepClock", size)
@@ -362,7 +376,8 @@ export class Cluster extends Simulation {
   }
 
   /** Ends the cut, the latency, the loss and the bandwidth of one link, in both directions. Other links stay as they are. */
-  healLink(a: HostName, b: HostName): void {
+  healLink(a: HostName, b: HostName, ...more: []): void {
+    warnOfMore("healLink", more)
     this.act({ do: "heal-link", ...this.#link(a, b) })
   }
 
@@ -387,32 +402,38 @@ export class Cluster extends Simulation {
    * Until `recover`, a task's health check times out and it accepts no new connections. Its processes and open
    * connections go on.
    */
-  hangTask(task: Task | undefined): void {
+  hangTask(task: Task | undefined, ...more: []): void {
+    warnOfMore("hangTask", more)
     this.act({ do: "hang", ...this.#container(task) })
   }
 
   /** The kernel kills a task's program for lack of memory: it exits with 137. */
-  oomKill(task: Task | undefined): void {
+  oomKill(task: Task | undefined, ...more: []): void {
+    warnOfMore("oomKill", more)
     this.act({ do: "oom", ...this.#container(task) })
   }
 
   /** A task's container becomes unhealthy at once. It needs a health check. */
-  markUnhealthy(task: Task | undefined): void {
+  markUnhealthy(task: Task | undefined, ...more: []): void {
+    warnOfMore("markUnhealthy", more)
     this.act({ do: "unhealthy", ...this.#container(task) })
   }
 
   /** A host's engine stops responding, until `startEngine`. Its containers stay up, but their programs stand still. */
-  hangEngine(name: HostName): void {
+  hangEngine(name: HostName, ...more: []): void {
+    warnOfMore("hangEngine", more)
     this.act({ do: "engine-hangs", host: this.host(name).name })
   }
 
   /** A host's engine takes `factor` times as long for everything. 1 ends it. */
-  slowEngine(name: HostName, factor: number): void {
+  slowEngine(name: HostName, factor: number, ...more: []): void {
+    warnOfMore("slowEngine", more)
     this.act({ do: "slow-engine", host: this.host(name).name, factor })
   }
 
   /** The next pull, creation or start of a task's container on a host fails. */
-  failNext(name: HostName, operation: EngineOperation): void {
+  failNext(name: HostName, operation: EngineOperation, ...more: []): void {
+    warnOfMore("failNext", more)
     this.act({ do: "fail-next", host: this.host(name).name, operation, error: `injected failure of ${operation}` })
   }
 

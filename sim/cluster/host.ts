@@ -4,7 +4,7 @@ import type { Millis } from "../../core/instant.ts"
 import { ignoresLabels, offerLabels } from "../../core/model/carried/offer.ts"
 import type { NodeDescription, Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
-import type { NodeNetworks } from "../../nodes/agent/node-networks.ts"
+import type { NetworkOutline } from "../../nodes/agent/node-networks.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -174,7 +174,7 @@ export class Host {
     return this.node?.agent?.view
   }
 
-  get outline(): Pick<NodeNetworks, "networks" | "services"> | undefined {
+  get outline(): NetworkOutline | undefined {
     return this.node?.agent?.records
   }
 

@@ -4,7 +4,7 @@ import type { Host } from "./host.ts"
 import type { World } from "./world.ts"
 
 /** What decides whether a simulated manager can take part in a quorum. */
-export function memberOf({ managers, network }: World, host: Host): Member {
+export function memberOf({ managers, network }: Pick<World, "managers" | "network">, host: Host): Member {
   const { name, nodeId, running, manager, conditions } = host
   const cutFrom = managers
     .map((other) => other.name)
@@ -23,4 +23,5 @@ export function memberOf({ managers, network }: World, host: Host): Member {
   }
 }
 
-export const membersOf = (world: World): ReadonlyArray<Member> => world.managers.map((host) => memberOf(world, host))
+export const membersOf = ({ managers, network }: World): ReadonlyArray<Member> =>
+  managers.map((host) => memberOf({ managers, network }, host))

@@ -82,6 +82,8 @@ export interface SizeOptions extends HostSize {
   readonly cpus?: number
   /** Such as "64G". */
   readonly memory?: string
+  /** A count or names for each kind, such as `{ gpu: 2 }` or `{ gpu: ["GPU-a", "GPU-b"] }`. */
+  readonly genericResources?: Readonly<Record<string, number | ReadonlyArray<string>>>
 }
 
 /** Every option that there is: a misspelt one would be taken in silence. */
@@ -108,6 +110,7 @@ export const sizeNames: ReadonlyArray<keyof HostSize> = [
   "engineVersion",
   "NanoCPUs",
   "MemoryBytes",
+  "GenericResources",
   "labels",
   "plugins",
 ]

@@ -4,6 +4,7 @@
 import * as Result from "effect/Result"
 import { parseSize } from "../../core/go/units.ts"
 import { withoutHub } from "../../core/image-name.ts"
+import type { GenericResource } from "../../core/model/resources.ts"
 import { defaultLimits, defaultTiming } from "../../raft/settings.ts"
 import type { HostSize } from "../docker/engine/description.ts"
 import { ImageSettings } from "../docker/engine/image.ts"
@@ -51,6 +52,18 @@ export function warnOfUnknown(
 const warnOfKeys = (place: string, options: object | undefined, known: ReadonlyArray<string>): void =>
   warnOfUnknown(`in ${place}, the option`, Object.keys(options ?? {}), known)
 
+/** For a method without options that has always ignored them, so that an error would fail tests that pass. */
+export function warnOfMore(method: string, [extra]: ReadonlyArray<unknown>): void {
+  if (typeof extra === "object" && extra !== null && !Array.isArray(extra)) warnOfKeys(method, extra, [])
+}
+
+/** The same for one whose only option is the manager to ask. */
+export function askedAt(method: string, options: { readonly at?: string | undefined }): { readonly at?: string } {
+  if (typeof options !== "object" || options === null || Array.isArray(options)) return {}
+  warnOfKeys(method, options, ["at"])
+  return options.at === undefined ? {} : { at: options.at }
+}
+
 export function readOptions({ as, images, size, sizes, ...rest }: ClusterOptions): SimulationOptions {
   const { orchestrator = as, raftLimits, raftTiming, nodes = [] } = rest
   warnOfUnknown("the orchestrator", [orchestrator], ["drydock", "swarm"])
@@ -97,10 +110,27 @@ function warnOfRepository(repository: unknown): void {
 }
 
 export function readSize(method: string, size: SizeOptions): HostSize {
-  checkOptionNames(method, size, [...sizeNames, "cpus", "memory"])
-  const { cpus, memory, ...rest } = size
+  checkOptionNames(method, size, [...sizeNames, "cpus", "memory", "genericResources"])
+  const { cpus, memory, genericResources, ...rest } = size
   const bytes = Number(Result.getOrElse(parseSize(`${memory}`), () => 0n))
   if (memory !== undefined && bytes <= 0) throw new TypeError(`memory is a size such as "8G", not ${shown(memory)}`)
   if (cpus !== undefined && !(cpus > 0)) throw new TypeError(`cpus is a number such as 4, not ${shown(cpus)}`)
-  return { ...(cpus && { NanoCPUs: Math.round(cpus * 1e9) }), ...(memory && { MemoryBytes: bytes }), ...rest }
+  return {
+    ...(cpus && { NanoCPUs: Math.round(cpus * 1e9) }),
+    ...(memory && { MemoryBytes: bytes }),
+    ...(genericResources && { GenericResources: readResources(genericResources) }),
+    ...rest,
+  }
+}
+
+function readResources(given: NonNullable<SizeOptions["genericResources"]>): ReadonlyArray<GenericResource> {
+  return Object.entries(given).flatMap(([Kind, Value]): ReadonlyArray<GenericResource> => {
+    if (typeof Value === "number" && Number.isSafeInteger(Value) && Value >= 0)
+      return [{ DiscreteResourceSpec: { Kind, Value } }]
+    if (Array.isArray(Value) && Value.every((name) => typeof name === "string"))
+      return Value.map((name) => ({ NamedResourceSpec: { Kind, Value: name } }))
+    throw new TypeError(
+      `genericResources has a count or a list of names for each kind, as in { gpu: 2 }, not ${shown(given)}`,
+    )
+  })
 }

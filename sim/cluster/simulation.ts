@@ -160,7 +160,15 @@ export class Simulation {
 
   /** Lets time pass until a cluster that was started `cold` has formed. */
   form(): void {
-    this.runUntil(() => this.hasFormed(), { what: "a leader with all nodes" })
+    let seen: string | undefined
+    // Only an entry changes the answer, and a look reads every node.
+    const hasNews = (): boolean => {
+      const leader = this.world.leader()
+      const before = seen
+      seen = `${leader?.name} ${leader?.manager?.store.index}`
+      return seen !== before
+    }
+    this.runUntil(() => hasNews() && this.hasFormed(), { what: "a leader with all nodes" })
   }
 
   /** The name of the manager that leads; undefined while none does. */

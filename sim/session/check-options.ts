@@ -39,7 +39,8 @@ const areSizes = (json: unknown): json is HostSizes =>
   isRecord(json) &&
   Object.values(json).every((size) => {
     if (!isRecord(size) || ("engineVersion" in size && !isEngineVersion(size.engineVersion))) return false
-    const { NanoCPUs = 1, MemoryBytes = 1, labels = {}, plugins = [] } = size
+    const { NanoCPUs = 1, MemoryBytes = 1, labels = {}, plugins = [], GenericResources = [] } = size
+    if (!Array.isArray(GenericResources) || !GenericResources.every(isRecord)) return false
     return isCount(NanoCPUs) && isCount(MemoryBytes) && isRecord(labels) && arePlugins(plugins)
   })
 

@@ -182,6 +182,7 @@ const keepsEndpoints = (store: Reader, { before, after }: AppliedTo<"tasks">): b
   after !== undefined &&
   !isServing(before) &&
   !isServing(after) &&
+  (before.Status.State === "running") === (after.Status.State === "running") &&
   isReachedEarly(store, before) === isReachedEarly(store, after) &&
   isOnNode(before.Status.State) === isOnNode(after.Status.State) &&
   before.NodeID === after.NodeID &&
@@ -214,6 +215,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     nodeId: NodeID,
     names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
     isActive,
+    ...(!isActive && Status.State === "running" && { hasServed: true }),
     ...(isActive && (task.Withdrawn || Status.IsUnhealthy) && { isWithdrawn: true }),
   }).map(forItsNetwork)
   // A container on the host network has no address on other networks.
@@ -245,7 +247,7 @@ const ofContainer = ({ ID, NodeID, Names, NetworksAttachments }: ContainerAttach
 
 function endpointsOf(
   attachments: ReadonlyArray<NetworkAttachment>,
-  container: Pick<Endpoint, "taskId" | "serviceId" | "nodeId" | "names" | "isActive" | "isWithdrawn">,
+  container: Pick<Endpoint, "taskId" | "serviceId" | "nodeId" | "names" | "isActive" | "isWithdrawn" | "hasServed">,
 ): ReadonlyArray<Endpoint> {
   return attachments.flatMap(({ NetworkID: networkId, Addresses }) => {
     const [address, address6] = Addresses.map(withoutPrefix)

@@ -127,7 +127,7 @@ export const isSameButForScale = (a: ServiceSpec, b: ServiceSpec): boolean =>
 
 /** Whether they differ at most in what replaces no task, such as labels and replicas. */
 export const haveSameTasks = (a: ServiceSpec, b: ServiceSpec): boolean =>
-  a === b || !diffSpecs(a, b, (id) => id).some(({ restarts }) => restarts)
+  isEqualSpec(a, b) || !diffSpecs(a, b, (id) => id).some(({ restarts }) => restarts)
 
 /** Names of the services that differ between two states of a stack, or that only one of them has. */
 export function* differingServices(

@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
-import type { NodeNetworks } from "../../../nodes/agent/node-networks.ts"
+import type { NetworkOutline } from "../../../nodes/agent/node-networks.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { Direction, Route } from "../kernel/route.ts"
 import { Socket } from "../kernel/socket.ts"
@@ -23,7 +23,7 @@ export interface DataPlaneHost {
   /** What its node believes of its networks. */
   readonly view: NetworkView | undefined
   /** A part of that, which costs no index of all endpoints. */
-  readonly outline: Pick<NodeNetworks, "networks" | "services"> | undefined
+  readonly outline: NetworkOutline | undefined
 }
 
 export interface DataPlaneOptions {
@@ -118,7 +118,7 @@ export class DataPlane {
       return this.#answer(here, owner.container, owner.port, published, from?.addr)
     }
 
-    const targets = owner?.targets ?? []
+    const targets = owner?.targets() ?? []
     const target = turn === undefined ? this.#inTurn(port, targets) : targets[turn % targets.length]
     if (target === undefined) return { state: "refused", route: this.#route(here) }
     const task = this.#reachTask(target)
@@ -262,7 +262,7 @@ export class DataPlane {
 
   /** The containers' ports that a service publishes through the routing mesh. */
   #published(serviceId: string): ReadonlyArray<number> {
-    const records = this.#host.outline?.services ?? []
+    const records = this.#host.outline?.published ?? []
     return records.flatMap((record) =>
       record.serviceId === serviceId ? (record.ports ?? []).map(({ targetPort }) => targetPort) : [],
     )

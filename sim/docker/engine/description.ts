@@ -1,6 +1,7 @@
 import { labelsFor, simulatedMark } from "../../../core/model/carried/offer.ts"
 import { offeredFeatures } from "../../../core/model/features.ts"
 import { builtInPlugins, type NodeDescription } from "../../../core/model/node.ts"
+import type { GenericResource } from "../../../core/model/resources.ts"
 import type { InstalledPlugin } from "./plugin.ts"
 
 /** The Docker version that is simulated unless a host has another. */
@@ -29,6 +30,7 @@ export interface HostSize {
   readonly engineVersion?: string
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
+  readonly GenericResources?: ReadonlyArray<GenericResource>
   /** Engine labels, for constraints such as engine.labels.disk==ssd. */
   readonly labels?: Readonly<Record<string, string>>
   /** Plugins of its engine beside those that come with Docker. */
@@ -48,7 +50,11 @@ export const describeHost = (
 ): NodeDescription => ({
   Hostname: hostname,
   Platform: { Architecture: "x86_64", OS: "linux" },
-  Resources: { NanoCPUs: size.NanoCPUs ?? 4e9, MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3 },
+  Resources: {
+    NanoCPUs: size.NanoCPUs ?? 4e9,
+    MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3,
+    ...(size.GenericResources && { GenericResources: size.GenericResources }),
+  },
   Engine: {
     EngineVersion: size.engineVersion ?? simulatedEngineVersion,
     Labels: size.labels === undefined ? offer : { ...offer, ...size.labels },

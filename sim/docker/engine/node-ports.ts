@@ -1,6 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
+import type { NetworkOutline } from "../../../nodes/agent/node-networks.ts"
 import { type IngressTarget, ingressRoutes, shifted } from "../../../nodes/network/ingress/routes.ts"
-import type { NetworkView } from "../../../nodes/network/view.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
 import { listedPorts } from "./container-ports.ts"
 import { publisherOf } from "./local-sandbox.ts"
@@ -9,7 +9,7 @@ import type { SimulatedEngine } from "./simulated-engine.ts"
 /** What has a TCP port of a host: one of its containers, or the routing mesh. */
 export type PortOwner =
   | { readonly kind: "standalone" | "task"; readonly container: SimulatedContainer; readonly port: number }
-  | { readonly kind: "mesh"; readonly targets: ReadonlyArray<IngressTarget> }
+  | { readonly kind: "mesh"; readonly targets: () => ReadonlyArray<IngressTarget> }
 
 const isBound = (container: SimulatedContainer, address: string, port: number): boolean =>
   listedPorts(container).some(({ IP, PublicPort }) => PublicPort === port && (IP === "0.0.0.0" || IP === address))
@@ -19,7 +19,7 @@ const isBound = (container: SimulatedContainer, address: string, port: number): 
  * node computes from the same view.
  */
 export function ownerOfPort(
-  { engine, view }: { readonly engine: SimulatedEngine; readonly view: NetworkView | undefined },
+  { engine, outline }: { readonly engine: SimulatedEngine; readonly outline: NetworkOutline | undefined },
   port: number,
   now: Instant,
   address?: string,
@@ -35,9 +35,15 @@ export function ownerOfPort(
   }
   if (bound) return { kind: "task", container: bound.container, port: bound.target }
 
-  const routes = view ? ingressRoutes(view) : []
-  const route = routes.find(({ protocol, publishedPort }) => protocol === "tcp" && publishedPort === port)
-  if (route) return { kind: "mesh", targets: shifted(route.targets, route.shift) }
+  const isThis = (one: { readonly protocol: string; readonly publishedPort: number }): boolean =>
+    one.protocol === "tcp" && one.publishedPort === port
+  if (outline?.published.some(({ ports }) => ports?.some(isThis))) {
+    const targets = (): ReadonlyArray<IngressTarget> => {
+      const route = ingressRoutes(outline.ingress).find(isThis)
+      return route ? shifted(route.targets, route.shift) : []
+    }
+    return { kind: "mesh", targets }
+  }
 
   // A placeholder may accept every port, so on the host's network only servers with sockets count.
   const container = containers

@@ -146,8 +146,7 @@ test("a task without a health check finds itself before others do, and no longer
   expect(lookUp("web2", false, "web")).toEqual(["10.0.1.100"])
   for (const found of [lookUp("web2", true), lookUp("web2"), lookUp("web1", false)]) expect(found).toEqual(["10.0.1.1"])
 
-  for (const isActive of [true, false])
-    view.apply({ leave: [], drop: [], put: [endpoint("front", "web", 2, { isActive })] })
+  view.apply({ leave: [], drop: [], put: [endpoint("front", "web", 2, { isActive: false, hasServed: true })] })
   expect(lookUp("web2", false)).toEqual(["10.0.1.1"])
 })
 
