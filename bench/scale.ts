@@ -1,5 +1,5 @@
 // What large and small simulations cost:
-// npm run bench -- scale [--rounds 3 --only 100,1000,readme,chaos --phases update,drain,crash --timeout 600]
+// npm run bench -- scale [--rounds 3 --only 100,1000,readme,chaos,screen --phases update,drain,crash --timeout 600]
 //   [--before OTHER/dist/cli/main.js]    that build takes turns too, on clusters of up to 100 nodes
 // A number in --only is a cluster of so many nodes, with ten tasks on each. Every sample has a process of its own.
 
@@ -12,7 +12,7 @@ import type { Figure } from "./scale/scenarios.ts"
 
 const { rounds, only, phases, timeout, before } = readOptions(process.argv.slice(2), {
   rounds: 3,
-  only: "100,1000,readme,chaos",
+  only: "100,1000,readme,chaos,screen",
   phases: "update,drain,crash",
   timeout: 600,
   before: "",
@@ -42,7 +42,7 @@ for (const scenario of only.split(",")) {
   const other: Array<Figure> = []
   for (let round = 0; round < rounds; round++) {
     own.push(...measure(pathOf(".."), scenario))
-    if (before && !(Number(scenario) > beforeNodes_max))
+    if (before && scenario !== "screen" && !(Number(scenario) > beforeNodes_max))
       other.push(...measure(resolve(dirname(before), ".."), scenario))
   }
 

@@ -30,7 +30,7 @@ function measure<A>(name: string, work: () => A): A {
 }
 
 /** Services of 100 replicas on one overlay network. An update replaces every task, in ten batches. */
-function large(nodes: number): void {
+function large(nodes: number, later: ReadonlyArray<string>): Sim.Cluster {
   const services = Math.ceil(nodes / 10)
   const title = `${nodes} nodes, ${services * 100} tasks`
   const cluster = measure(`${title}: form`, () => new Cluster({ seed: 1, managers: 3, workers: nodes - 3 }))
@@ -49,7 +49,7 @@ function large(nodes: number): void {
     crash: () => cluster.crash(cluster.leader()),
   }
 
-  for (const phase of new Set(["deploy", ...phases.split(",")])) {
+  for (const phase of new Set(["deploy", ...later])) {
     const step = steps[phase]
     if (step === undefined)
       throw new Error(`there is no phase "${phase}": choose from ${Object.keys(steps).join(", ")}`)
@@ -59,6 +59,7 @@ function large(nodes: number): void {
     })
   }
   if (cluster.containers().length !== services * 100) throw new Error("containers are missing")
+  return cluster
 }
 
 function readme(): void {
@@ -108,7 +109,36 @@ async function stackChaos(): Promise<void> {
   )
 }
 
-if (scenario === "readme") readme()
+/** Each key meets a fresh status, which was drawn once. Only this build has such lists. */
+async function screen(): Promise<void> {
+  const { statusOf } = await import("../../sim/cluster/status.ts")
+  const { opening } = await import("../../cli/watch/app/state.ts")
+  const { reduce } = await import("../../cli/watch/app/reduce.ts")
+  const { render } = await import("../../cli/watch/app/render.ts")
+  const { world, journal } = large(500, [])
+  const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
+  let state = opening({ size: { columns: 80, rows: 24 }, unicode: true, status })
+  for (const key of [
+    ..."jjoooOajjGoooooO/web1|worker7",
+    "enter",
+    "d",
+    "esc",
+    "esc",
+    ...":nodes",
+    "enter",
+    ..."ooo3oj",
+  ]) {
+    state = reduce(state, { type: "status", status: { ...status } }).state
+    render(state)
+    measure("a key on the screen", () => {
+      state = reduce(state, { type: "key", key }).state
+      render(state)
+    })
+  }
+}
+
+if (scenario === "screen") await screen()
+else if (scenario === "readme") readme()
 else if (scenario === "chaos") await stackChaos()
-else if (Number(scenario) > 3) large(Number(scenario))
-else throw new Error(`there is no scenario "${scenario}": choose readme, chaos or a number of nodes above 3`)
+else if (Number(scenario) > 3) large(Number(scenario), phases.split(","))
+else throw new Error(`there is no scenario "${scenario}": choose readme, chaos, screen or a number of nodes above 3`)

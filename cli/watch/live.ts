@@ -20,6 +20,10 @@ const frame_ms = 50
 const workShare_max = 0.09
 /** Keys and garbage collection slow the polling down by at most this factor, so that the picture never stands still. */
 const slowdown_max = 3
+/** Beyond this, a fresh picture matters more than the share of a core. */
+const pause_ms_max = 10_000
+/** An older picture shows its age. */
+const fresh_ms_max = 3_000
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Full-screen display of the cluster, until the user quits. Rejects if the first status fails. */
@@ -42,6 +46,7 @@ class LiveView {
   #terminal: Terminal | undefined
   #stopReading: () => void = () => {}
   #turnTimer: NodeJS.Timeout | undefined
+  #ageTimer: NodeJS.Timeout | undefined
   #frameTimer: NodeJS.Timeout | undefined
   #turned_ms = performance.now()
   /** The process's CPU time at the end of the last poll. */
@@ -87,6 +92,7 @@ class LiveView {
     this.#readInput()
     this.#polledCpu = process.cpuUsage()
     this.#turnTimer = setTimeout(this.#turn, this.#pause(0))
+    this.#showAge()
     return { done, stop: this.#stop }
   }
 
@@ -135,13 +141,21 @@ class LiveView {
     // Waiting for another process costs nothing. In a simulation's own process, the CPU time is not all the screen's.
     const work_ms = this.#options.engine?.remote
       ? Math.min(cpuSince(this.#polledCpu), slowdown_max * (cpuSince(begun.cpu) + this.#drawing_ms))
-      : performance.now() - begun.at_ms + this.#drawing_ms
+      : Math.min(performance.now() - begun.at_ms, cpuSince(begun.cpu)) + this.#drawing_ms
     this.#polledCpu = process.cpuUsage()
     this.#turnTimer = setTimeout(this.#turn, this.#pause(work_ms))
   }
 
   #pause(work_ms: Millis): Millis {
-    return Math.max(interval_ms_min, this.#options.interval_ms ?? 0, work_ms / workShare_max)
+    return Math.max(interval_ms_min, this.#options.interval_ms ?? 0, Math.min(pause_ms_max, work_ms / workShare_max))
+  }
+
+  readonly #showAge = (): void => {
+    clearTimeout(this.#ageTimer)
+    if (this.#terminal === undefined) return
+    const age_ms = performance.now() - this.#answered_ms
+    this.#dispatch({ type: "aged", age_ms: age_ms > fresh_ms_max ? age_ms : undefined })
+    this.#ageTimer = setTimeout(this.#showAge, 1_000)
   }
 
   async #ask(): Promise<void> {
@@ -150,6 +164,7 @@ class LiveView {
       this.#answered_ms = performance.now()
       this.#latest = status
       this.#dispatch({ type: "status", status })
+      this.#showAge()
     } catch (error) {
       const silent_s = Math.round((performance.now() - this.#answered_ms) / 1000)
       const reason = error instanceof Error ? error.message : String(error)
@@ -202,6 +217,7 @@ class LiveView {
     if (terminal === undefined) return
     this.#terminal = undefined
     clearTimeout(this.#turnTimer)
+    clearTimeout(this.#ageTimer)
     clearTimeout(this.#frameTimer)
     this.#performer?.stop()
     this.#stopped.abort()

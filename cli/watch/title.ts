@@ -71,6 +71,8 @@ export interface TitleOptions {
   readonly past?: TitlePast | undefined
   /** No manager answers, so the picture is old. */
   readonly isStale?: boolean
+  /** The picture is this old, although a manager answers. */
+  readonly age_ms?: Millis | undefined
 }
 
 const faint: Style = { fg: "faint" }
@@ -82,6 +84,8 @@ export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, o
   const name: Part = { rank: 3, line: [span(" drydock ", { fg: "title", bold: true })] }
   const dot = span(` ${glyphs.dot} `, { fg: "rule" })
   let parts = options.isStale ? [name] : [name, ...totals(cluster, width), ...timeParts(cluster, glyphs, options.past)]
+  if (options.age_ms !== undefined && !options.isStale && !options.past)
+    parts.push({ rank: 0, line: [span(`${elapsed(options.age_ms)} old`, { fg: "warn", bold: true })] })
   for (;;) {
     const left = [...(parts.includes(name) ? name.line : []), badge]
     const others = parts.filter((part) => part !== name)

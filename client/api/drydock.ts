@@ -165,3 +165,6 @@ export const inspectNodeFolder = (engine: Engine, nodeId: string, path: string):
 
 export const listNodeProcesses = (engine: Engine, nodeId: string, container: string): Promise<NodeProcesses> =>
   postObject(engine, at("drydock/nodes", nodeId, "/top"), { query: { container } })
+
+export const killOnNode = async (engine: Engine, nodeId: string, container: string): Promise<void> =>
+  void (await engine.post(at("drydock/nodes", nodeId, "/kill"), { query: { container } }))

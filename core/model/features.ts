@@ -362,6 +362,12 @@ export const features = {
     shownBy: "release",
     what: "pulls before a drain or a scheduled run",
   },
+  "task-kills": {
+    since: "0.11.0",
+    on: "the managers and the task's node",
+    shownBy: "release",
+    what: "killing a task from the screen",
+  },
   processes: {
     since: "0.11.0",
     on: "the managers and the task's node",

@@ -153,6 +153,8 @@ export interface NodeAccess {
   readonly folder: (nodeId: string, path: string) => Effect.Effect<NodeFolder, ApiError>
   /** Fails if the node runs a release before 0.11.0. */
   readonly processes: (nodeId: string, containerId: string) => Effect.Effect<NodeProcesses, ApiError>
+  /** Sends SIGKILL. It needs 0.11.0 too. */
+  readonly kill: (nodeId: string, containerId: string) => Effect.Effect<null, ApiError>
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Fails if the node runs a release before 0.8.0. */
   readonly volume: (nodeId: string, name: string) => Effect.Effect<VolumeContent, ApiError>

@@ -19,6 +19,18 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
       const error = noManager(gateway.local())
       return error ? Effect.fail(error) : Effect.map(answer(), (body) => json(body))
     })
+  const onContainer = (
+    path: `/${string}`,
+    act: (nodeId: string, containerId: string) => Effect.Effect<unknown, ApiError>,
+  ): Route =>
+    route("POST", path, (call) =>
+      onManager(() => {
+        const containerId = call.query("container") ?? ""
+        return /^\w{1,64}$/.test(containerId)
+          ? act(call.param("id"), containerId)
+          : Effect.fail(apiError(400, "container must be an ID"))
+      }),
+    )
   return [
     route("GET", "/drydock/usage", () => onManager(() => Effect.sync(nodes.usage))),
     route("GET", "/drydock/nodes/:id/stats", (call) =>
@@ -60,14 +72,8 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
       }),
     ),
     // The same holds for command lines, which may have secrets.
-    route("POST", "/drydock/nodes/:id/top", (call) =>
-      onManager(() => {
-        const containerId = call.query("container") ?? ""
-        return /^\w{1,64}$/.test(containerId)
-          ? nodes.processes(call.param("id"), containerId)
-          : Effect.fail(apiError(400, "container must be an ID"))
-      }),
-    ),
+    onContainer("/drydock/nodes/:id/top", nodes.processes),
+    onContainer("/drydock/nodes/:id/kill", nodes.kill),
     route("GET", "/drydock/nodes/:id/volumes", (call) => onManager(() => nodes.volumes(call.param("id")))),
     route("GET", "/drydock/nodes/:id/volumes/:name", (call) =>
       onManager(() => {

@@ -3,6 +3,7 @@ import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
 import { pullsOf } from "../../core/model/logins.ts"
+import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
 import { startMovedReplica } from "../../nodes/api/replica-starts.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
@@ -13,7 +14,7 @@ import { homeElsewhere } from "../../scheduler/data/outside.ts"
 import { folderStateOf } from "../../scheduler/volumes/folder-orders.ts"
 import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
-import { replicaHost } from "../docker/api/containers.ts"
+import { kill, replicaHost } from "../docker/api/containers.ts"
 import type { LinkedEngine, SimulatedGateway } from "../docker/api/local-engine.ts"
 import { listProcesses } from "../docker/api/processes.ts"
 import { measureTasks } from "../docker/api/stats.ts"
@@ -65,6 +66,12 @@ export class SimulatedNodes {
         ),
       processes: (nodeId, containerId) =>
         Effect.flatMap(linkTo(nodeId), ({ engine }) => listProcesses(engine, containerId)),
+      kill: (nodeId, containerId) =>
+        Effect.flatMap(linkTo(nodeId), ({ engine }) =>
+          engine.containers().find(({ Id }) => Id === containerId)?.Request.labels[taskIdLabel]
+            ? Effect.as(kill(engine, containerId, "SIGKILL"), null)
+            : Effect.fail(apiError(403, `container ${containerId} is not a task`)),
+        ),
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
       volume: (nodeId, name) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(

@@ -143,6 +143,12 @@ export function removeSelected(state: State): Transition {
   return propose(state, { type: "remove resource", kind: state.view, id, name, usedBy, node })
 }
 
+export function killSelected(state: State): Transition {
+  const item = chosenItem(state)
+  if (item?.type !== "task") return showMessage(state, "select a task first: a lists them all")
+  return propose(state, { type: "kill", id: item.id, name: item.host ? `${item.name} on ${item.host}` : item.name })
+}
+
 /** Prompts for the number of replicas, starting with the present one. */
 export function askScale(state: State): Transition {
   const service = selectedService(state)

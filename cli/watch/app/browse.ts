@@ -8,7 +8,8 @@ import { describeLines, yamlLines } from "./object-lines.ts"
 import { openLogs, openSelected, openText } from "./pages.ts"
 import { canGoBack, isRecorded, refusal } from "./past.ts"
 import { changingKeys, isLocked, readOnlyMessage } from "./read-only.ts"
-import type { State } from "./state.ts"
+import { byNextColumn, canBeSorted, reversed } from "./sorting.ts"
+import { type State, top } from "./state.ts"
 import { byEvents, byLines, byTime, playAt, togglePlay, toNow } from "./time-travel.ts"
 import { keyOf, type View, views } from "./views.ts"
 import { openWhy, selectedSubject } from "./why.ts"
@@ -62,6 +63,12 @@ export function browse(state: State, key: string): Transition {
       return openLogs(state)
     case "L":
       return openLogs(state, "stack")
+    case "a":
+      return listAll(state, "tasks")
+    case "o":
+      return sort(state, byNextColumn)
+    case "O":
+      return sort(state, reversed)
     case "/":
       return still({ ...state, prompt: { type: "filter", text: positionOf(state).filter } })
     case ":":
@@ -101,6 +108,9 @@ function action(state: State, key: string): Transition {
       return act.changeService(state, "rollback", act.selectedService(state))
     case "i":
       return act.askImage(state, act.selectedService(state))
+    case "K":
+    case "ctrl-k":
+      return act.killSelected(state)
     case "X":
       return act.removeSelected(state)
     case "c":
@@ -179,6 +189,17 @@ function travel(state: State, key: string): Transition {
 /** Opens a view and closes all pages. */
 export function goTo(state: State, view: View): Transition {
   return leaving(state, { ...state, view, pages: [] })
+}
+
+/** Replaces the open pages by a list of all nodes or tasks. */
+export const listAll = (state: State, id: "nodes" | "tasks", filter = ""): Transition =>
+  leaving(state, { ...state, pages: [{ type: "all", id, name: id, position: { ...top, filter } }] })
+
+/** Sorts the list that has the selection, and goes to its first row. */
+function sort(state: State, change: typeof byNextColumn): Transition {
+  const type = chosenItem(state)?.type
+  if (type === undefined || !canBeSorted(type)) return showMessage(state, "this list cannot be sorted")
+  return toEnd(withPosition(state, { sorting: change(type, positionOf(state).sorting) }), "first")
 }
 
 /** The logs that are not shown any more are not followed any more. */

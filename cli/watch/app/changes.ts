@@ -11,6 +11,7 @@ export type Change = { readonly id: string; readonly name: string } & (
   | { readonly type: "role"; readonly to: Role }
   | { readonly type: "repair"; readonly repair: Repair }
   | { readonly type: "restart" }
+  | { readonly type: "kill" }
   | { readonly type: "image"; readonly image: string }
   | { readonly type: "rollback" }
   | { readonly type: "stack rollback"; readonly to: number | undefined }
@@ -53,6 +54,8 @@ export function wordsFor(change: Change): { readonly question: string; readonly 
       return { question: change.repair.Command, done: `sent: ${change.repair.Command}` }
     case "restart":
       return { question: `Restart all tasks of ${name}?`, done: `restarting ${name}` }
+    case "kill":
+      return { question: `Kill ${name}?`, done: `killed ${name}` }
     case "image":
       return { question: `Update ${name} to ${change.image}?`, done: `updating ${name} to ${change.image}` }
     case "stack rollback":

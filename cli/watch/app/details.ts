@@ -9,7 +9,7 @@ import { printable } from "../width.ts"
 import { bytes, cpus } from "../words.ts"
 import type { Item } from "./items.ts"
 import { taskAge, taskGlyph, taskStyle } from "./lists.ts"
-import { type Model, modelOf, reservedOn, taskName, tasksInOrder } from "./model.ts"
+import { type Model, modelOf, reservedOn, taskName, tasksByName, tasksInOrder } from "./model.ts"
 import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
@@ -34,7 +34,9 @@ export function detailLines(state: State, item: Item, width: number, height: num
           .slice(0, 4)
           .map((text, i): Line => [span(` ${i === 0 ? label : ""}`.padEnd(labelWidth + 1), faint), span(text)]),
   )
-  const all = tasksInOrder((node ? model.tasksOfNode : model.tasksOfService).get(item.id))
+  const all = node
+    ? tasksByName(model.tasksOfNode.get(item.id), model)
+    : tasksInOrder(model.tasksOfService.get(item.id))
   const tasks = all.filter((task) => !hasEnded(task) || hasFailed(task) || hasExited(task))
   const room = height - lines.length - 1
   const shown = tasks.slice(0, Math.max(0, tasks.length > room ? room - 1 : room))

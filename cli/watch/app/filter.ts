@@ -1,14 +1,25 @@
-/** Keeps the rows that have the filter's text and none of its exclusions, in any case: "error !timeout !GET /ping". */
-export function matching<Row extends { readonly words: string }>(
+/** Shorter texts would match random IDs. */
+const idPrefix_min = 6
+
+/** "a|b". An empty alternative is one that is still being typed, and "\|" is the character itself. */
+function alternativesOf(text: string): ReadonlyArray<string> {
+  const parts = text.split(/(?<!\\)\|/).map((part) => part.replaceAll("\\|", "|"))
+  return (parts.length > 1 ? parts.map((part) => part.trim()) : parts).filter((part) => part !== "")
+}
+
+/** Keeps the rows that have one of the filter's texts and none of its exclusions, in any case: "error|fatal !timeout !GET /ping". */
+export function matching<Row extends { readonly words: string; readonly searchedId?: string }>(
   rows: ReadonlyArray<Row>,
   filter: string,
 ): ReadonlyArray<Row> {
   if (filter === "") return rows
-  const [wanted = "", ...exclusions] = filter.toLowerCase().split(/(?:^| +)!(?!=)/)
-  // A lone "!" is an exclusion that is still being typed.
-  const unwanted = exclusions.map((text) => text.trim()).filter((text) => text !== "")
-  return rows.filter(({ words }) => {
+  const [first = "", ...exclusions] = filter.toLowerCase().split(/(?:^| +)!(?!=)/)
+  const wanted = alternativesOf(first)
+  const unwanted = exclusions.flatMap((text) => alternativesOf(text.trim()))
+  return rows.filter(({ words, searchedId }) => {
     const text = words.toLowerCase()
-    return text.includes(wanted) && !unwanted.some((part) => text.includes(part))
+    const has = (part: string): boolean =>
+      text.includes(part) || (part.length >= idPrefix_min && searchedId?.startsWith(part) === true)
+    return (wanted.length === 0 || wanted.some(has)) && !unwanted.some(has)
   })
 }

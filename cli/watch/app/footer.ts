@@ -2,7 +2,7 @@ import { hostOutagesOf } from "../../../nodes/protocol/status.ts"
 import { clickable, type Line, lineWidth, type Style, span } from "../text.ts"
 import { printable } from "../width.ts"
 import { changeQuestion, questionLine } from "./dialog.ts"
-import { chosenItem, chosenProblem, pageOf } from "./items.ts"
+import { chosenItem, chosenProblem, findsNothing, pageOf } from "./items.ts"
 import { logHints } from "./logs/keys.ts"
 import { completions } from "./palette.ts"
 import { canGoBack, isRecorded } from "./past.ts"
@@ -68,7 +68,17 @@ function keysFor(state: State): ReadonlyArray<string> {
       const faults =
         outage === "crashed" ? ["s start"] : ["c crash", outage === "cut off" ? "h reconnect" : "x cut off"]
       const scheduling = availability === "active" ? ["D drain", "P pause"] : ["A activate"]
-      return ["enter tasks", "w why", ...(hasFaults ? faults : []), ...scheduling, "d inspect", "X remove", "M role"]
+      return [
+        ...back,
+        ...(pageOf(state) ? ["o sort"] : []),
+        "enter tasks",
+        "w why",
+        ...(hasFaults ? faults : []),
+        ...scheduling,
+        "d inspect",
+        "X remove",
+        "M role",
+      ]
     }
     case "manager":
       if (!hasFaults) return ["enter tasks", "M demote"]
@@ -87,7 +97,7 @@ function keysFor(state: State): ReadonlyArray<string> {
         "d inspect",
       ]
     case "task":
-      return [...back, "w why", "l logs", "s shell", "enter inspect", "y yaml"]
+      return [...back, "w why", "l logs", "s shell", "o sort", "K kill", "enter inspect", "y yaml"]
     case "release":
       return [item.release.isLatest ? "U undo this release" : "U return to this release", "l logs", "enter inspect"]
     case "resource":
@@ -130,7 +140,10 @@ function promptLine(state: State, prompt: Prompt): Line {
       return [
         span(" /", mark),
         span(clean(prompt.text) + cursor),
-        span("  !text excludes, enter keeps the filter, esc clears it", faint),
+        span(
+          `  a|b either, !text excludes, enter ${findsNothing(state) ? "searches tasks" : "keeps it"}, esc clears it`,
+          faint,
+        ),
       ]
     case "palette": {
       const offered = completions(state, prompt.text).slice(0, 12)

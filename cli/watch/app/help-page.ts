@@ -15,6 +15,7 @@ const moving: Keys = [
   ["left right", "to the nodes, the services"],
   ["enter esc", "open; go back"],
   ["/ :", "filter; run a command"],
+  ["a o O", "all tasks; sort; reverse"],
   ["m", "mouse off (to copy text), on"],
   ["q ctrl-Z", "quit; suspend"],
 ]
@@ -27,7 +28,7 @@ const looking: Keys = [
 
 const changing: Keys = [
   ["D P A", "node: drain, pause, activate"],
-  ["M X", "promote or demote; remove"],
+  ["M X K", "role; remove; kill a task"],
   ["S R s", "scale; restart; a shell"],
   ["i U r", "new image; roll back; repair"],
 ]

@@ -7,12 +7,14 @@ import { type NodeRow, troubledNodesFirst } from "../node-rows.ts"
 import { type ReleaseRow, releaseRows } from "../releases.ts"
 import { problemsFirst, type ServiceRow } from "../services.ts"
 import type { Selection } from "../table.ts"
+import { hasEnded } from "../task-counts.ts"
 import { wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import { matching } from "./filter.ts"
-import { type Model, modelOf, taskName, tasksInOrder } from "./model.ts"
+import { type Model, modelOf, taskName, tasksByName } from "./model.ts"
 import { allEvents } from "./past.ts"
 import { type ResourceRow, resourceRows } from "./resource-rows.ts"
+import { sorted } from "./sorting.ts"
 import { bottom, eventId, type ListPosition, type Page, type State, top } from "./state.ts"
 import { isResourceView } from "./views.ts"
 
@@ -22,7 +24,17 @@ export type Item =
   | { readonly type: "node"; readonly id: string; readonly words: string; readonly node: NodeRow }
   | { readonly type: "manager"; readonly id: string; readonly words: string; readonly manager: ManagerRow }
   | { readonly type: "service"; readonly id: string; readonly words: string; readonly service: ServiceRow }
-  | { readonly type: "task"; readonly id: string; readonly words: string; readonly task: Task; readonly name: string }
+  | {
+      readonly type: "task"
+      readonly id: string
+      readonly words: string
+      readonly searchedId: string
+      readonly task: Task
+      readonly name: string
+      readonly host: string
+      /** "lost" on a node that is down, which cannot report that its tasks have stopped. */
+      readonly state: string
+    }
   | { readonly type: "event"; readonly id: string; readonly words: string; readonly event: StatusEvent }
   | { readonly type: "resource"; readonly id: string; readonly words: string; readonly resource: ResourceRow }
   | { readonly type: "release"; readonly id: string; readonly words: string; readonly release: ReleaseRow }
@@ -41,9 +53,24 @@ export function withPosition(state: State, change: Partial<ListPosition>): State
   return { ...state, positions: { ...positions, [view]: { ...positions[view], ...change } } }
 }
 
-/** The filtered rows of the focused list. */
+/** Remembers its last result for each list, because a key and a frame ask several times. */
+function remembering<How>(arrange: (items: ReadonlyArray<Item>, how: How) => ReadonlyArray<Item>): typeof arrange {
+  const known = new WeakMap<ReadonlyArray<Item>, { readonly how: How; readonly result: ReadonlyArray<Item> }>()
+  return (items, how) => {
+    const last = known.get(items)
+    const result = last && last.how === how ? last.result : arrange(items, how)
+    known.set(items, { how, result })
+    return result
+  }
+}
+
+const inOrder = remembering(sorted)
+const filtered = remembering<string>(matching)
+
+/** The sorted and filtered rows of the focused list. */
 export function itemsOf(state: State): ReadonlyArray<Item> {
-  return matching(allItems(state), positionOf(state).filter)
+  const { sorting, filter } = positionOf(state)
+  return filtered(inOrder(allItems(state), sorting), filter)
 }
 
 /** The selected row; its index is -1 if the list is empty. */
@@ -87,7 +114,9 @@ function allItems(state: State): ReadonlyArray<Item> {
   return items
 }
 
-function pageItems({ size, unicode }: State, page: Page, model: Model): ReadonlyArray<Item> {
+function pageItems({ size, unicode, status }: State, page: Page, model: Model): ReadonlyArray<Item> {
+  if (page.type === "all")
+    return page.id === "tasks" ? taskItems(model, status.tasks) : troubledNodesFirst(model.cluster.nodes).map(nodeItem)
   if (page.type === "node") return taskItems(model, model.tasksOfNode.get(page.id))
   if (page.type === "service") return taskItems(model, model.tasksOfService.get(page.id))
   if (page.type === "logs") return []
@@ -170,13 +199,27 @@ const eventItem = (event: StatusEvent): Item => ({
 })
 
 const taskItems = (model: Model, tasks: ReadonlyArray<Task> | undefined): ReadonlyArray<Item> =>
-  tasksInOrder(tasks).map((task): Item => {
+  tasksByName(tasks, model).map((task): Item => {
     const host = model.nodes.get(task.NodeID ?? "")?.Description.Hostname ?? ""
     const name = taskName(task, model)
     const { State, Err = "" } = task.Status
-    return { type: "task", id: task.ID, words: `${name} ${host} ${State} ${Err}`, task, name }
+    const state = !hasEnded(task) && model.down.has(task.NodeID ?? "") ? "lost" : State
+    return {
+      type: "task",
+      id: task.ID,
+      words: `${name} ${host} ${state} ${Err}`,
+      searchedId: task.ID,
+      task,
+      name,
+      host,
+      state,
+    }
   })
 
 /** Initial position of a list: the end for events, otherwise the top. */
 export const beginningOf = (page: Page | undefined, state: State): ListPosition =>
   page?.type === "logs" || (page === undefined && (state.view === "events" || state.view === "time")) ? bottom : top
+
+/** Whether the filter leaves nothing of the first view. */
+export const findsNothing = (state: State): boolean =>
+  state.view === "cluster" && !pageOf(state) && itemsOf(state).length === 0

@@ -9,14 +9,23 @@ import { clock, elapsed } from "../title.ts"
 import { printable } from "../width.ts"
 import { type Item, selectionOf } from "./items.ts"
 import { type Model, modelOf } from "./model.ts"
+import { nodeColumns } from "./overview-columns.ts"
 import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
 
-/** Tasks of a node or service, including ended ones, newest first in each slot. */
+export function nodesView(state: State, items: ReadonlyArray<Item>, height: number): Picture {
+  const { glyphs } = modelOf(state.status, state.unicode)
+  const { columns } = state.size
+  const rows = items.filter((item) => item.type === "node").map(({ node }) => node)
+  if (rows.length === 0) return [[span(" no nodes", faint)]]
+  return listing(columns, height, glyphs, nodeColumns(glyphs, columns), rows, selectionOf(state, items))
+}
+
+/** Tasks, including ended ones, newest first in each slot. */
 export function tasksView(state: State, items: ReadonlyArray<Item>, height: number): Picture {
   const model = modelOf(state.status, state.unicode)
-  const tasks = items.flatMap((item) => (item.type === "task" ? [item] : []))
+  const tasks = items.filter((item) => item.type === "task")
   if (tasks.length === 0) return [[span(" no tasks", faint)]]
   const chosen = selectionOf(state, items)
   return listing(state.size.columns, height, model.glyphs, taskColumns(state, model), tasks, chosen)
@@ -24,17 +33,15 @@ export function tasksView(state: State, items: ReadonlyArray<Item>, height: numb
 
 type TaskItem = Extract<Item, { type: "task" }>
 
-function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArray<Column<TaskItem>> {
+function taskColumns(state: State, { glyphs }: Model): ReadonlyArray<Column<TaskItem>> {
   const clean = (text: string) => printable(withShortImages(text), glyphs.unicode)
-  // A node that is down cannot report that its tasks have stopped.
-  const isLost = (task: Task): boolean => !hasEnded(task) && down.has(task.NodeID ?? "")
   return [
     {
       title: "TASKS",
       rank: 0,
       maxWidth: 36,
-      cell: ({ task, name }) => [
-        isLost(task) ? span(`${glyphs.lost} `, faint) : span(`${taskGlyph(task, glyphs)} `, taskStyle(task)),
+      cell: ({ task, name, state }) => [
+        state === "lost" ? span(`${glyphs.lost} `, faint) : span(`${taskGlyph(task, glyphs)} `, taskStyle(task)),
         span(clean(name)),
       ],
     },
@@ -42,13 +49,13 @@ function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArra
       title: "NODE",
       rank: 1,
       maxWidth: 24,
-      cell: ({ task }) => [span(clean(nodes.get(task.NodeID ?? "")?.Description.Hostname ?? "-"))],
+      cell: ({ host }) => [span(clean(host || "-"))],
     },
     { title: "DESIRED", rank: 3, cell: ({ task }) => [span(task.DesiredState, faint)] },
     {
       title: "STATE",
       rank: 1,
-      cell: ({ task }) => [isLost(task) ? span("lost", { fg: "warn" }) : span(task.Status.State, taskStyle(task))],
+      cell: ({ task, state }) => [span(state, state === "lost" ? { fg: "warn" } : taskStyle(task))],
     },
     {
       title: "SINCE",

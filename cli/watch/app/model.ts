@@ -93,7 +93,7 @@ export function reservedOn(nodeId: string, { tasksOfNode, services }: Model): Am
 
 const sortedTasks = new WeakMap<ReadonlyArray<Task>, ReadonlyArray<Task>>()
 
-/** A model's list of tasks in the order of docker service ps: by slot, and in each slot the newest first. */
+/** A service's tasks in the order of docker service ps: by slot, and in each slot the newest first. */
 export function tasksInOrder(tasks: ReadonlyArray<Task> | undefined): ReadonlyArray<Task> {
   if (tasks === undefined) return []
   const sorted = sortedTasks.get(tasks) ?? tasks.toSorted(inHistory)
@@ -101,10 +101,18 @@ export function tasksInOrder(tasks: ReadonlyArray<Task> | undefined): ReadonlyAr
   return sorted
 }
 
+/** The same for tasks of several services, by their names. */
+export function tasksByName(tasks: ReadonlyArray<Task> | undefined, { services }: Model): ReadonlyArray<Task> {
+  const byService = new Map<string, Task[]>()
+  for (const task of tasks ?? []) add(byService, task.ServiceID, task)
+  const nameOf = (id: string): string => services.get(id)?.Spec.Name ?? id
+  return [...byService]
+    .sort(([a], [b]) => naturalCompare(nameOf(a), nameOf(b)))
+    .flatMap(([, own]) => own.sort(inHistory))
+}
+
 const inHistory = (a: Task, b: Task): number =>
-  (a.Slot ?? 0) - (b.Slot ?? 0) ||
-  (a.ServiceID < b.ServiceID ? -1 : a.ServiceID > b.ServiceID ? 1 : 0) ||
-  fromRfc3339(b.CreatedAt) - fromRfc3339(a.CreatedAt)
+  (a.Slot ?? 0) - (b.Slot ?? 0) || fromRfc3339(b.CreatedAt) - fromRfc3339(a.CreatedAt)
 
 /** "web.2"; for a global service only its name. */
 export function taskName({ ServiceID, Slot }: Task, { services }: Model): string {

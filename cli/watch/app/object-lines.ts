@@ -23,6 +23,9 @@ function printable(value: unknown): Printable {
   return Object.fromEntries(entries.map(([key, inner]) => [key, printable(inner)]))
 }
 
+/** One long path must not push every value off a screen of 80 columns. */
+const aligned_max = 38
+
 /** An API object as one line for each value, with its path. */
 export function describeLines(object: unknown): ReadonlyArray<string> {
   const rows: Array<readonly [string, string]> = []
@@ -35,6 +38,9 @@ export function describeLines(object: unknown): ReadonlyArray<string> {
     } else rows.push([path, String(value)])
   }
   walk(object, "")
-  const width = rows.reduce((most, [path]) => Math.max(most, path.length), 0)
+  const width = Math.min(
+    aligned_max,
+    rows.reduce((most, [path]) => Math.max(most, path.length), 0),
+  )
   return rows.map(([path, text]) => `${path.padEnd(width)}  ${text}`)
 }

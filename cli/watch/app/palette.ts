@@ -27,6 +27,8 @@ export interface PaletteCommand {
   readonly simulated?: true
   /** Only where one can go back in time. */
   readonly past?: true
+  /** An abbreviation that also fits another command means that one. */
+  readonly yields?: true
 }
 
 const viewMeaning: Readonly<Record<View, string>> = {
@@ -69,11 +71,27 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "step", takes: "number?", meaning: "step one event, or a number of milliseconds", simulated: true },
   { name: "goto", takes: "time", meaning: "go to a time: 12.5, 1m30s, -10s", simulated: true, past: true },
   { name: "now", takes: "none", meaning: "return to now", simulated: true, past: true },
+  { name: "nodes", takes: "none", meaning: "list all nodes", yields: true },
+  { name: "svc", takes: "none", meaning: viewMeaning.services, yields: true },
+  { name: "tasks", takes: "none", meaning: "list all tasks", yields: true },
   { name: "help", takes: "none", meaning: "show the keys" },
   { name: "quit", takes: "none", meaning: "quit drydock" },
 ]
 
-const reading = new Set([...views, "node", "service", "why", "logs", "goto", "now", "help", "quit"])
+const reading = new Set([
+  ...views,
+  "nodes",
+  "svc",
+  "tasks",
+  "node",
+  "service",
+  "why",
+  "logs",
+  "goto",
+  "now",
+  "help",
+  "quit",
+])
 
 export const commandsFor = (state: State): ReadonlyArray<PaletteCommand> =>
   paletteCommands.filter(

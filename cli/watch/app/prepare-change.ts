@@ -4,8 +4,10 @@ import { originOf } from "../../../client/deploy/origin.ts"
 import { prepareImage } from "../../../client/distribution.ts"
 import { at, type Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { unlessNotFound } from "../../../client/release/stack-view.ts"
 import { counted } from "../../../core/counted.ts"
-import type { ServiceSpec } from "../../../core/model/service.ts"
+import { releaseFor, supports } from "../../../core/model/features.ts"
+import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
@@ -27,6 +29,7 @@ export async function prepareChange(
   change: Exclude<Change, { type: "repair" }>,
 ): Promise<PreparedChange> {
   if (change.type === "stack rollback") return prepareStackRollback(engine, change.id, change.to)
+  if (change.type === "kill") return prepareKill(engine, change)
   if (change.type === "remove resource") return prepareResourceRemoval(engine, change)
   if (change.type === "remove") {
     return change.kind === "nodes" ? prepareNodeRemoval(engine, change) : prepareServiceRemoval(engine, change)
@@ -43,8 +46,7 @@ export async function prepareChange(
   const service = await read(engine)
   const { Spec, PreviousSpec } = service
   const update = { path: at("services", service.ID, "/update"), before: service, read }
-  const isUpdating = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "")
-  const caveat = isUpdating ? ["An update is under way. The steps below assume that it finishes first."] : []
+  const caveat = isUpdating(service) ? ["An update is under way. The steps below assume that it finishes first."] : []
 
   if (change.type === "restart") {
     const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: (Spec.TaskTemplate.ForceUpdate ?? 0) + 1 }
@@ -62,6 +64,39 @@ export async function prepareChange(
   const warning = `could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
   const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [{ warning }]), ...caveat]
   return prepareUpdate(engine, { ...update, body: spec, notes })
+}
+
+const isUpdating = ({ UpdateStatus }: Pick<Service, "UpdateStatus">): boolean =>
+  UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started"
+
+async function prepareKill(engine: Engine, { id, name }: Change): Promise<PreparedChange> {
+  const { Status, Spec, ServiceID, NodeID = "" } = await api.inspectTask(engine, id)
+  const container = Status.ContainerStatus?.ContainerID
+  if (!container || (Status.State !== "running" && Status.State !== "starting"))
+    throw new CliError(`${name} is not running: it is ${Status.State}.`)
+  const node = await api.inspectNode(engine, NodeID)
+  if (node.Status.State === "down") throw new CliError(`${name} cannot be reached: its node is down.`)
+  if (!supports(node, "task-kills"))
+    throw new CliError(
+      `Its node needs ${releaseFor("task-kills")}. Run this there instead: docker kill ${container.slice(0, 12)}`,
+    )
+
+  const service = await api.inspectService(engine, ServiceID).catch(unlessNotFound)
+  const { Condition, MaxAttempts } = Spec.RestartPolicy ?? {}
+  const warnings = [
+    ...(Condition === "none" ? ["its restart policy allows no replacement."] : []),
+    ...(Condition !== "none" && MaxAttempts
+      ? [`its restart policy allows ${counted(MaxAttempts, "restart")}, and this counts.`]
+      : []),
+    ...(service && isUpdating(service) ? ["the update that is under way may fail."] : []),
+  ]
+  return {
+    lines: [
+      "Its container would get SIGKILL, and the task would fail as in a crash.",
+      ...warnings.map((warning) => ({ warning })),
+    ],
+    apply: (current) => api.killOnNode(current, NodeID, container),
+  }
 }
 
 async function quorumAfter(

@@ -1,9 +1,9 @@
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
-import { goTo } from "./browse.ts"
+import { goTo, listAll } from "./browse.ts"
 import { dryRunLines, dryRunRows } from "./dialog.ts"
 import type { Past } from "./history.ts"
-import { beginningOf, pageOf, withPosition } from "./items.ts"
+import { beginningOf, findsNothing, itemsOf, pageOf, withPosition } from "./items.ts"
 import { modelOf } from "./model.ts"
 import { open, openLogsOf } from "./pages.ts"
 import { commandsFor, completions, type PaletteCommand } from "./palette.ts"
@@ -67,8 +67,16 @@ function edited(state: State, prompt: TextPrompt, key: string): string | undefin
 const filtered = (state: State, filter: string): State =>
   withPosition(state, { ...beginningOf(pageOf(state), state), filter })
 
+/** What the first view does not have may be a task. */
+function keepFilter(state: State, filter: string): Transition {
+  const next = filtered(state, filter)
+  if (!findsNothing(next)) return still(next)
+  const tasks = listAll(filtered(state, ""), "tasks", filter)
+  return itemsOf(tasks.state).length > 0 ? tasks : still(next)
+}
+
 function submit(state: State, prompt: TextPrompt): Transition {
-  if (prompt.type === "filter") return still(filtered(state, prompt.text))
+  if (prompt.type === "filter") return keepFilter(state, prompt.text)
   if (prompt.type === "time") return toTime(state, prompt.text)
   if (prompt.type === "scale") return act.scale(state, { id: prompt.service, name: prompt.name }, prompt.text)
   if (prompt.type === "image") return act.setImage(state, { id: prompt.service, name: prompt.name }, prompt.text)
@@ -80,7 +88,8 @@ function run(state: State, line: string): Transition {
   if (line === "") return still(state)
   const [word = "", ...operands] = line.split(/\s+/)
   const known = commandsFor(state)
-  const fitting = known.filter(({ name }) => name.startsWith(word))
+  const begun = known.filter(({ name }) => name.startsWith(word))
+  const fitting = begun.length > 1 ? begun.filter(({ yields }) => !yields) : begun
   const command = known.find(({ name }) => name === word) ?? (fitting.length === 1 ? fitting[0] : undefined)
   if (command === undefined) {
     if (commandsFor({ ...state, isReadOnly: false }).some(({ name }) => name === word))
@@ -109,7 +118,8 @@ function inPast(state: State, past: Past, name: string, operand: string): Transi
 
 function execute(state: State, { name, takes }: PaletteCommand, [first = "", second = ""]: string[]): Transition {
   const view = views.find((each) => each === name)
-  if (view) return goTo(state, view)
+  if (view || name === "svc") return goTo(state, view ?? "services")
+  if (name === "nodes" || name === "tasks") return listAll(state, name, first.replace(/^\//, ""))
   const refused = harmless.has(name) ? undefined : refusal(state)
   if (refused !== undefined) return showMessage(state, refused)
   const there = state.past && inPast(state, state.past, name, first)

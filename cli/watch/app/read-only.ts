@@ -1,7 +1,7 @@
 import type { State } from "./state.ts"
 
 /** A shell counts, since anything can be done in it. */
-export const changingKeys: ReadonlySet<string> = new Set("DPAMSRriUXcsxh")
+export const changingKeys: ReadonlySet<string> = new Set([..."DPAMSRriUXKcsxh", "ctrl-k"])
 
 /** They set a simulation's clock for everybody, unless the past is shown. */
 const clockKeys: ReadonlySet<string> = new Set([..." .,+=-", "space"])

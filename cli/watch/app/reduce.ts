@@ -30,6 +30,8 @@ export type ScreenEvent =
   | { readonly type: "listed"; readonly view: ResourceView; readonly listing: Listing }
   | { readonly type: "status"; readonly status: ClusterStatus }
   | { readonly type: "silent"; readonly notice: string }
+  /** Undefined: the status is fresh. */
+  | { readonly type: "aged"; readonly age_ms: Millis | undefined }
   | { readonly type: "resized"; readonly size: Size }
   | { readonly type: "told"; readonly message: Message }
   | { readonly type: "log lines"; readonly stream: number; readonly lines: ReadonlyArray<ReceivedLine> }
@@ -74,6 +76,8 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
       return playOn(withOlderMessage(state, happening.passed_ms), happening.passed_ms)
     case "silent":
       return still({ ...state, notice: happening.notice })
+    case "aged":
+      return still(state.age_ms === happening.age_ms ? state : { ...state, age_ms: happening.age_ms })
     case "resized":
       return still({ ...state, size: happening.size })
     case "told":

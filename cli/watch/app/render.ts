@@ -5,7 +5,7 @@ import { footer } from "./footer.ts"
 import { helpPage } from "./help-page.ts"
 import { type Item, itemsOf, pageOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
-import { eventsView, linesView, tasksView } from "./lists.ts"
+import { eventsView, linesView, nodesView, tasksView } from "./lists.ts"
 import { logView } from "./logs/view.ts"
 import { modelOf } from "./model.ts"
 import { overview } from "./overview.ts"
@@ -22,7 +22,7 @@ export function render(state: State): Picture {
   const { columns, rows } = state.size
   const { cluster, glyphs } = modelOf(state.status, state.unicode)
   const isStale = state.notice !== undefined && state.past === undefined
-  const title = titleLine(cluster, columns, glyphs, { past: titlePast(state), isStale })
+  const title = titleLine(cluster, columns, glyphs, { past: titlePast(state), isStale, age_ms: state.age_ms })
   const view = isStale && !state.help ? bodyOf(state).map(dimmed) : bodyOf(state)
   const body = state.prompt?.type === "change" ? withDryRun(view, state, state.prompt) : view
   return [title, tabsLine(state), ...withHeight(body, bodyRows(state)), footer(state)]
@@ -57,6 +57,7 @@ function bodyOf(state: State): Picture {
 
 function pageView(state: State, page: Page, items: ReadonlyArray<Item>): Picture {
   const height = bodyRows(state)
+  if (page.type === "all") return (page.id === "nodes" ? nodesView : tasksView)(state, items, height)
   if (page.type === "node" || page.type === "service") return tasksView(state, items, height)
   if (page.type === "text") return linesView(state, items, height)
   return logView(state, page)

@@ -3,7 +3,7 @@ import { serviceColumns } from "../sections.ts"
 import type { ServiceRow } from "../services.ts"
 import { groupedListing } from "../table.ts"
 import { clip, type Line, type Picture, type Style, span, wrap } from "../text.ts"
-import { type Item, selectionOf } from "./items.ts"
+import { type Item, positionOf, selectionOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
 import type { State } from "./state.ts"
@@ -25,7 +25,8 @@ export function servicesView(state: State, items: ReadonlyArray<Item>): Picture 
       : column,
   )
   const chosen = selectionOf(state, items)
-  const groups = rows.some(({ stack }) => stack !== "") ? stacksOf(rows) : new Map<string, Stack>()
+  const isGrouped = positionOf(state).sorting === undefined && rows.some(({ stack }) => stack !== "")
+  const groups = isGrouped ? stacksOf(rows) : new Map<string, Stack>()
   const hasReasons = rows.some(({ condition }) => condition.reason !== "") && bodyRows(state) > 3 * reasonRows
   const height = bodyRows(state) - (hasReasons ? reasonRows + 1 : 0)
   const list = groupedListing(state.size.columns, height, model.glyphs, columns, rows, chosen, ({ stack }) => {

@@ -5,6 +5,7 @@ import type { HistoryPosition, HistorySnapshot, Past } from "./history.ts"
 import type { Log, LogSubject } from "./logs/log.ts"
 import { measured, type Rates } from "./rates.ts"
 import type { Listing } from "./resources.ts"
+import type { Sorting } from "./sorting.ts"
 import type { ResourceView, View } from "./views.ts"
 
 /** A side effect requested by the screen. The result is reported back as an event. */
@@ -39,6 +40,7 @@ export interface ListPosition {
   readonly index: number
   readonly follow: boolean
   readonly filter: string
+  readonly sorting?: Sorting | undefined
   /** The row that was at the top when the selected one was clicked. */
   readonly first?: number | undefined
 }
@@ -46,8 +48,9 @@ export interface ListPosition {
 export const top: ListPosition = { id: "", index: 0, follow: false, filter: "" }
 export const bottom: ListPosition = { ...top, follow: true }
 
-/** A page on top of a view: tasks of a node or service, a text, or logs. */
+/** A page on top of a view: all nodes or tasks, the tasks of a node or service, a text, or logs. */
 export type Page =
+  | { readonly type: "all"; readonly id: "nodes" | "tasks"; readonly name: string; readonly position: ListPosition }
   | { readonly type: "node"; readonly id: string; readonly name: string; readonly position: ListPosition }
   | { readonly type: "service"; readonly id: string; readonly name: string; readonly position: ListPosition }
   | {
@@ -121,6 +124,8 @@ export interface State {
   readonly message: Message | undefined
   /** A notice about the picture itself: "no answer for 3s". */
   readonly notice: string | undefined
+  /** How old the status is, once that is worth saying. */
+  readonly age_ms?: number | undefined
   readonly hint: ReadonlyArray<string>
   /** The number of the last request for logs, a dry run or an explanation. Late answers to earlier ones are dropped. */
   readonly requests: number

@@ -26,15 +26,18 @@ const forms: ReadonlyArray<Form> = [
   { name: fullName, isSpaced: true, isBare: true },
 ]
 
-/** The views, with the open one marked. At the right: the pages that lie over it, and the filter. */
+/** The views, with the open one marked. At the right: the pages that lie over it, the filter, and the sorted column. */
 export function tabsLine(state: State): Line {
   const { columns } = state.size
   const { glyphs } = modelOf(state.status, state.unicode)
-  const { filter } = positionOf(state)
+  const { filter, sorting } = positionOf(state)
   const trail = state.pages.map(({ name }) => ` ${glyphs.arrow} ${printable(name, state.unicode)}`).join("")
   const right: Line = [
     ...clickable([span(trail, { bold: true })], { key: "esc" }),
     span(filter === "" ? "" : ` /${printable(filter, state.unicode)}`, { fg: "warn", bold: true }),
+    ...(sorting
+      ? [span(` ${(state.unicode ? "↑↓" : "^v")[Number(sorting.isDescending)]}${sorting.column}`, { fg: "title" })]
+      : []),
   ]
   const candidates = forms.map((form) => tabs(state, form))
   const left = candidates.find((line) => lineWidth(line) + lineWidth(right) <= columns) ?? candidates.at(-1) ?? []

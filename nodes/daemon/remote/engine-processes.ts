@@ -1,5 +1,7 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { taskIdLabel } from "../../agent/container-request.ts"
+import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { NodeProcesses } from "../../protocol/node-processes.ts"
 import { callEngine } from "../engine-client.ts"
@@ -11,3 +13,12 @@ export const listProcesses = (engine: UnixAddress, containerId: string): Effect.
       apiError(502, "the engine sent an invalid list of processes"),
     ),
   )
+
+/** The other containers of a host are not the managers' business. */
+export const killTask = Effect.fnUntraced(function* (engine: UnixAddress, containerId: string) {
+  const { Config } = objectAt(yield* callEngine(engine, { path: `/containers/${containerId}/json` }))
+  if (!objectAt(objectAt(Config).Labels)[taskIdLabel])
+    return yield* Effect.fail(apiError(403, `container ${containerId} is not a task`))
+  yield* callEngine(engine, { method: "POST", path: `/containers/${containerId}/kill` })
+  return null
+})

@@ -26,6 +26,7 @@ import {
   folderAnswer,
   homeAnswer,
   imageAnswer,
+  killAnswer,
   type NodeRequest,
   notAnswering,
   processesAnswer,
@@ -97,6 +98,9 @@ export class LinkedNodes implements NodeAccess {
     this.#isSelf(nodeId)
       ? listProcesses(this.#options.runner.address, containerId)
       : this.#ask(nodeId, { op: "processes", containerId }, processesAnswer)
+
+  readonly kill: NodeAccess["kill"] = (nodeId, containerId) =>
+    this.#isSelf(nodeId) ? this.server.kill(containerId) : this.#ask(nodeId, { op: "kill", containerId }, killAnswer)
 
   readonly volumes: NodeAccess["volumes"] = (nodeId) =>
     this.#isSelf(nodeId)

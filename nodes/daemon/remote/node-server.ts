@@ -17,7 +17,7 @@ import { replicaHost } from "../replica-host.ts"
 import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
 import { describeImage, pullAhead } from "./engine-image.ts"
-import { listProcesses } from "./engine-processes.ts"
+import { killTask, listProcesses } from "./engine-processes.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { describeVolume, listVolumes, removeVolume } from "./engine-volumes.ts"
 import { describeFolder } from "./host-folder.ts"
@@ -71,6 +71,13 @@ export class NodeServer {
     void serveArchive(this.#options.runner.volumes.archives, request, stream, this.#options.log)
   }
 
+  kill(containerId: string): Effect.Effect<null, ApiError> {
+    const { runner, log } = this.#options
+    return Effect.tap(killTask(runner.address, containerId), () =>
+      Effect.sync(() => log.info("a manager killed a task", { container: containerId })),
+    )
+  }
+
   removeVolume(name: string): Effect.Effect<null, ApiError> {
     const { runner, log } = this.#options
     return Effect.tap(removeVolume(runner.address, name), () =>
@@ -115,6 +122,7 @@ export class NodeServer {
     else if (request.op === "folder") sendAnswer(stream, describeFolder(this.#options.runner, request.path))
     else if (request.op === "processes")
       sendAnswer(stream, listProcesses(this.#options.runner.address, request.containerId))
+    else if (request.op === "kill") sendAnswer(stream, this.kill(request.containerId))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))
     else if (request.op === "volume")
       sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))

@@ -28,6 +28,7 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("pull"), image: Schema.String, auth: Schema.optional(Schema.String) }),
   Schema.Struct({ op: Schema.Literal("folder"), path: Schema.String }),
   Schema.Struct({ op: Schema.Literal("processes"), containerId: Id }),
+  Schema.Struct({ op: Schema.Literal("kill"), containerId: Id }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("volume"), name: Schema.String }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
@@ -162,6 +163,8 @@ export const homeAnswer = {
 }
 
 /** Deleting millions of files takes minutes, and so can a container's grace period. */
+export const killAnswer = { decode: Schema.decodeUnknownResult(Schema.Null), bytes_max: 2 ** 16, timeout_ms: 30_000 }
+
 export const doneAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Null),
   bytes_max: 2 ** 16,

@@ -50,7 +50,9 @@ export const containerRoutes = (gateway: Gateway, engine: LocalEngine): Readonly
   route("GET", "/containers/:name/logs", (call) =>
     Effect.flatMap(find(engine, call), (container) => containerLogs(engine, container, call)),
   ),
-  route("POST", "/containers/:name/kill", (call) => kill(engine, call)),
+  route("POST", "/containers/:name/kill", (call) =>
+    kill(engine, call.param("name"), call.query("signal") || "SIGKILL"),
+  ),
   route("POST", "/containers/:name/stop", (call) => stop(engine, call.param("name"), stopQuery(call))),
   route("POST", "/containers/:name/start", (call) => start(gateway, engine, call)),
   route("POST", "/containers/:name/restart", (call) => restart(gateway, engine, call)),
@@ -291,14 +293,12 @@ function changesOf(engine: LocalEngine, container: SimulatedContainer): Readonly
 
 const isSignal = (text: string): boolean => (signalNumber(text) ?? 0) > 0
 
-const kill = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
-  const name = call.param("name")
+export const kill = Effect.fnUntraced(function* (engine: LocalEngine, name: string, signal: string) {
   const container = yield* findContainer(engine, name, `cannot kill container: ${name}: `)
   if (!isActive(container)) {
     const text = `cannot kill container: ${name}: container ${container.Id} is not running`
     return yield* Effect.fail(apiError(409, text))
   }
-  const signal = call.query("signal") || "SIGKILL"
   if (!isSignal(signal))
     return yield* Effect.fail(apiError(400, `cannot kill container: ${name}: invalid signal: ${signal}`))
   yield* engine.request({ op: "kill", containerId: container.Id, signal })

@@ -57,6 +57,16 @@ describe("the live screen", () => {
     expect(title()).toContain(time)
   })
 
+  it("shows the age of a picture that is over three seconds old, until the next one", async () => {
+    showing = await startScreen({ status: () => status, interval_ms: 8_000 }, io)
+    await vi.advanceTimersByTimeAsync(2_900)
+    expect(title()).not.toContain("old")
+    await vi.advanceTimersByTimeAsync(2_200)
+    expect(title()).toContain("5s old")
+    await vi.advanceTimersByTimeAsync(3_100)
+    expect(title()).not.toContain("old")
+  })
+
   it("looks at most ten times a second, and nothing when nothing changed", async () => {
     await start()
     const drawn = io.stdout.writes.length
