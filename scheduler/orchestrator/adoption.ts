@@ -32,10 +32,12 @@ function isStillWanted(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   const { State } = task.Status
   if (!service || task.DesiredState !== "shutdown" || (State !== "running" && State !== "starting")) return false
+  // An update waits for such a task, and may have stopped any other.
+  const wasLost = typeof task.StopCause === "object" && task.StopCause.Type === "node-down" && State === "running"
   const mode = modeOf(service.Spec)
   return (
     (mode === "replicated" || mode === "global") &&
-    !isUnderWay(service) &&
+    (wasLost || !isUnderWay(service)) &&
     !isTaskDirty(reader, service, task) &&
     mayGetTask(service, reader.get("nodes", task.NodeID ?? ""))
   )

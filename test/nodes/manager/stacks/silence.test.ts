@@ -72,6 +72,18 @@ describe("an update", () => {
     expect(state()).toBe("completed")
   })
 
+  it("keeps and judges a task whose node returns before a replacement has found another", () => {
+    const { cluster, state } = updating("sleep 2d")
+    const [task] = cluster.running("shop_web")
+    cluster.isolate("worker1")
+    cluster.run("25s")
+    expect(state()).toBe("updating")
+    cluster.heal()
+    cluster.converge()
+    expect(state()).toBe("completed")
+    expect(cluster.running("shop_web").map(({ ID }) => ID)).toEqual([task?.ID])
+  })
+
   it("is not complete while a node sends heartbeats, but does not confirm", () => {
     const { cluster, state } = updating("sleep 2d")
     const spy = vi.spyOn(RollCallAnswer.prototype, "isDue").mockReturnValue(false)
