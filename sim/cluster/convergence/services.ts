@@ -4,6 +4,7 @@ import type { Service } from "../../../core/model/service.ts"
 import { kindOf } from "../../../core/model/service-kind.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
+import { pauseFor } from "../../../nodes/manager/dispatcher/news-pace.ts"
 import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { timeToProve, unfinishedUpdateOf, unrestOf } from "../../../scheduler/condition/rest.ts"
@@ -57,10 +58,12 @@ function runningSince(world: World, task: Task): Instant {
 
 /** When the youngest task of the service will have run for the time that `stack deploy` watches it. */
 export function verifiedAt(world: World, store: ClusterStore, service: Service): Instant {
+  // In a large cluster the news of a task is held back, and then has to travel.
+  const news_ms = 2 * pauseFor(store.count("nodes"))
   let latest = 0
   for (const slot of conditionOf(store, service).slots) {
     if (slot.state !== "running") continue
-    latest = Math.max(latest, runningSince(world, slot.task) + timeToProve(service, slot))
+    latest = Math.max(latest, runningSince(world, slot.task) + Math.max(news_ms, timeToProve(service, slot)))
   }
   return latest
 }
