@@ -94,12 +94,19 @@ export class Simulation {
     this.world.queue.runFor(finiteSpan("run", span))
   }
 
-  /** Lets time pass, event by event, until the condition holds. Returns the milliseconds that it took. */
-  runUntil(condition: () => boolean, options: WaitOptions & { readonly what?: string } = {}): Millis {
-    checkOptionNames("runUntil", options, ["within", "what"])
+  /**
+   * Lets time pass, event by event, until the condition holds. Returns the milliseconds that it took. With `every`,
+   * the condition is checked at most that often, which large clusters need.
+   */
+  runUntil(
+    condition: () => boolean,
+    options: WaitOptions & { readonly what?: string; readonly every?: Duration } = {},
+  ): Millis {
+    checkOptionNames("runUntil", options, ["within", "what", "every"])
     if (typeof condition !== "function") throw new TypeError(`runUntil takes a function, not ${shown(condition)}`)
     const started = this.now
     const within = toMillis("within", options.within ?? defaultWithin)
+    const every = finiteSpan("every", options.every ?? 0)
     const { queue } = this.world
     while (!isMet(condition())) {
       const next = queue.nextAt
@@ -107,7 +114,8 @@ export class Simulation {
         const what = options.what ?? "the condition"
         throw new TimeoutError(this.explain(`${what} did not happen within ${within} ms; seed ${this.world.seed}`))
       }
-      queue.runNext()
+      if (every === 0) queue.runNext()
+      else queue.runUntil(Math.max(next, Math.min(this.now + every, started + within)))
     }
     return this.now - started
   }

@@ -89,6 +89,18 @@ it("the leader judges an unchanged service once during a release, and again when
 })
 
 describe("the library", () => {
+  it("checks a condition only as often as `every` says, and still keeps to `within`", () => {
+    const cluster = running(1, {})
+    cluster.scale("shop_web", 10)
+    const condition = vi.fn(() => cluster.running().length === 10)
+    const took_ms = cluster.runUntil(condition, { every: "500ms" })
+    expect(condition.mock.calls.length).toBeLessThanOrEqual(1 + took_ms / 500)
+
+    const started = cluster.now
+    expect(() => cluster.runUntil(() => false, { every: "1m", within: "10s" })).toThrow("within 10000 ms")
+    expect(cluster.now - started).toBe(10_000)
+  })
+
   it("removes a node's label that is set to null", () => {
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 1 })
     cluster.labelNode("worker1", { disk: "ssd", zone: "a" })
