@@ -83,9 +83,7 @@ export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, o
   const badge = span(` ${glyphs.health[level]} ${text} `, { fg: "ink", bg: level, bold: true })
   const name: Part = { rank: 3, line: [span(" drydock ", { fg: "title", bold: true })] }
   const dot = span(` ${glyphs.dot} `, { fg: "rule" })
-  let parts = options.isStale ? [name] : [name, ...totals(cluster, width), ...timeParts(cluster, glyphs, options.past)]
-  if (options.age_ms !== undefined && !options.isStale && !options.past)
-    parts.push({ rank: 0, line: [span(`${elapsed(options.age_ms)} old`, { fg: "warn", bold: true })] })
+  let parts = options.isStale ? [name] : [name, ...totals(cluster, width), ...timeParts(cluster, glyphs, options)]
   for (;;) {
     const left = [...(parts.includes(name) ? name.line : []), badge]
     const others = parts.filter((part) => part !== name)
@@ -121,21 +119,30 @@ function totals({ nodes, services }: ClusterView, width: number): ReadonlyArray<
   ]
 }
 
-function timeParts({ now, simulation, via }: ClusterView, glyphs: Glyphs, past?: TitlePast): ReadonlyArray<Part> {
+function timeParts(
+  { now, simulation, via }: ClusterView,
+  glyphs: Glyphs,
+  { past, age_ms }: TitleOptions,
+): ReadonlyArray<Part> {
   const time: Part = { rank: 2, line: [span(clock(now), { bold: true }), span(` ${zoneName(now)}`, faint)] }
   if (past) {
     const place = `${past.recorded ? "REPLAY" : "PAST"} ${offset(past.at_ms)} of ${offset(past.end_ms)} `
     const speed = span(speedText(past.speed, glyphs), past.speed > 0 ? {} : faint)
     return [{ rank: 0, line: [span(place, { fg: "warn", bold: true }), speed] }, time]
   }
+  // The age takes the clock's place, or the totals would come and go with it.
+  const when: Part =
+    age_ms === undefined
+      ? time
+      : { rank: 0, line: [span(`${elapsed(age_ms)} old`.padStart(lineWidth(time.line)), { fg: "warn", bold: true })] }
   if (simulation === undefined)
-    return via === undefined ? [time] : [{ rank: 5, line: [span(`via ${via}`, faint)] }, time]
+    return via === undefined ? [when] : [{ rank: 5, line: [span(`via ${via}`, faint)] }, when]
   const { seed, speed, started, recorded } = simulation
   const pace = span(recorded ? "recorded" : speedText(speed, glyphs), speed === 0 ? { fg: "warn", bold: true } : {})
   return [
     { rank: 5, line: [span("seed ", faint), span(seed)] },
     { rank: speed === 1 && !recorded ? 6 : 0, line: [pace] },
     { rank: 7, line: [span(`+${elapsed(now - started)}`, faint)] },
-    time,
+    when,
   ]
 }

@@ -73,10 +73,12 @@ export function helpPage(state: State): Picture {
     ...(canGoBack(state) ? section("HISTORY", travelling, 6) : []),
   ]
   const commands = commandsFor(state).map(({ name }) => name)
+  const heading = "COMMANDS"
+  const [first = "", ...rest] = wrap(`${heading} after : (tab completes) ${commands.join(" ")}`, columns - 3)
   return [
     ...beside(left, columns >= 100 ? 48 : 42, blank, right),
     ...state.hint.slice(0, 1).map((text): Line => [span(` ${printable(text, state.unicode)}`, { fg: "good" })]),
-    [span(" COMMANDS", titleStyle), span("  after : (tab completes)", { fg: "faint" })],
-    ...wrap(commands.join(" "), columns - 3).map((text): Line => [span(`  ${text}`, { fg: "faint" })]),
+    [span(` ${heading} `, titleStyle), span(first.slice(heading.length), { fg: "faint" })],
+    ...rest.map((text): Line => [span(`  ${text}`, { fg: "faint" })]),
   ]
 }

@@ -33,6 +33,12 @@ it.for([
   expect(items.map(({ id }) => id).sort()).toEqual(large.status[`${kind}s`].map(({ ID }) => ID).sort())
 })
 
+it("the age of an old picture takes the place of the clock, and moves nothing else", () => {
+  const [fresh = ""] = linesOf(large)
+  const [old = ""] = linesOf({ ...large, age_ms: 5_000 })
+  expect(old).toBe(fresh.replace(/\d\d:\d\d:\d\d \S+/, (clock) => "5s old".padStart(clock.length)))
+})
+
 it("abbreviations keep their meaning", () => {
   expect(type(small, ":t\n").view).toBe("time")
   expect(type(small, ":nod manager1\n").pages).toMatchObject([{ type: "node" }])
