@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering, LiveCluster } from "../../testbed/cluster.ts"
+import { answering, LiveCluster, post } from "../../testbed/cluster.ts"
 import { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
 import { request } from "../../testbed/request.ts"
@@ -121,6 +121,24 @@ describe.skipIf(cannot !== undefined)("a stack on five daemons that share a real
     await settled(manager1())
     expect(await containers()).not.toContain(victim)
     expect((await containers()).length).toBe(before.length)
+    await answersEverywhere()
+  })
+
+  it("kills a worker's task through a manager, but no other container", async () => {
+    const nodeId = await out(worker2(), "info", "--format", "{{.Swarm.NodeID}}")
+    const kill = (id: string) => post(manager1(), `/drydock/nodes/${nodeId}/kill?container=${id}`)
+    const ofWorker = await engine.docker("ps", "-q", "--filter", `label=com.docker.swarm.node.id=${nodeId}`)
+    const [victim = ""] = ofWorker.split("\n")
+    const image = await engine.docker("inspect", "--format", "{{.Image}}", victim)
+    const plain = await engine.docker("run", "-d", "--network", "none", "--entrypoint", "sleep", image, "600")
+
+    await expect(kill(plain)).rejects.toThrow("is not a task")
+    expect(await containers()).toContain(plain)
+    await engine.docker("rm", "-f", plain)
+
+    await kill(victim)
+    expect(await engine.docker("wait", victim)).toBe("137")
+    await settled(manager1())
     await answersEverywhere()
   })
 

@@ -162,9 +162,9 @@ export const homeAnswer = {
   timeout_ms: 10_000,
 }
 
-/** Deleting millions of files takes minutes, and so can a container's grace period. */
 export const killAnswer = { decode: Schema.decodeUnknownResult(Schema.Null), bytes_max: 2 ** 16, timeout_ms: 30_000 }
 
+/** Deleting millions of files takes minutes, and so can a container's grace period. */
 export const doneAnswer = {
   decode: Schema.decodeUnknownResult(Schema.Null),
   bytes_max: 2 ** 16,
