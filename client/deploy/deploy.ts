@@ -76,7 +76,7 @@ export async function deploy(
     await warnOfLateData(caller, empty, detach)
     await warnOfSetAside(deadline.caller, built.namespace, built.volumes)
     caller.emit({ type: "addresses", addresses: await findAddresses(deadline.caller, built.namespace) })
-    await pullJobImages(caller, built, timeout_ms)
+    await pullJobImages(caller, built, deadline.left_ms)
     return { built, release }
   })
 }

@@ -47,7 +47,7 @@ import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData, unfencedPredecessors } from "./succession.ts"
 import { TaskHealth } from "./task-health.ts"
-import { TaskImages } from "./task-images.ts"
+import { isOfDatabase, TaskImages, unpinnedTag } from "./task-images.ts"
 import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
 import { MountCheck, withUnnamed } from "./task-volumes.ts"
 import type { TemplateNode } from "./template/context.ts"
@@ -225,6 +225,17 @@ export class TaskController implements LocalTask {
 
   get isRemoving(): boolean {
     return this.#tenure !== "assigned"
+  }
+
+  /** Its tag, if a database has a container of it on this node. A pull could upgrade that database. */
+  #keptTag(): string | undefined {
+    const tag = unpinnedTag(this.#needAssignment())
+    if (tag === undefined) return undefined
+    for (const other of this.#options.controllers.values()) {
+      const assignment = other.#container && other.#assignment
+      if (assignment?.spec.ContainerSpec?.Image === tag && isOfDatabase(assignment)) return tag
+    }
+    return undefined
   }
 
   get pullDemand(): Demand {
@@ -527,7 +538,7 @@ export class TaskController implements LocalTask {
   #prepare(now: Instant): EngineCommand | undefined {
     if (this.#container !== undefined) return this.#move(now, "ready", "prepared")
     const assignment = this.#needAssignment()
-    const pull = this.#images.next(assignment.spec.ContainerSpec)
+    const pull = this.#images.next(assignment.spec.ContainerSpec, this.#keptTag())
     if (pull !== undefined) return pull
     // Swarm reports errors of secrets and configs only when it starts the container, so they are deferred until then.
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")

@@ -1,20 +1,33 @@
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { isKnownDatabase } from "../../core/model/databases.ts"
 import { filesImageOf } from "../../core/model/project-files.ts"
+import { isOfProject } from "../../core/model/project-labels.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import type { EngineCommand } from "../engine/engine.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+
+/** The tag of a project's task that has no digest, because its registry did not answer during the deploy. */
+export function unpinnedTag({ spec, serviceLabels }: Assignment): string | undefined {
+  const { Image = "" } = spec.ContainerSpec ?? {}
+  return isOfProject(serviceLabels) && !Image.includes("@") && !isShipped(Image) ? Image : undefined
+}
+
+export const isOfDatabase = ({ serviceName, serviceLabels = {}, spec }: Assignment): boolean =>
+  isKnownDatabase({ Name: serviceName, Labels: serviceLabels, TaskTemplate: spec })
 
 /** Pulls the images that a task's container is made from: those with its project's files, and then its own. */
 export class TaskImages {
   #pulled = 0
   #hasShipped = false
   #reloads = false
+  #wasMissing = false
   /** Why a pull failed. That matters only if the engine does not have the image already. */
   error: string | undefined
 
-  /** Undefined once all have been tried. */
-  next({ Image = "", Mounts = [], PullOptions }: ContainerSpec = {}): EngineCommand | undefined {
+  /** Undefined once all have been tried. `keptTag` is pulled only if the engine turns out to lack it. */
+  next({ Image = "", Mounts = [], PullOptions }: ContainerSpec = {}, keptTag?: string): EngineCommand | undefined {
     const image = [...Mounts.flatMap((mount) => filesImageOf(mount) ?? []), Image][this.#pulled]
-    if (image === undefined) return undefined
+    if (image === undefined || (image === keptTag && !this.#wasMissing)) return undefined
     const auth = PullOptions?.RegistryAuth
     if (!isShipped(image)) return { op: "pull", image, ...(auth && image === Image && { auth }) }
     this.#hasShipped = true
@@ -28,6 +41,7 @@ export class TaskImages {
 
   pullAgain(): void {
     this.#pulled = 0
+    this.#wasMissing = true
   }
 
   /**

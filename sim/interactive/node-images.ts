@@ -28,8 +28,9 @@ export function describeImage(engine: LocalEngine, name: string, data: string | 
 }
 
 export const pullAhead = Effect.fnUntraced(function* (engine: LocalEngine, image: string, auth: string | undefined) {
+  if (engine.image(image)) return
   const first = yield* engine.request({ op: "pull", image, ...(auth && { auth }) })
-  if (Result.isSuccess(first) || engine.image(image)) return
+  if (Result.isSuccess(first)) return
   const { message } = first.failure
   if (!isLogin(auth) || !isRefusal(message)) return yield* Effect.fail(apiError(502, message))
   const second = yield* engine.request({ op: "pull", image })

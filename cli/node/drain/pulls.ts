@@ -7,6 +7,8 @@ import { pulledImagesOf } from "../../../core/model/logins.ts"
 import type { Plan, PlanStep } from "../../../scheduler/plan/plan.ts"
 import type { Cli } from "../../cli.ts"
 
+const pullsAtOnce = 4
+
 /** Lets the plan's targets pull. In the plan that it returns, a task whose image no node can get finds no node. */
 export async function pullOnTargets(deadline: Deadline<Cli>, drained: Node, plan: Plan): Promise<Plan> {
   const { caller: cli } = deadline
@@ -26,13 +28,16 @@ export async function pullOnTargets(deadline: Deadline<Cli>, drained: Node, plan
 
     const able = (await ifAnswered(api.listPullTargets(cli.engine, service.ID))) ?? []
     const others = able.filter((id) => id !== target && id !== drained.ID)
-    if (await pullAhead(deadline, service.Spec, others, slots)) for (const step of steps) failed.set(step, first.reason)
+    const second = await pullAhead(deadline, service.Spec, others, slots)
+    if (second && !second.isUntried) for (const step of steps) failed.set(step, first.reason)
   }
-  // Each node pulls one image at a time.
+  // A few at a time on each node, so that one stalled pull does not keep the others from being tried.
   await Promise.all(
-    [...new Set(services.flatMap(startsOf).map(({ NodeID }) => NodeID))].map(async (target) => {
-      for (const service of services)
-        if (startsOf(service).some(({ NodeID }) => NodeID === target)) await pull(service, target)
+    [...new Set(services.flatMap(startsOf).map(({ NodeID }) => NodeID))].flatMap((target) => {
+      const queue = services.filter((service) => startsOf(service).some(({ NodeID }) => NodeID === target)).values()
+      return Array.from({ length: pullsAtOnce }, async () => {
+        for (const service of queue) await pull(service, target)
+      })
     }),
   )
   deadline.checkInterrupt()

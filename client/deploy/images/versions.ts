@@ -11,6 +11,7 @@ import { mayFindData } from "../../../scheduler/data/outside.ts"
 import type { InspectedImage } from "../../api/index.ts"
 import { withImage } from "../../distribution.ts"
 import { CliError } from "../../errors.ts"
+import { credentialsFor } from "../../registry-auth.ts"
 import { imageOf } from "../convert.ts"
 import type { Deployment, FirstVersion, PlannedDeployment } from "../deployment.ts"
 import type { Deployer } from "../events.ts"
@@ -60,6 +61,7 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
   const held = await withoutOwnImages(caller, { ...planned, held: staying })
   const upgraded = returning.filter(({ Name }) => !pull && !held.has(Name))
   await announceNewVersions(caller, namespace, upgraded)
+  announceUnusedCopies(caller, planned, held)
 
   const chosen = withHeldImages(planned, held)
   const inPlan = [...firstVersions].filter(([name, { image }]) =>
@@ -82,10 +84,23 @@ async function stays(
   // Nodes without a network get this version only from the builder.
   const version = pinnedTo(tagOf(model), copy.RepoDigests)
   if (version === versionOf(model)) return isShipped(imageOf(model))
-  // containerd's store gives a digest to built images too.
-  const isOwn = version === undefined || ("Descriptor" in copy && !isDatabase && !copy.Config?.Volumes)
+  // containerd's store gives a digest to built images too, and only the registry could say whether it needs the login.
+  const mayBeOwn = "Descriptor" in copy || (!copy.Config?.Volumes && credentialsFor(caller, tagOf(model)) !== undefined)
+  const isOwn = version === undefined || (mayBeOwn && !isDatabase)
   if (!wantsNew && !isOwn) return true
   return isDatabase && !(await isNewer(caller, planned, copy, model))
+}
+
+/** Someone who has built or pulled an image expects the deploy to ship it. */
+function announceUnusedCopies(caller: Deployer, { namespace, images }: PlannedDeployment, held: HeldTags): void {
+  for (const [name, model] of held) {
+    const key = descope(namespace, name)
+    const copy = images.copies.get(key)
+    if (!copy || (pinnedTo(copy.tag, copy.image.RepoDigests) ?? copy.tag) === versionOf(model)) continue
+    caller.err(
+      `The builder's ${copy.tag} may be another version, so ${key} does not get it. To ship it, write pull_policy: never\n`,
+    )
+  }
 }
 
 async function isNewer(
@@ -106,8 +121,10 @@ async function refuseBlindChange(
   last: ServiceSpec,
 ): Promise<void> {
   const [tag, lastTag] = [tagOf(spec), tagOf(last)]
-  const numberIn = (name: string): string => /^v?([\d.]+)/.exec(splitTag(name)[1] ?? "")?.[1]?.concat(".") ?? ""
-  const isLooser = repositoryOf(tag) === repositoryOf(lastTag) && numberIn(lastTag).startsWith(numberIn(tag))
+  const numbersIn = (name: string): ReadonlyArray<string> => splitTag(name)[1]?.match(/\d+(\.\d+)*/g) ?? []
+  const isLooser =
+    repositoryOf(tag) === repositoryOf(lastTag) &&
+    numbersIn(tag).every((number, index) => `${numbersIn(lastTag)[index]}.`.startsWith(`${number}.`))
   if (tag === lastTag || !isLooser || !mayFindData(spec, planned.volumes)) return
   const lookup = await lookUpTag(caller, tag)
   if (lookup.state !== "unanswered") return
@@ -116,7 +133,7 @@ async function refuseBlindChange(
   const copy = planned.images.copies.get(key)?.image
   if (copy && (await isNewer(caller, planned, copy, last))) return
   throw new CliError(
-    `service ${key}: the registry did not answer for ${tag} (${lookup.reason}), and an engine's copy may be older than ${lastTag}. Deploy again later, or write pull_policy: never to ship the builder's copy.\n\nNothing was built or changed.`,
+    `service ${key}: the registry did not answer for ${tag} (${lookup.reason}), and an engine's copy may be older than ${lastTag}. Deploy again later, name the full version in the tag, or write pull_policy: never to ship the builder's copy.\n\nNothing was built or changed.`,
   )
 }
 

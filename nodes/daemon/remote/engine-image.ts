@@ -3,7 +3,7 @@ import { type ApiError, apiError } from "../../../core/errors.ts"
 import { isFolderName } from "../../../core/model/folders.ts"
 import { send, type UnixAddress } from "../../engine/client/client.ts"
 import { DockerClient } from "../../engine/docker/client.ts"
-import { orLocalImage, pullImage } from "../../engine/docker/pull.ts"
+import { pullImage } from "../../engine/docker/pull.ts"
 import { readNodeImage } from "../../engine/node-image.ts"
 import type { NodeImage } from "../../protocol/node-image.ts"
 import { readRealPath } from "../copier/folder-state.ts"
@@ -22,9 +22,11 @@ export const describeImage = (engine: UnixAddress, name: string, data?: string):
     return readNodeImage(get, name, isData)
   })
 
+/** A tag that the engine has is left as it is, because a database may run on it. */
 export function pullAhead(engine: UnixAddress, image: string, auth?: string): Effect.Effect<null, ApiError> {
   const docker = new DockerClient(engine)
-  return orLocalImage(pullImage(docker, image, auth), docker, image).pipe(
+  return docker.callOnce({ path: `/images/${image}/json` }).pipe(
+    Effect.catch(() => pullImage(docker, image, auth)),
     Effect.mapBoth({ onSuccess: () => null, onFailure: ({ message }) => apiError(502, message) }),
   )
 }

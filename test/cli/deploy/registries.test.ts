@@ -90,6 +90,17 @@ describe("a database that first starts on existing data", () => {
     expect(shop.version).toBe("2")
   })
 
+  it("takes the version of a seed from the container that had its folder on this machine", async () => {
+    const shop = await Shop.with("public")
+    shop.parts = { host: "unix:///simulated.sock" }
+    shop.write("db/rows", "row")
+    await shop.writeData(`${shop.folder}/db`, "--name=old")
+    await shop.push("2")
+    shop.save({ db: { ...db, volumes: ["./db:/var/lib/mysql"] } })
+    expect(await shop.deploys(0, "--path", "./db=seed")).toContain("of the container old on this machine")
+    expect(shop.version).toBe("1")
+  })
+
   it("does not take the node's tag for seeded data", async () => {
     const shop = await Shop.with("public")
     await shop.moveTag()
@@ -136,10 +147,11 @@ describe("while a registry does not answer", () => {
     async (service) => {
       const shop = await copied("public", service)
       const before = shop.objects()
+      shop.write("config.json", "{}")
       expect(await shop.deploys()).toContain("--pull db")
       await shop.succeeds("tag", `${tag}-2`, tag)
       shop.registryIs("failing")
-      await shop.deploys()
+      expect(await shop.deploys()).toContain("To ship it, write pull_policy: never")
       expect([shop.version, shop.objects()]).toEqual(["1", before])
       shop.registryIs("working")
       await shop.deploys(0, "--pull")
@@ -155,6 +167,64 @@ describe("while a registry does not answer", () => {
     const shop = await copied(access, service)
     await shop.deploys()
     expect(shop.version).toBe("2")
+  })
+
+  it("the user's own application with uploads follows the builder's copy", async () => {
+    const shop = await copied("private", { ...app, volumes: ["data:/uploads"] })
+    await shop.push("3")
+    shop.registryIs("failing")
+    await shop.deploys()
+    expect(shop.version).toBe("3")
+  })
+
+  it("an application with a VOLUME follows a builder whose store gives every image a digest", async () => {
+    const shop = await copied("public", { ...app, volumes: ["data:/uploads"] })
+    await shop.push("3", "VOLUME /uploads")
+    shop.registryIs("failing")
+    shop.intercept = async ({ url }, send) => {
+      const response = await send()
+      if (!response.ok || !/\/images\/.+\/json/.test(url)) return response
+      return Response.json({ ...Object(await response.json()), Descriptor: {} })
+    }
+    await shop.deploys()
+    expect(shop.version).toBe("3")
+  })
+
+  it("a database without a digest keeps its version through a change, a job of its tag and a reboot", async () => {
+    const shop = await Shop.with("public")
+    await shop.succeeds("rmi", tag)
+    shop.answerLookups(429, "toomanyrequests", "all")
+    shop.save({ db: { ...db, deploy: onWorker } }, { volumes })
+    expect(await shop.deploys()).toContain("each node pulls by tag")
+    shop.intercept = (_, send) => send()
+    await shop.push("2")
+    await shop.succeeds("node", "update", "--availability", "pause", "manager1")
+    const backup = { image: tag, command: "true", triggers: { schedule: [{ cron: "* * * * *" }] } }
+    shop.save({ db: { ...db, deploy: onWorker, environment: ["A=b"] } }, { volumes, jobs: { backup } })
+    await shop.deploys()
+    shop.cluster.run("2m")
+    shop.cluster.act({ do: "crash", host: "worker1" })
+    shop.cluster.run("1m")
+    shop.cluster.act({ do: "start", host: "worker1" })
+    shop.cluster.run("1m")
+    expect(shop.version).toBe("1")
+    await shop.deploys(0, "--pull")
+    expect(shop.version).toBe("2")
+  })
+
+  it("a database can change to a tag that names another version after a word", async () => {
+    const shop = await Shop.with("public")
+    shop.answerLookups(503, "unavailable", "all")
+    for (const version of ["16", "17"]) {
+      const image = tag.replace("latest", `pg${version}`)
+      await shop.push(version)
+      await shop.succeeds("tag", tag, image)
+      await shop.succeeds("push", image)
+      await shop.succeeds("rmi", image)
+      shop.save({ db: { ...db, image } }, { volumes })
+      await shop.deploys()
+      expect(shop.version).toBe(version)
+    }
   })
 
   it("the copy's version outlasts down", async () => {
@@ -220,6 +290,22 @@ describe("a scheduled job's image", () => {
     expect(shop.started("backup")).toHaveLength(3)
   })
 
+  it("gets only what is left of the deploy's timeout", async () => {
+    const shop = await Shop.with("public")
+    shop.save({}, { jobs: { backup } })
+    let isLate = false
+    shop.intercept = async ({ url, method }, send) => {
+      if (method === "POST" && url.includes("/drydock/pulls/")) return new Promise(() => {})
+      const response = await send()
+      if (!isLate && shop.cluster.world.bestStore()?.find("services", "name", "shop_backup").length) {
+        isLate = true
+        shop.cluster.run("10m")
+      }
+      return response
+    }
+    expect(await shop.deploys(0, "--detach")).toContain("has not finished in time")
+  })
+
   it("is pulled to the node with its data, and a failure is a warning", async () => {
     const shop = await Shop.with("private", 3)
     const deploy = { placement: { constraints: ["node.hostname==worker3"] } }
@@ -267,6 +353,28 @@ describe("a drain", () => {
     )
   })
 
+  it("does not warn if another node is too old to pull first", async () => {
+    const { shop, node } = await running()
+    let pulls = 0
+    shop.intercept = async ({ url, method }, send) =>
+      method === "POST" && url.includes("/drydock/pulls/")
+        ? Response.json({ message: "failed" }, { status: ++pulls === 1 ? 502 : 501 })
+        : send()
+    expect((await shop.run("node", "drain", node)).text).toContain("0 will find no node")
+  })
+
+  it("blames only the service whose pull has stalled", async () => {
+    const shop = new Shop({ workers: 1 })
+    await shop.succeeds("node", "update", "--availability", "pause", "manager1")
+    shop.save({ a: { image: "nginx", restart: "always" }, b: { image: "nginx", restart: "always" } })
+    await shop.deploys()
+    await shop.succeeds("node", "update", "--availability", "active", "manager1")
+    let pulls = 0
+    shop.intercept = ({ url }, send) =>
+      url.includes("/drydock/pulls/") && ++pulls === 1 ? new Promise(() => {}) : send()
+    expect((await shop.run("node", "drain", "--timeout", "5s", "worker1")).text).toContain("1 will find no node")
+  })
+
   it("pulls nothing first with --force", async () => {
     const { shop, node } = await running()
     shop.registryIs("expired")
@@ -289,6 +397,21 @@ describe("a pull", () => {
     await shop.succeeds("service", ...command.split(" "))
     shop.cluster.run("15s")
     expect(shop.pulls.join()).not.toContain("nginx")
+  })
+
+  it("goes on for a move, and ends when that is cancelled", async () => {
+    const shop = new Shop({ workers: 1 })
+    await shop.succeeds("node", "update", "--availability", "pause", "worker1")
+    shop.save({ db: { image: "nginx", restart: "always", volumes: ["data:/data"] } }, { volumes })
+    await shop.deploys()
+    await shop.succeeds("node", "update", "--availability", "active", "worker1")
+    shop.registryIs("stalled")
+    await shop.succeeds("volume", "move", "--detach", "shop_data", "worker1")
+    shop.cluster.run("30s")
+    expect(shop.pulls).toHaveLength(1)
+    await shop.succeeds("volume", "move", "--cancel", "shop_data")
+    shop.cluster.run("15s")
+    expect(shop.pulls).toEqual([])
   })
 
   it("goes on for the task's replacement", async () => {

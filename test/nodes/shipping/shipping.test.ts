@@ -283,3 +283,21 @@ describe("a new deploy repairs", () => {
     expect(await shop.page()).toBe("one")
   })
 })
+
+it("a node stops loading the image of a removed service, and loads it for a later one", async () => {
+  const shop = new Shipper(1)
+  const { cluster } = shop
+  cluster.setLink("manager1", "worker1", { latency: 500 })
+  await shop.build(`page${filler(30)}`)
+  const { image } = await shop.ship()
+  const reads = vi.spyOn(shop.host("manager1").chunks, "get")
+  shop.release(webSpec(image))
+  await cluster.until(() => reads.mock.calls.length > 0)
+  cluster.request({ op: "service.remove", name: "shop_web" })
+  await cluster.run("1m")
+  expect(reads.mock.calls.length).toBeLessThan(30)
+  expect(shop.host("worker1").engine.image(image)).toBeUndefined()
+  shop.release(webSpec(image))
+  await cluster.untilConverged()
+  expect(cluster.running("shop_web")).toHaveLength(1)
+})
