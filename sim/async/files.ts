@@ -4,7 +4,7 @@ import { createRequire } from "node:module"
 import { resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import { OwnFileHandle, type Perform } from "./file-handle.ts"
-import { wrap, type ZoneFiles } from "./zone.ts"
+import { type FileWrite, wrap, type ZoneFiles } from "./zone.ts"
 
 type Args = Array<unknown>
 type Module = Record<string, ((...args: Args) => unknown) | undefined>
@@ -43,6 +43,15 @@ function isOwnCall(files: ZoneFiles, name: string, args: Args): boolean {
   return targets.some((target) => target !== undefined && files.owns(target))
 }
 
+function writeOf(files: ZoneFiles, name: string, args: Args): FileWrite | undefined {
+  if (!/^(writev?|(write|append|copy)File|f?truncate|rename)$/.test(name)) return undefined
+  const target = targetOf(args[copiers.includes(name) ? 1 : 0])
+  const path = typeof target === "number" ? files.descriptors.get(target) : target
+  if (path === undefined) return undefined
+  const position = ArrayBuffer.isView(args[1]) ? (args[4] ?? Object(args[2]).position) : args[2]
+  return /^writev?$/.test(name) && typeof position === "number" ? { path, position } : { path }
+}
+
 /** `readFile`, `writeFile` and `appendFile` take a signal, which their synchronous twins ignore. */
 function performUnlessAborted(files: ZoneFiles, name: string, args: Args): unknown {
   const { signal } = Object(args.at(-1))
@@ -59,7 +68,7 @@ function perform(files: ZoneFiles, name: string, args: Args, call = () => fs[`${
   // Nothing here can lose what is not flushed, and a real flush would take most of a search's time.
   if (name === "fsync" || name === "fdatasync") return void fs.fstatSync?.(first)
   const result = call()
-  if (name === "open") files.descriptors.add(Number(result))
+  if (name === "open") files.descriptors.set(Number(result), String(targetOf(first)))
   if (name === "close") files.descriptors.delete(Number(first))
   return result
 }
@@ -115,6 +124,7 @@ function withCallback(files: ZoneFiles, name: string, given: Args, original: () 
       else if (/^(read|write)v?$/.test(name)) callback(null, result, args[1])
       else callback(null, ...(result === undefined ? [] : [result]))
     },
+    writeOf(files, name, args),
   )
   return undefined
 }
@@ -141,6 +151,7 @@ const promisesOf =
       files.later(
         () => performUnlessAborted(files, name, args),
         (error, value) => (error ? reject(error) : resolve(value)),
+        writeOf(files, name, args),
       ),
     )
     if (name === "open") return new OwnFileHandle(Number(result), promisesOf(files))
@@ -162,6 +173,10 @@ export function wrapFiles(): void {
       promisesOf(files)(name, first instanceof OwnFileHandle ? first.fd : first, ...rest),
     )
     if (!readers.includes(name))
-      wrapCall(fs, `${name}Sync`, name, (files, args, original) => perform(files, name, args, original))
+      wrapCall(fs, `${name}Sync`, name, (files, args, original) => {
+        const write = writeOf(files, name, args)
+        if (write) files.noteSynchronousSave(write)
+        return perform(files, name, args, original)
+      })
   }
 }

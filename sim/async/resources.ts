@@ -29,9 +29,11 @@ function beginJob({ clock }: Zone, id: number, type: string, isOver = (): boolea
   owners.set(id, clock)
 }
 
-/** ws draws the key of a handshake and the masks of frames. The other end undoes both, so they cannot change a run. */
+/** A WebSocket, of ws or of Node, draws the key of a handshake and the masks of frames. The other end undoes both, so they cannot change a run. */
 const isDrawnByWs = (): boolean =>
-  /node:internal\/crypto\/random.*\n.*[\\/]ws[\\/]lib[\\/](sender|websocket)\.js/.test(new Error().stack ?? "")
+  /node:internal\/crypto\/random.*\n.*([\\/]ws[\\/]lib[\\/](sender|websocket)\.js|generateMask .*undici)/.test(
+    new Error().stack ?? "",
+  )
 
 function noteResource(zone: Zone, id: number, type: string, resource: object): void {
   if (/^(FSREQ|FILEHANDLECLOSEREQ)/.test(type)) {
@@ -53,6 +55,7 @@ function noteResource(zone: Zone, id: number, type: string, resource: object): v
       return write.apply(resource, args)
     })
   } else if (type in native) zone.clock.report("outside", descriptions[type] ?? `used a real resource (${type})`)
+  else if (!(resource instanceof asyncHooks.AsyncResource)) zone.clock.noteAddon?.(type)
 }
 
 const hook = asyncHooks.createHook({

@@ -11,6 +11,9 @@ const turns_max = 20_000
 /** The longest wall-clock time for which virtual time may stand still. */
 const standstill_ms: Millis = 60_000
 
+export const allowAdvice = (kind: Unrepeatable): string =>
+  `the run may not repeat; allow: ["${kind}"] accepts that, but one seed can then pass now and fail next time`
+
 type TimedWorld = Pick<World, "queue" | "now" | "start" | "seed">
 
 /** How far time is to pass. */
@@ -87,7 +90,7 @@ export class Timeline implements ZoneClock {
       this.doubts.add(`a tool ${what}`)
       return
     }
-    const message = `a tool ${what}\n(the run may not repeat; allow: ["${kind}"] accepts that; ${this.moment})`
+    const message = `a tool ${what}\n(${allowAdvice(kind)}; ${this.moment})`
     // The tool's own frames come after many of Node's.
     const { stackTraceLimit } = Error
     Error.stackTraceLimit = 30

@@ -14,14 +14,21 @@ export interface Job {
   readonly isOver: () => boolean
 }
 
+/** A call that changes what a path contains. Writes at different positions do not disturb each other. */
+export interface FileWrite {
+  readonly path: string
+  readonly position?: number
+}
+
 /** A zone's own folder, in which calls of `node:fs` take virtual time. */
 export interface ZoneFiles {
-  /** Those that are open in the folder. */
-  readonly descriptors: Set<number>
+  /** Those that are open in the folder, with their paths. */
+  readonly descriptors: Map<number, string>
   /** Whether an absolute path or a descriptor is in the folder. */
   owns(target: string | number): boolean
   /** Performs a call when its time has come, and then gives the zone its result. A crash may come before either. */
-  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void): void
+  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void, write?: FileWrite): void
+  noteSynchronousSave(write?: FileWrite): void
   noteWriteElsewhere(path: string): void
   /** A request has reached the thread pool without passing a wrapper. */
   noteBypass(): void
@@ -38,6 +45,8 @@ export interface ZoneClock {
   /** The code did something that no seed decides. `what` completes "a tool ...". */
   report(kind: Unrepeatable, what: string): void
   readonly files?: ZoneFiles
+  /** Native code other than Node's own has begun asynchronous work of this name. */
+  noteAddon?(name: string): void
   /** The zone has restarted or cleared a timer of another one. */
   noteTimerOf?(owner: ZoneClock, how: "restarted" | "cleared"): void
 }

@@ -36,7 +36,7 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
     )
 
     const outcome = await run(join(root, "node_modules/.bin/vitest"), ["run", "--config", "seeded.config.mjs"])
-    expect(succeeded(outcome)).toMatch(/Test Files +7 passed/)
+    expect(succeeded(outcome)).toMatch(/Test Files +8 passed/)
   }, 900_000)
 
   const failing = `test("survives", () => {

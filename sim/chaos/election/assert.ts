@@ -1,4 +1,6 @@
+import { randomInt } from "node:crypto"
 import type * as FastCheckModule from "fast-check"
+import { real } from "../../async/zone.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { warnOnce } from "../../cluster/warnings.ts"
 import type { FastCheck } from "../property/arbitraries.ts"
@@ -12,6 +14,7 @@ import { electionSchedules } from "./schedules.ts"
 import { checkSpec, type ElectionSpec, setupOf } from "./spec.ts"
 import { checkElectionSchedule, type ElectionSchedule, faultNamesOf } from "./steps.ts"
 import { Warnings } from "./warnings.ts"
+import type { ElectionWorld } from "./world.ts"
 
 export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed"> {
   /** Runs only this schedule, as a regression test. `sometimes` checks need not be reached. */
@@ -49,10 +52,10 @@ function resultOf(
   runs: number,
   reached: ElectionResult["reached"],
   counts: Counts,
-  faults: number,
-): ElectionResult {
-  const summary = describePass(spec.checks, runs, { fault: faults, election: counts.elections })
-  return { summary, runs, reached, ...counts }
+  effects: ReadonlyArray<Effect>,
+): Passed {
+  const summary = describePass(spec.checks, runs, { fault: effects.length, election: counts.elections })
+  return { summary, runs, reached, ...counts, effects }
 }
 
 /** The random faults of a few runs may all miss the leader. Such a search draws on, up to the default length. */
@@ -92,17 +95,66 @@ export async function assertElection<Message>(
     throw new TypeError("a given schedule runs once: leave out numRuns and seed")
 
   const warnings = new Warnings()
-  const onWarnings = (ofRun: Warnings): void => {
-    for (const text of warnings.merge(ofRun)) warnOnce(text)
+  let last: ElectionWorld | undefined
+  let synchronousSave = ""
+  const onEnd = (world: ElectionWorld): void => {
+    // The report is about the last run that failed.
+    if (!last?.failure || world.failure?.kind === last.failure.kind) last = world
+    synchronousSave ||= world.folders.synchronousSave ?? ""
+    for (const text of warnings.merge(world.warnings)) warnOnce(text)
   }
-  const run: Run = (schedule, settings) => runElection(spec, schedule, { ...settings, trace, onWarnings })
+  const run: Run = (schedule, settings) => runElection(spec, schedule, { ...settings, trace, onEnd })
   try {
-    const result = await (given ? assertOne(spec, given, run, trace) : assertMany(fc, spec, parameters, run, trace))
-    return { ...result, summary: [result.summary, ...warnings.lines].join("\n") }
+    const { effects, ...result } = await (given
+      ? assertOne(spec, given, run, trace)
+      : withKnownSeed(fc, parameters, (seeded) => assertMany(fc, spec, seeded, run, trace)))
+    const listed = given ? given.steps.filter((step) => step.do === "disk").map((step) => step.do) : (spec.faults ?? [])
+    const disk = `A slow disk delays only node.disk and asynchronous calls in node.folder, and no synchronous save${synchronousSave}. The fault "freeze" stalls a whole process, as such a save does.`
+    return {
+      ...result,
+      summary: [reportUntested(result.summary, listed, effects, { disk }), ...warnings.lines].join("\n"),
+    }
   } catch (error) {
-    throw error instanceof Error ? withWarnings(error, warnings) : error
+    if (!(error instanceof Error)) throw error
+    throw withWarnings(
+      last && hangsInStart(spec, last) ? withMessage(error, `${notStarted}\n\n${error.message}`) : error,
+      warnings,
+    )
   }
 }
+
+const notStarted =
+  "no node's start() has returned, so the election was not tested. It may wait for something outside virtual time, " +
+  "such as a native addon, or for the other nodes. If it is only slow, raise recover_ms."
+
+const hangsInStart = ({ timeout_ms }: ElectionSpec, { hasStarted, failure, now, warnings }: ElectionWorld): boolean =>
+  !hasStarted && failure?.kind !== "error" && (now >= timeout_ms || warnings.has("addon"))
+
+/** Less than the default timeout of any test runner. */
+const seedNotice_ms = 1_000
+
+type SearchParameters = Pick<ElectionOptions, "numRuns" | "seed">
+
+/** A test runner's timeout ends a search without a report, so a long one prints the seed that it has drawn. */
+async function withKnownSeed<A>(
+  fc: FastCheck,
+  given: SearchParameters,
+  search: (seeded: SearchParameters) => Promise<A>,
+): Promise<A> {
+  if ((given.seed ?? (fc as typeof FastCheckModule).readConfigureGlobal?.()?.seed) !== undefined) return search(given)
+  const seed = randomInt(2 ** 31)
+  const notice = real.setTimeout(
+    () => console.warn(`drydock: to repeat this search, pass { seed: ${seed} }`),
+    seedNotice_ms,
+  )
+  return search({ ...given, seed }).finally(() => notice.close())
+}
+
+/** `effects`: the faults that took effect. */
+type Passed = ElectionResult & { readonly effects: ReadonlyArray<Effect> }
+
+const withMessage = (error: Error, message: string): Error =>
+  Object.assign(error, { message, stack: error.stack?.replace(error.message, () => message) })
 
 type Run = (schedule: ElectionSchedule, settings?: Parameters<typeof runElection>[2]) => Promise<ElectionOutcome>
 
@@ -111,17 +163,16 @@ function withWarnings(error: Error, { lines }: Warnings): Error {
   if (lines.length === 0) return error
   const at = error.message.lastIndexOf(`\n\n${regressionHeading}`)
   const [before, after] = at < 0 ? [error.message, ""] : [error.message.slice(0, at), error.message.slice(at)]
-  const message = `${before}\n\n${lines.join("\n")}${after}`
-  return Object.assign(error, { message, stack: error.stack?.replace(error.message, () => message) })
+  return withMessage(error, `${before}\n\n${lines.join("\n")}${after}`)
 }
 
 async function assertMany(
   fc: Parameters<typeof assertElection>[0],
   spec: ElectionSpec,
-  parameters: Pick<ElectionOptions, "numRuns" | "seed">,
+  parameters: SearchParameters,
   run: Run,
   trace: boolean,
-): Promise<ElectionResult> {
+): Promise<Passed> {
   const search = new Search<ElectionOutcome>(
     spec.checks.filter((check) => typeof check !== "string"),
     askedRuns(fc, parameters),
@@ -170,7 +221,13 @@ async function assertMany(
       : `not shrunk (run ${details.numRuns} of fast-check's seed ${details.seed})`
     const report = explainElection(failed.failure, failed, schedule, heading, trace)
     const repeats = mayShrink && (await failsAgain(spec, schedule, failed.failure))
-    throw createError(repeats ? report : `${report}\n\n${notRepeatable}`, schedule, failed)
+    throw createError(
+      repeats
+        ? report
+        : `${report}\n\n${notRepeatable}${spec.allow?.length ? " What allow accepts may be the cause too." : ""}`,
+      schedule,
+      failed,
+    )
   }
   const reached = search.conclude(details)
   requireElections(counts.elections)
@@ -180,16 +237,10 @@ async function assertMany(
       `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,
     )
   }
-  const result = resultOf(spec, details.numRuns, reached, counts, effects.length)
-  return { ...result, summary: reportUntested(result.summary, spec.faults ?? [], effects) }
+  return resultOf(spec, details.numRuns, reached, counts, effects)
 }
 
-async function assertOne(
-  spec: ElectionSpec,
-  schedule: ElectionSchedule,
-  run: Run,
-  trace: boolean,
-): Promise<ElectionResult> {
+async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, run: Run, trace: boolean): Promise<Passed> {
   checkElectionSchedule(schedule, setupOf(spec))
   const outcome = await run(schedule)
   const { failure, reached, elections } = outcome
@@ -200,7 +251,7 @@ async function assertOne(
     1,
     Object.fromEntries(reached.map((name) => [name, 1])),
     withRun(noCounts, schedule, outcome),
-    outcome.effective.length,
+    outcome.effective.map(faultNamesOf),
   )
 }
 

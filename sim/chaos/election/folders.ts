@@ -1,16 +1,18 @@
 // Each node's `folder`: a real one, whose asynchronous calls wait for the node's simulated disk.
 import fs from "node:fs"
 import { tmpdir } from "node:os"
-import { join, sep } from "node:path"
-import { outside, type ZoneFiles } from "../../async/zone.ts"
+import { basename, join, sep } from "node:path"
+import { type FileWrite, outside, type ZoneFiles } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
-import { stackFrames, type Warnings } from "./warnings.ts"
+import { describeLine, stackFrames, type Warnings } from "./warnings.ts"
 
 /**
  * The folders of one run. Each process finds its node's files under a new path, because modules outlive a crash:
  * write-file-atomic keeps a queue for each path, in which every later write would wait for one that never ends.
  */
 export class Folders {
+  /** Where a node has first saved without waiting for its disk, as " (at FILE:LINE)". */
+  synchronousSave: string | undefined
   #root: string | undefined
   /** By node: the real folder, which is renamed for each process. */
   readonly #latest = new Map<string, string>()
@@ -39,7 +41,11 @@ export class Folders {
   }
 
   remove(): void {
-    if (this.#root) fs.rmSync(this.#root, { recursive: true, force: true })
+    try {
+      if (this.#root) fs.rmSync(this.#root, { recursive: true, force: true, maxRetries: 3 })
+    } catch {
+      // A native addon may still be writing there. That must not replace the run's own result.
+    }
   }
 }
 
@@ -48,14 +54,15 @@ interface Process {
   readonly id: string
   readonly pid: number
   readonly isAlive: boolean
-  readonly world: { readonly folders: Folders; readonly warnings: Warnings }
+  readonly world: { readonly folders: Folders; readonly warnings: Warnings; noteDiskUse(id: string): void }
   keepAlive(): () => void
   enter(act: () => void): void
 }
 
 /** The files of one process. */
 export class ProcessFiles implements ZoneFiles {
-  readonly descriptors = new Set<number>()
+  readonly descriptors = new Map<number, string>()
+  readonly #writes = new Set<FileWrite>()
   readonly #process: Process
   readonly #disk: Disk<() => void>
   #path: string | undefined
@@ -82,9 +89,12 @@ export class ProcessFiles implements ZoneFiles {
     return folder !== undefined && (target === folder || target.startsWith(folder + sep))
   }
 
-  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void): void {
+  later(perform: () => unknown, done: (error: unknown, result?: unknown) => void, write?: FileWrite): void {
     const process = this.#process
     if (!process.isAlive) return
+    if (write) this.#checkOverlap(write)
+    if (write) this.#writes.add(write)
+    process.world.noteDiskUse(process.id)
     const release = process.keepAlive()
     let outcome: Parameters<typeof done> = [undefined]
     const call = (): void => {
@@ -97,14 +107,30 @@ export class ProcessFiles implements ZoneFiles {
     this.#disk.write(call, () =>
       process.enter(() => {
         release()
+        if (write) this.#writes.delete(write)
         done(...outcome)
       }),
     )
   }
 
+  noteSynchronousSave(write?: FileWrite): void {
+    this.#process.world.folders.synchronousSave ??= describeLine()
+    if (write && this.#process.isAlive) this.#checkOverlap(write)
+  }
+
+  #checkOverlap({ path, position }: FileWrite): void {
+    const { world, id } = this.#process
+    const overlaps = (other: FileWrite): boolean =>
+      other.path === path && (position === undefined || (other.position ?? position) === position)
+    if (world.warnings.has("overlap") || ![...this.#writes].some(overlaps)) return
+    const advice =
+      "Here they take effect in order, but Node may leave the older content, or a mixture. Await each write before the next"
+    world.warnings.add("overlap", `${id} made overlapping writes to ${basename(path)}`, advice)
+  }
+
   /** As the kernel does when a process dies. */
   closeAll(): void {
-    for (const fd of this.descriptors) {
+    for (const fd of this.descriptors.keys()) {
       try {
         outside(() => fs.closeSync(fd))
       } catch {

@@ -9,6 +9,7 @@ import { currentZone, type Destination, type Job, wrap, Zone, type ZoneClock } f
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
+import type { Connection } from "./databases.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
 import { type Folders, ProcessFiles } from "./folders.ts"
@@ -17,7 +18,7 @@ import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 import type { Exchange, Traffic } from "./traffic.ts"
 import { inbox_max, type Received } from "./votes.ts"
-import type { Warnings } from "./warnings.ts"
+import { describeLine, type Warnings } from "./warnings.ts"
 
 /** What survives a crash. */
 export interface Host {
@@ -61,6 +62,8 @@ export interface Surroundings {
   readonly hasRealSockets: boolean
   readonly traffic: Traffic
   readonly folders: Folders
+  /** The open connections to SQLite that belong to a process. */
+  readonly databases: Set<Connection>
   readonly warnings: Warnings
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>
@@ -77,6 +80,7 @@ export interface Surroundings {
   exited(host: Host, how: string): void
   notSimulated(what: string, advice?: string): Error
   countEvent(): void
+  noteDiskUse(id: string): void
   note(what: string): void
   threw(id: string, error: unknown): void
 }
@@ -183,7 +187,15 @@ export class NodeProcess implements ZoneClock {
   }
 
   report(kind: Unrepeatable, what: string): void {
-    this.world.timeline.report(kind, what)
+    const { timeline } = this.world
+    timeline.report(kind, timeline.allows(kind) ? what : what + describeLine())
+  }
+
+  noteAddon(name: string): void {
+    const advice =
+      "Its files, locks and threads are not simulated, and no crash ends them. Unless it only computes, " +
+      "give the election another storage in this test: node.disk, or files or SQLite in node.folder"
+    this.world.warnings.add("addon", `${this.id} called a native addon, "${name}"`, advice)
   }
 
   noteTimerOf(owner: ZoneClock, how: "restarted" | "cleared"): void {
@@ -384,6 +396,7 @@ export class NodeProcess implements ZoneClock {
           new Promise((resolve) => {
             const json = JSON.stringify(value)
             written.set(key, json)
+            this.world.noteDiskUse(host.id)
             const release = this.keepAlive()
             const finish = (): void => {
               release()

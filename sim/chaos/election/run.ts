@@ -7,13 +7,13 @@ import type { Failure } from "../suite.ts"
 import { EventChecks, steady_timeouts } from "./checks.ts"
 import { watchExitCode } from "./exit-code.ts"
 import { isolateNodes } from "./globals.ts"
+import { watchNativeCode } from "./native-code.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
 import { currentNode } from "./process.ts"
 import type { ElectionSpec } from "./spec.ts"
 import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
-import type { Warnings } from "./warnings.ts"
 import { ElectionWorld } from "./world.ts"
 
 export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" | "wins"> {
@@ -49,7 +49,7 @@ export async function runElection(
     until_ms = Number.POSITIVE_INFINITY,
     waitsLong = true,
     onEvent = (): void => {},
-    onWarnings = (_: Warnings): void => {},
+    onEnd = (_: ElectionWorld): void => {},
   } = {},
 ): Promise<ElectionOutcome> {
   install()
@@ -59,10 +59,8 @@ export async function runElection(
 
   const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
-  // Also if the run throws, which they may explain.
-  return new Runner(spec, world, onEvent)
-    .run(schedule, startLimit(spec, waitsLong))
-    .finally(() => onWarnings(world.warnings))
+  // Also if the run throws, which its warnings may explain.
+  return new Runner(spec, world, onEvent).run(schedule, startLimit(spec, waitsLong)).finally(() => onEnd(world))
 }
 
 class Runner {
@@ -95,6 +93,7 @@ class Runner {
     let hasMetLeader: boolean
     watchResources(world.timeline)
     const unwatchExitCode = watchExitCode(currentNode)
+    const unwatchNativeCode = watchNativeCode()
     try {
       // Slow links do not wait for the origin: the first election is the most contested one.
       const others = steps.filter((step) => step.do !== "slow")
@@ -118,6 +117,7 @@ class Runner {
       world.close()
       unwatchResources(world.timeline)
       unwatchExitCode()
+      unwatchNativeCode()
     }
     const { failure, cause, log } = world
     if (cause instanceof CheckMisuse) throw cause
@@ -131,7 +131,7 @@ class Runner {
       wins,
       reached: [...this.#checks.reached],
       skipped: this.#skipped,
-      effective: [...this.#effective, ...Array.from(world.metMessages, (step) => step.do)],
+      effective: [...this.#effective, ...Array.from(world.hits, (step) => step.do)],
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
@@ -215,7 +215,7 @@ class Runner {
     this.#world.timeline.after(step.after_ms ?? 0, () => {
       this.#starting--
       this.#hasMetLeader ||= this.#observer.leaders.length > 0
-      if (!needsMessage(step)) this.#effective.push(step.do)
+      if (!needsMessage(step) && step.do !== "disk") this.#effective.push(step.do)
       this.#world.begin(step)
     })
   }

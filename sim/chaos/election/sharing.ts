@@ -1,5 +1,5 @@
 // All nodes run in one process, so a module can hand one node the connection or the timer of another.
-import type { Warnings } from "./warnings.ts"
+import { stackFrames, type Warnings } from "./warnings.ts"
 
 /** A node's process. */
 interface Process {
@@ -16,9 +16,21 @@ function describeOwner(user: Process, owner: Process): string {
   return owner.id === user.id ? "its own earlier process" : owner.id
 }
 
+/** Warns if the call comes from Node's own undici. `fetch` does not use that here. */
+function isGlobalWebSocket({ id, world }: Process): boolean {
+  const { inner } = stackFrames()
+  if (!inner.some((frame) => frame.includes("deps/undici"))) return false
+  const advice =
+    "It has one timer and one pool of connections for all nodes, so a handshake that stalls may never time out. " +
+    'Import { WebSocket } from "ws" instead, which has the same interface'
+  world.warnings.add("websocket", `${id} used Node's global WebSocket`, advice)
+  return true
+}
+
 /** `user` writes to a connection, or gives its client a command. */
 export function noteConnectionUse(user: Process, owner: Process | undefined): void {
   if (owner === undefined || owner === user || !user.isAlive) return
+  if (user.world.warnings.has("connection") || isGlobalWebSocket(user)) return
   const what = `${user.id} used a connection that ${describeOwner(user, owner)} opened`
   user.world.warnings.add(
     "connection",
@@ -29,7 +41,7 @@ export function noteConnectionUse(user: Process, owner: Process | undefined): vo
 
 /** `user` restarts or clears a timer. */
 export function noteTimerUse(user: Process, owner: Process): void {
-  if (!user.isAlive) return
+  if (!user.isAlive || user.world.warnings.has("timer") || isGlobalWebSocket(user)) return
   const advice =
     "That timer stops with the process that set it, so the timeouts that depend on it may never fire. Keep timers in start. " +
     "If a package has one for the whole process, as undici does, add a timeout of your own, such as AbortSignal.timeout()"

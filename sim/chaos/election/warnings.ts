@@ -1,7 +1,7 @@
 // What makes a run test less than it seems to. These only warn, so that a test which passes goes on passing.
 import { fileURLToPath } from "node:url"
 
-type Kind = "files" | "bypass" | "connection" | "timer" | "dns"
+type Kind = "files" | "bypass" | "connection" | "timer" | "dns" | "database" | "overlap" | "addon" | "websocket"
 
 /** Where Drydock's own code is: in a clone, in dist/, or in the bundled library. */
 const root = fileURLToPath(import.meta.url).replace(/(sim[\\/]chaos[\\/]election|library|bundle)[\\/][^\\/]*$/, "")
@@ -26,12 +26,12 @@ export function stackFrames(): { readonly inner: ReadonlyArray<string>; readonly
     return /:\d+:\d+$/.test(place) && !place.startsWith("node:") && !isOwn(place)
   }
   const first = frames.findIndex(isCaller)
-  const inner = frames.slice(0, Math.max(0, first)).filter((frame) => frame.includes("node:"))
+  const inner = frames.slice(0, first < 0 ? undefined : first).filter((frame) => frame.includes("node:"))
   return { inner, callers: frames.filter(isCaller).map(placeOf) }
 }
 
 /** The line that made the call, and if that is in a package, also the user's own line that led to it. */
-function describeLine(): string {
+export function describeLine(): string {
   const { callers } = stackFrames()
   const [first] = callers
   if (first === undefined) return ""

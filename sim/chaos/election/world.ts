@@ -1,6 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import { Random } from "../../../core/random.ts"
-import { Timeline } from "../../async/timeline.ts"
+import { allowAdvice, Timeline } from "../../async/timeline.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { Disk } from "../../disk/disk.ts"
 import type { LockStore } from "../../docker/lock-store.ts"
@@ -9,6 +9,7 @@ import { EventQueue } from "../../time/event-queue.ts"
 import { CheckMisuse } from "../property/check.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
+import type { Connection } from "./databases.ts"
 import { Folders } from "./folders.ts"
 import { LateReplies } from "./late-replies.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
@@ -41,6 +42,7 @@ export class ElectionWorld implements Surroundings {
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
   readonly folders = new Folders()
+  readonly databases = new Set<Connection>()
   readonly warnings = new Warnings()
   readonly ids: ReadonlyArray<string>
   readonly addressOf = addressOf
@@ -57,8 +59,10 @@ export class ElectionWorld implements Surroundings {
   isDirty = true
   /** Whether any fault has begun. */
   hasHadFault = false
-  /** The faults of messages that have met one. Late replies count once they arrive in a later term. */
-  readonly metMessages = new Set<ElectionStep>()
+  /** Whether any call of `start` has returned. */
+  hasStarted = false
+  /** The faults of links and disks that have met a message or a write. Late replies count once they arrive in a later term. */
+  readonly hits = new Set<ElectionStep>()
   onSend: (from: Host) => void = () => {}
   readonly #spec: ElectionSpec
   readonly #latency_ms: Millis
@@ -97,9 +101,11 @@ export class ElectionWorld implements Surroundings {
         return queue.now
       },
     }
-    this.timeline = new Timeline(clock, spec.allow ?? [], (what) =>
-      what.replace("a tool", "a node").replace("the tool", "its code"),
-    )
+    this.timeline = new Timeline(clock, spec.allow ?? [], (what) => {
+      const text = what.replace("a tool", "a node").replace("the tool", "its code")
+      const blame = "the native addon below may be the cause, and no option makes that repeatable"
+      return this.warnings.has("addon") ? text.replace(allowAdvice("outside"), blame) : text
+    })
     this.#network = new Network(queue, root.fork("network"), {
       latency_ms_max: latency_ms,
       extra_ms_min: 0,
@@ -202,6 +208,10 @@ export class ElectionWorld implements Surroundings {
     )
   }
 
+  noteDiskUse(id: string): void {
+    for (const step of this.active) if (step.do === "disk" && step.host === id) this.hits.add(step)
+  }
+
   send(from: Host, to: string, envelope: Envelope, isAnswer: boolean): void {
     if (this.store && to === "store" && !envelope.arrive)
       this.notSimulated("send() and request() to this store: use its client")
@@ -267,6 +277,7 @@ export class ElectionWorld implements Surroundings {
       host.process?.files.closeAll()
       host.process = undefined
     }
+    for (const connection of this.databases) connection.close()
     this.folders.remove()
   }
 
@@ -279,7 +290,7 @@ export class ElectionWorld implements Surroundings {
     const isCut = from !== to && [...this.active].some((step) => stepTable[step.do].cuts?.(step, from, to))
     const { protocol, isControl } = envelope
     const isReliable = protocol ? protocol === "tcp" : this.isStream
-    for (const step of this.active) if (meetsMessage(step, from, to, isReliable)) this.metMessages.add(step)
+    for (const step of this.active) if (meetsMessage(step, from, to, isReliable)) this.hits.add(step)
     if (isCut && !isReliable) return
 
     const waits = isCut || (from !== to && !isControl && this.#lateReplies.holds(from, to))
@@ -294,7 +305,7 @@ export class ElectionWorld implements Surroundings {
       this.timeline.after(2 * this.#network.conditions.latency_ms_max, () => {
         if (!this.#lateReplies.holding(id).includes(step)) return
         this.note(`${id} is in a new term, and gets the messages that were held`)
-        this.metMessages.add(step)
+        this.hits.add(step)
         this.#lateReplies.release(step)
         this.#reconcile()
       })
@@ -333,6 +344,7 @@ export class ElectionWorld implements Surroundings {
     host.disk.crash()
     if (dead) {
       dead.files.closeAll()
+      for (const connection of this.databases) connection.processDied(dead)
       this.#stops.noteDeath(dead)
       tcpOf(this).release(dead)
       udpOf(this).release(dead)
@@ -384,6 +396,7 @@ export class ElectionWorld implements Surroundings {
         throw new CheckMisuse("start must return a function such as () => ({ leads, term })")
       }
       process.readStatus = readStatus
+      this.hasStarted ||= process.isAlive
     })
   }
 }

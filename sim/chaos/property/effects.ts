@@ -70,13 +70,22 @@ export class Effects implements Iterable<Effect> {
   }
 }
 
-/** Warns of listed kinds that never took effect, and returns the summary with that warning. */
-export function reportUntested(summary: string, listed: Iterable<string>, effects: ReadonlyArray<Effect>): string {
+/** Warns of listed kinds that never took effect, and returns the summary with that warning. `reasons`: by kind. */
+export function reportUntested(
+  summary: string,
+  listed: Iterable<string>,
+  effects: ReadonlyArray<Effect>,
+  reasons: Readonly<Record<string, string>> = {},
+): string {
   const tested = new Set(effects.flat())
-  const untested = [...new Set(listed)].filter((kind) => !tested.has(kind)).map((kind) => `"${kind}"`)
+  const untested = [...new Set(listed)].filter((kind) => !tested.has(kind))
   if (untested.length === 0) return summary
 
-  const warning = `Not tested: no fault of the kind ${new Intl.ListFormat("en-GB", { type: "disjunction" }).format(untested)} took effect.`
+  const kinds = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(untested.map((kind) => `"${kind}"`))
+  const warning = [
+    `Not tested: no fault of the kind ${kinds} took effect.`,
+    ...untested.flatMap((kind) => reasons[kind] ?? []),
+  ].join(" ")
   console.warn(`drydock: ${warning} Check that it has something to act on, or raise numRuns.`)
   return `${summary} ${warning}`
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import { createRequire } from "node:module"
 import fc from "fast-check"
 import { transform } from "sucrase"
 import { describe, expect, it } from "vitest"
@@ -60,5 +61,39 @@ describe("late replies", () => {
   it.each(["datagram", "stream"] as const)("take effect, and do not harm a correct vote by %s", async (transport) => {
     const { summary } = await assertElection(fc, { ...loadExample("vote"), faults, transport })
     expect(summary).not.toContain("Not tested")
+  })
+})
+
+describe("the example with SQLite", () => {
+  function search(seed: number, right = "", wrong = "") {
+    const source = readFileSync("examples/testing/sqlite-raft.js", "utf8").replace(
+      "import.meta.url",
+      JSON.stringify(import.meta.url),
+    )
+    expect(source).toContain(right)
+    const { code } = transform(source.replace(right, wrong), { transforms: ["imports"] })
+    const { startRaft } = new Function("exports", "require", `${code}; return exports`)(
+      {},
+      createRequire(import.meta.url),
+    )
+    return assertElection(
+      fc,
+      { ...promises.vote, start: (node) => startRaft(node, { flushes: false }) },
+      { seed, numRuns: 1_000 },
+    )
+  }
+
+  describe.each([1, 2, 3, 4, 5])("with seed %i", { timeout: 600_000 }, (seed) => {
+    it("passes without a warning", async () => {
+      expect((await search(seed)).summary).toMatch(/^Passed .* elections\.$/)
+    })
+
+    it.each([
+      ["saves no vote", "run(term, votedFor)", "run(term, null)"],
+      ["loads nothing", "storage.load()", "{ term: 0, votedFor: null }"],
+      ["takes half for a majority", "voters.size >", "voters.size >="],
+    ])("fails if it %s", async (_, right, wrong) => {
+      await expect(search(seed, right, wrong)).rejects.toThrow(/^term: /)
+    })
   })
 })

@@ -1,0 +1,87 @@
+import { spawnSync } from "node:child_process"
+import { existsSync } from "node:fs"
+import { beforeAll, describe, expect, it } from "vitest"
+import { mustBeBuilt } from "../../../support/watched-simulation.ts"
+
+beforeAll(mustBeBuilt)
+
+const node24 = "/opt/node24/bin/node"
+const once =
+  '{ schedule: { seed: 1, size: 2, latency_ms: 1, drift: 0, steps: [{ at_ms: 500, do: "crash", host: "n1", for_ms: 50 }] } }'
+
+function run(node: string, { head = "", start = "", options = once, tail = "" }) {
+  const input = `
+    import { assertElection } from "drydock/chaos"
+    import fc from "fast-check"
+    import { createRequire } from "node:module"
+    const require = createRequire(process.cwd() + "/")
+    ${head}
+    async function start({ id, folder }) {
+      ${start}
+      return () => ({ leads: id === "n1" })
+    }
+    console.log((await assertElection(fc, { timeout_ms: 100, checks: ["recovery"], start }, ${options})).summary)
+    ${tail}`
+  const { status, stdout, stderr } = spawnSync(node, ["--input-type=module"], { input, encoding: "utf8" })
+  expect(status, stderr).toBe(0)
+  return { stdout, stderr }
+}
+
+const locking = (Database: string) => `
+  const db = (globalThis[process.pid] = new (${Database})(folder + "/db", { timeout: 0 }))
+  db.exec("begin exclusive")`
+
+const passed = 'Passed "recovery" in 1 run, with 1 fault and 2 elections.\n'
+
+it("a crash closes a database of better-sqlite3 that is loaded in start", () => {
+  expect(run(process.execPath, { start: locking('require("better-sqlite3")') }).stdout).toBe(passed)
+})
+
+it("another addon is named once, with the line that calls it", () => {
+  const start = 'require("lightningcss").transformStyleAttribute({ code: Buffer.from("color: red") })'
+  expect(run(process.execPath, { start }).stdout).toMatch(
+    /^Passed.*\nWarning: n1 called a native addon.* \(at .*lightningcss.*:\d+\).*\n$/,
+  )
+})
+
+it("a long search prints the seed that repeats it", () => {
+  const head = "let isSlow = true"
+  const start = "if (isSlow) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100); isSlow = false"
+  const first = run(process.execPath, { head, start, options: "{ numRuns: 10 }" })
+  const [seed] = /seed: \d+/.exec(first.stderr) ?? []
+  expect(run(process.execPath, { head, start, options: `{ numRuns: 10, ${seed} }` })).toEqual({
+    stdout: first.stdout,
+    stderr: "",
+  })
+})
+
+describe.skipIf(!existsSync(node24) && !process.env.CI)("with Node 24, if it is in /opt/node24", () => {
+  it.for([
+    ['import { DatabaseSync } from "node:sqlite"', "DatabaseSync"],
+    ['const { DatabaseSync } = require("node:sqlite")', "DatabaseSync"],
+    ["", 'require("node:sqlite").DatabaseSync'],
+    ["", 'process.getBuiltinModule("node:sqlite").DatabaseSync'],
+    ["", '(await import("node:sqlite")).DatabaseSync'],
+  ] as const)("a crash closes a database after %j of %s", ([head, Database]) => {
+    expect(run(node24, { head, start: locking(Database) }).stdout).toBe(passed)
+  })
+
+  it("an election without SQLite loads none", () => {
+    const tail =
+      "console.log([...process.moduleLoadList, ...Object.keys(require.cache)].filter((name) => /sqlite/.test(name)))"
+    expect(run(node24, { tail }).stdout).toBe(`${passed}[]\n`)
+  })
+
+  it("the global WebSocket needs no allowance, and its shared timer has a remedy of its own", () => {
+    const start = `
+      new WebSocketServer({ port: 7000 }).on("connection", (socket) => socket.on("error", () => {}))
+      const greet = ({ target }) => (target.send("hello"), target.close())
+      setTimeout(() => (new WebSocket("ws://n2:7000").onopen = greet), id === "n1" ? 100 : 2_000)`
+    const { stdout } = run(node24, {
+      head: 'import { WebSocketServer } from "ws"',
+      start,
+      options: once.replace("at_ms: 500", "at_ms: 3_000"),
+    })
+    expect(stdout).toMatch(/^Passed.*\nWarning: n\d used Node's global WebSocket.*from "ws".*\n$/)
+  })
+})
