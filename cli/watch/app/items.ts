@@ -11,34 +11,15 @@ import { hasEnded } from "../task-counts.ts"
 import { wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import { matching } from "./filter.ts"
+import type { Item } from "./item.ts"
 import { type Model, modelOf, taskName, tasksByName } from "./model.ts"
 import { allEvents } from "./past.ts"
-import { type ResourceRow, resourceRows } from "./resource-rows.ts"
+import { resourceRows } from "./resource-rows.ts"
 import { sorted } from "./sorting.ts"
 import { bottom, eventId, type ListPosition, type Page, type State, top } from "./state.ts"
 import { isResourceView } from "./views.ts"
 
-/** A row of the focused list, with the text that filters search. */
-export type Item =
-  | { readonly type: "problem"; readonly id: string; readonly words: string; readonly problem: Problem }
-  | { readonly type: "node"; readonly id: string; readonly words: string; readonly node: NodeRow }
-  | { readonly type: "manager"; readonly id: string; readonly words: string; readonly manager: ManagerRow }
-  | { readonly type: "service"; readonly id: string; readonly words: string; readonly service: ServiceRow }
-  | {
-      readonly type: "task"
-      readonly id: string
-      readonly words: string
-      readonly searchedId: string
-      readonly task: Task
-      readonly name: string
-      readonly host: string
-      /** "lost" on a node that is down, which cannot report that its tasks have stopped. */
-      readonly state: string
-    }
-  | { readonly type: "event"; readonly id: string; readonly words: string; readonly event: StatusEvent }
-  | { readonly type: "resource"; readonly id: string; readonly words: string; readonly resource: ResourceRow }
-  | { readonly type: "release"; readonly id: string; readonly words: string; readonly release: ReleaseRow }
-  | { readonly type: "line"; readonly id: string; readonly words: string }
+export type { Item }
 
 export const pageOf = (state: State): Page | undefined => state.pages.at(-1)
 export const positionOf = (state: State): ListPosition => pageOf(state)?.position ?? state.positions[state.view]

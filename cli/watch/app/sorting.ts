@@ -1,11 +1,5 @@
-import type { Item } from "./items.ts"
-
-/** How the rows of one type are sorted. Other rows of the same view stay where they are. */
-export interface Sorting {
-  readonly type: Item["type"]
-  readonly column: string
-  readonly isDescending: boolean
-}
+import type { Item } from "./item.ts"
+import type { Sorting } from "./state.ts"
 
 type Keys<Row> = Readonly<Record<string, (row: Row) => string | number>>
 
@@ -64,7 +58,7 @@ const comparable = (key: string | number): string | number =>
   typeof key === "number" ? key : key.replace(/\d+/g, (digits) => digits.padStart(12, "0"))
 
 export function sorted(items: ReadonlyArray<Item>, sorting: Sorting | undefined): ReadonlyArray<Item> {
-  const keyOf = sorting && (keys[sorting.type] as Keys<Item> | undefined)?.[sorting.column]
+  const keyOf = sorting && (keys as Partial<Record<string, Keys<Item>>>)[sorting.type]?.[sorting.column]
   if (!keyOf) return items
   const sign = sorting.isDescending ? -1 : 1
   const rows = items

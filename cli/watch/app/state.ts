@@ -5,7 +5,6 @@ import type { HistoryPosition, HistorySnapshot, Past } from "./history.ts"
 import type { Log, LogSubject } from "./logs/log.ts"
 import { measured, type Rates } from "./rates.ts"
 import type { Listing } from "./resources.ts"
-import type { Sorting } from "./sorting.ts"
 import type { ResourceView, View } from "./views.ts"
 
 /** A side effect requested by the screen. The result is reported back as an event. */
@@ -228,4 +227,11 @@ export function withEvents(state: State, newEvents: ReadonlyArray<StatusEvent>):
     events: [...state.events, ...newEvents].slice(-remembered_max),
     leadership: [...state.leadership, ...newEvents.filter(isLeadership)].slice(-leaders_max),
   }
+}
+
+/** How the rows of one type are sorted. Other rows of the same view stay where they are. */
+export interface Sorting {
+  readonly type: string
+  readonly column: string
+  readonly isDescending: boolean
 }

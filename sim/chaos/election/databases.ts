@@ -69,7 +69,7 @@ export class Connection {
     if (!node?.files.owns(file)) return
     this.#owner = node
     const { databases } = node.world
-    for (const earlier of databases) if (earlier.#owner?.id === node.id && !earlier.#owner.isAlive) earlier.close()
+    for (const earlier of databases) earlier.closeIfLeftBy(node.id)
     databases.add(this)
   }
 
@@ -98,6 +98,11 @@ export class Connection {
     if (this.depth > 0) queueMicrotask(() => this.processDied(dead))
     else if (this.#isReadByTest) this.#abandon()
     else this.close()
+  }
+
+  /** Closes it if it belongs to a dead process of this node. */
+  closeIfLeftBy(id: string): void {
+    if (this.#owner?.id === id && !this.#owner.isAlive) this.close()
   }
 
   close(): void {

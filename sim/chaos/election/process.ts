@@ -9,7 +9,6 @@ import { currentZone, type Destination, type Job, wrap, Zone, type ZoneClock } f
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
-import type { Connection } from "./databases.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
 import { type Folders, ProcessFiles } from "./folders.ts"
@@ -63,7 +62,7 @@ export interface Surroundings {
   readonly traffic: Traffic
   readonly folders: Folders
   /** The open connections to SQLite that belong to a process. */
-  readonly databases: Set<Connection>
+  readonly databases: Set<{ closeIfLeftBy(id: string): void }>
   readonly warnings: Warnings
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>

@@ -61,7 +61,7 @@ describe.skipIf(!existsSync(node24) && !process.env.CI)("with Node 24, if it is 
     ['const { DatabaseSync } = require("node:sqlite")', "DatabaseSync"],
     ["", 'require("node:sqlite").DatabaseSync'],
     ["", 'process.getBuiltinModule("node:sqlite").DatabaseSync'],
-    ["", '(await import("node:sqlite")).DatabaseSync'],
+    ["", "(await import('node:sqlite')).DatabaseSync"],
   ] as const)("a crash closes a database after %j of %s", ([head, Database]) => {
     expect(run(node24, { head, start: locking(Database) }).stdout).toBe(passed)
   })
