@@ -102,8 +102,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "a task with an equal spec is replaced",
     file: "scheduler/orchestrator/update/dirty.ts",
-    right: "if (isEqualSpec(has, template)) return false",
-    wrong: "if (isEqualSpec(has, template)) return true",
+    right: 'if (difference === "none") return false',
+    wrong: 'if (difference === "none") return true',
   },
   {
     name: "a start-first update stops first",
