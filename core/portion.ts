@@ -1,5 +1,5 @@
-import type { Work } from "./files/work.ts"
 import { limits } from "./limits.ts"
+import type { Work } from "./work.ts"
 
 /**
  * Counts a state machine's work, which has no clock to measure it. One unit is about what it costs to read an object

@@ -1,7 +1,7 @@
-import { complete } from "../core/files/work.ts"
 import type { Instant, Millis } from "../core/instant.ts"
 import type { Service } from "../core/model/index.ts"
 import type { ClusterStore } from "../core/store/store.ts"
+import { complete } from "../core/work.ts"
 import { serviceIdLabel, taskIdLabel } from "../nodes/agent/container-request.ts"
 import type { Endpoint } from "../nodes/network/record.ts"
 import type { NetworkView } from "../nodes/network/view.ts"

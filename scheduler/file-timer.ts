@@ -1,4 +1,3 @@
-import { each, scan, type Work } from "../core/files/work.ts"
 import { fromRfc3339 } from "../core/instant.ts"
 import { type MountTimes, secondAfter, type TimedFiles, timesAfter } from "../core/model/file-times.ts"
 import { useOf } from "../core/model/mounts.ts"
@@ -10,6 +9,7 @@ import { isTerminal, type Task } from "../core/model/task.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { type Reader, specOf } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
+import { each, scan, type Work } from "../core/work.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 import { isDesiredRunning } from "./tasks.ts"
 

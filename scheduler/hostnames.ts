@@ -1,6 +1,5 @@
 // Docker compose restarts the same container, so its host name stays. Programs such as RabbitMQ name their data after it.
 
-import { scan, type Work } from "../core/files/work.ts"
 import { containerKeysOf } from "../core/model/carried/container-keys.ts"
 import { supports } from "../core/model/features.ts"
 import { hasKeepLabel } from "../core/model/kept-volumes.ts"
@@ -10,6 +9,7 @@ import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import { type Reader, specOf } from "../core/store/reader.ts"
+import { scan, type Work } from "../core/work.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 import { newestOf } from "./tasks.ts"
 

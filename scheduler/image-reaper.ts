@@ -1,9 +1,9 @@
-import { each, scan, type Work } from "../core/files/work.ts"
 import { earliest, type Instant } from "../core/instant.ts"
 import { shippedImagesOf } from "../core/model/shipped-image.ts"
 import type { TaskSpec } from "../core/model/task-spec.ts"
 import type { Reader } from "../core/store/reader.ts"
 import type { TableName } from "../core/store/tables.ts"
+import { each, scan, type Work } from "../core/work.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 
 const watchedTables: ReadonlySet<TableName> = new Set(["images", "services", "specs", "revisions", "releases"])

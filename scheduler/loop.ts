@@ -1,8 +1,8 @@
-import type { Work } from "../core/files/work.ts"
 import type { Instant } from "../core/instant.ts"
 import type { Random } from "../core/random.ts"
 import type { Applied } from "../core/store/change.ts"
 import type { Transaction } from "../core/store/transaction.ts"
+import type { Work } from "../core/work.ts"
 
 /** Input of a control loop for one cycle. */
 export interface CycleInput {

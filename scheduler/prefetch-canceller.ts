@@ -1,4 +1,4 @@
-import { each, type Work } from "../core/files/work.ts"
+import { each, type Work } from "../core/work.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 
 /** Withdraws an update's open request to pull when its service gets another image, as in a rollback. */

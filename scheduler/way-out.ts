@@ -1,9 +1,9 @@
-import { scan, type Work } from "../core/files/work.ts"
 import type { ReleaseRecord } from "../core/model/stack.ts"
 import { stateRank, type Task } from "../core/model/task.ts"
 import { isToRun } from "../core/model/task-state.ts"
 import type { VolumeRecord } from "../core/model/volume.ts"
 import type { Reader } from "../core/store/reader.ts"
+import { scan, type Work } from "../core/work.ts"
 import { liveUsers } from "./volumes/binding.ts"
 
 /** Whether a rollback or a cancelled move still needs the control loops. It reads much: ask only after a failed assertion. */

@@ -14,7 +14,7 @@ import {
   parseHostPort,
   type TlsFiles,
 } from "../../nodes/daemon/config.ts"
-import { logFormats, logLevels } from "../../nodes/daemon/log.ts"
+import { logFormats, logLevels } from "../../nodes/daemon/logging/log.ts"
 
 type Env = Readonly<Record<string, string | undefined>>
 

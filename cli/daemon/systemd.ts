@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process"
 import { fstatSync } from "node:fs"
 import * as Effect from "effect/Effect"
-import type { Log } from "../../nodes/daemon/log.ts"
+import type { Log } from "../../nodes/daemon/logging/log.ts"
 
 /** Lets `systemctl start` return, now that the API answers. It takes a program, because Node has no unix datagram sockets. */
 export function notifySystemd(log: Log): void {

@@ -7,7 +7,7 @@ import { CliError, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { daemonsFile } from "../../client/up-folder.ts"
 import { drydockVersion } from "../../core/version.ts"
-import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
+import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes/daemon/files/private-file.ts"
 
 /** One daemon of a cluster on this machine. */
 const Machine = Schema.Struct({

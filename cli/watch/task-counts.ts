@@ -1,7 +1,7 @@
-import { complete } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
+import { complete } from "../../core/work.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { conditionOf, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"

@@ -1,4 +1,4 @@
-import { complete } from "../../core/files/work.ts"
+import { complete } from "../../core/work.ts"
 import { Judge, type Look } from "../../nodes/manager/stacks/judge.ts"
 import { verdictsOn } from "../../nodes/manager/stacks/verdicts.ts"
 import type { ServiceVerdict, ShownRelease } from "../../nodes/protocol/release.ts"

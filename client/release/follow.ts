@@ -1,5 +1,5 @@
-import { complete } from "../../core/files/work.ts"
 import { isCheck } from "../../core/model/check.ts"
+import { complete } from "../../core/work.ts"
 import { conditionInDeploy, type Look } from "../../nodes/manager/stacks/judge.ts"
 import { supervisedRelease } from "../../nodes/manager/stacks/verdicts.ts"
 import { type Deployed, kindOfWait, type ShownRelease } from "../../nodes/protocol/release.ts"

@@ -1,7 +1,7 @@
-import { complete } from "../../core/files/work.ts"
 import { serviceNetworks } from "../../core/model/network.ts"
 import { referencesOf } from "../../core/model/reference-ids.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
+import { complete } from "../../core/work.ts"
 import { planStack } from "../../nodes/manager/stacks/plan.ts"
 import type { ClusterState } from "../../nodes/manager/stacks/state.ts"
 import { previewedStep, type Step, shownStep } from "../../nodes/manager/stacks/steps.ts"

@@ -1,5 +1,5 @@
 import { type Attributes, type Entry, type File, file } from "./entry.ts"
-import { piece_bytes } from "./work.ts"
+import { piece_bytes } from "./pieces.ts"
 
 /*
  * V8 joins strings without copying them, but copies them all at once at the first look into the whole. So a file that has arrived in pieces is

@@ -7,8 +7,8 @@
  */
 
 import { InvariantViolation } from "../errors.ts"
-import type { Work } from "../files/work.ts"
 import type { AssertionSubject } from "../model/cluster.ts"
+import type { Work } from "../work.ts"
 import type { Savepoint, Transaction } from "./transaction.ts"
 
 /** For a rule that a write must keep. `message` says what is wrong, and is shown to users: it must not have secrets. */

@@ -1,6 +1,6 @@
 import { type Entry, file, folder, symlink } from "../files/entry.ts"
 import { copied_min, joinedFile } from "../files/large-file.ts"
-import { lengthOf } from "../files/work.ts"
+import { lengthOf } from "../files/pieces.ts"
 import { hasRightChecksum, headerNumber, headerPath, headerText } from "./tar-header.ts"
 
 export const block = 512

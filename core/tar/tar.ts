@@ -1,6 +1,7 @@
 import { type Entry, folder, partsOf } from "../files/entry.ts"
 import { dataParts } from "../files/large-file.ts"
-import { complete, each, lengthOf, piece_bytes } from "../files/work.ts"
+import { lengthOf, piece_bytes } from "../files/pieces.ts"
+import { complete, each } from "../work.ts"
 import { block, TarReader } from "./tar-reader.ts"
 
 /** An entry of an archive, by its path as it stands there. */

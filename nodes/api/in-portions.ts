@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import type { Work } from "../../core/files/work.ts"
+import type { Work } from "../../core/work.ts"
 
 /** Lets the manager's timers and messages run after every so many items. */
 export const inPortions = <A>(work: Work<A>, items = 1): Effect.Effect<A> =>

@@ -13,10 +13,10 @@ import { hostFeatures, missingFeatures, missingForOverlay } from "../network/dri
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
 import { type DaemonConfig, type EngineChoice, type HostPort, showHostPort } from "./config.ts"
-import { isDataDirHeld, makeFolder } from "./data-dir.ts"
-import { callEngine } from "./engine-client.ts"
-import { systemAddress } from "./host-address.ts"
-import { addressingBeside } from "./swarm-mode.ts"
+import { callEngine } from "./engine/engine-client.ts"
+import { addressingBeside } from "./engine/swarm-mode.ts"
+import { isDataDirHeld, makeFolder } from "./files/data-dir.ts"
+import { systemAddress } from "./network/host-address.ts"
 
 /** Result of one check: fine, a warning, or something missing that the daemon needs. */
 export interface Finding {

@@ -1,7 +1,7 @@
 import { isIP } from "node:net"
 import type { Allowance } from "../../core/model/carried/offer.ts"
 import type { ApiHost } from "./api/listen.ts"
-import type { LogFormat, LogLevel } from "./log.ts"
+import type { LogFormat, LogLevel } from "./logging/log.ts"
 
 /** The engine behind the daemon: a real one at a socket, or a simulated one. */
 export type EngineChoice = { readonly type: "docker"; readonly socketPath: string } | { readonly type: "simulated" }

@@ -1,7 +1,6 @@
 // Warnings about services that run now, but have lately lost tasks or processes.
 
 import { counted } from "../../core/counted.ts"
-import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, hours, type Instant, minutes } from "../../core/instant.ts"
 import type { TaskEvent } from "../../core/model/history.ts"
 import { minuteText } from "../../core/model/job-runs.ts"
@@ -9,6 +8,7 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
+import { scan, type Work } from "../../core/work.ts"
 import { shouldRun } from "../../scheduler/condition/readiness.ts"
 import { hasServingVersion } from "../../scheduler/current-task.ts"
 import { presentDeploy } from "../../scheduler/orchestrator/revisions.ts"

@@ -1,5 +1,5 @@
-import type { Work } from "../../core/files/work.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
+import type { Work } from "../../core/work.ts"
 import { type Problem, problemKinds, type RepairAction } from "../protocol/problem.ts"
 import { assertionProblems } from "./assertions.ts"
 import { checkProblems } from "./checks.ts"

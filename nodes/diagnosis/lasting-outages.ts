@@ -1,6 +1,5 @@
 // The problem of last resort: a service has been down for long, and no other problem says why.
 
-import type { Work } from "../../core/files/work.ts"
 import { earliest, fromRfc3339, type Instant, minutes, nanosToMillis } from "../../core/instant.ts"
 import { describeHold, isRunOnce } from "../../core/model/carried/dependencies.ts"
 import { hooksOf } from "../../core/model/carried/hooks.ts"
@@ -12,6 +11,7 @@ import { hasWorked } from "../../core/model/worked.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
+import type { Work } from "../../core/work.ts"
 import { asksForReplicas, isReady, shouldRun, startDueAt, wasReady } from "../../scheduler/condition/readiness.ts"
 import { presentDeploy, revisionsOf } from "../../scheduler/orchestrator/revisions.ts"
 import { isDesiredRunning, newestOf } from "../../scheduler/tasks.ts"

@@ -1,7 +1,7 @@
-import { each, type Work } from "../../core/files/work.ts"
 import { type Node, type NodeProblem, networkFaultLabels, nodeName } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { each, type Work } from "../../core/work.ts"
 import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 import type { Problem } from "../protocol/problem.ts"

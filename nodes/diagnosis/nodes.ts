@@ -1,4 +1,3 @@
-import { each, type Work } from "../../core/files/work.ts"
 import { releaseFor } from "../../core/model/features.ts"
 import {
   type DiskReport,
@@ -8,6 +7,7 @@ import {
   nodeName,
   onProblemLabel,
 } from "../../core/model/node.ts"
+import { each, type Work } from "../../core/work.ts"
 import { describeLackOfCpu } from "../../scheduler/condition/node-problems.ts"
 import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records.ts"
 import { undescribed } from "../protocol/dispatcher.ts"

@@ -1,6 +1,6 @@
-import { scan, type Work } from "../../core/files/work.ts"
 import { isOnNode } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { scan, type Work } from "../../core/work.ts"
 import { NodeIndex } from "../../scheduler/placement/node-index.ts"
 import { isDesiredRunning } from "../../scheduler/tasks.ts"
 

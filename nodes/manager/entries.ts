@@ -1,4 +1,3 @@
-import type { Work } from "../../core/files/work.ts"
 import { limits } from "../../core/limits.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isOnNode, isToRun, stateRank, type Task } from "../../core/model/task.ts"
@@ -7,6 +6,7 @@ import type { Applied, Change, ChangeSet } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import type { Work } from "../../core/work.ts"
 
 /** How large entries may get. */
 export interface EntryLimits {

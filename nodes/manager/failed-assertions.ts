@@ -1,10 +1,10 @@
 import * as Result from "effect/Result"
 import { type Answer, type InvariantViolation, rpcError } from "../../core/errors.ts"
-import type { Work } from "../../core/files/work.ts"
 import { minutes } from "../../core/instant.ts"
 import type { AssertionSubject, FailedAssertion } from "../../core/model/cluster.ts"
 import { isolated, unstoppable } from "../../core/store/assertions.ts"
 import type { AssertionHandler, Transaction } from "../../core/store/transaction.ts"
+import type { Work } from "../../core/work.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
 import { clusterOf } from "./controlapi/swarm.ts"
 

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../core/errors.ts"
-import type { Work } from "../../core/files/work.ts"
 import { Portion, type WorkMeter } from "../../core/portion.ts"
+import type { Work } from "../../core/work.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { executeRequest } from "./controlapi/handle-request.ts"
 import { collectItems } from "./controlapi/listing.ts"

@@ -1,5 +1,5 @@
-import { complete, scan, sortTexts, type Work } from "../../core/files/work.ts"
 import { createHash } from "../../core/platform/crypto.ts"
+import { complete, scan, sortTexts, type Work } from "../../core/work.ts"
 import type { NetworkRecord } from "./record.ts"
 
 /** A digest of all records of a network, in any order. Two ends that have the same need not send them. */

@@ -1,4 +1,4 @@
-import { complete } from "../../core/files/work.ts"
+import { complete } from "../../core/work.ts"
 import { namedImages } from "../../scheduler/image-reaper.ts"
 import { replicationOf } from "../manager/controlapi/images.ts"
 import { clusterOf } from "../manager/controlapi/swarm.ts"

@@ -1,6 +1,6 @@
-import { scan, type Work } from "../../core/files/work.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { scan, type Work } from "../../core/work.ts"
 import { holdReason } from "../dependencies/holds.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"

@@ -1,4 +1,3 @@
-import { scan, type Work } from "../../core/files/work.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import { waitOf } from "../../core/model/carried/dependencies.ts"
 import { hasTriggers, isRetired } from "../../core/model/carried/triggers.ts"
@@ -8,6 +7,7 @@ import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
+import { scan, type Work } from "../../core/work.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
 import { probationOf, type SeenTask, type SlotCondition, type SlotFacts, slotCondition } from "./slot.ts"
 

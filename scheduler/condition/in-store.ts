@@ -1,9 +1,9 @@
-import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import type { Work } from "../../core/work.ts"
 import { hasServingVersion } from "../current-task.ts"
 import { conditionOf, type ServiceCondition } from "./condition.ts"
 

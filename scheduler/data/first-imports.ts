@@ -1,10 +1,10 @@
 // A database's image runs its init scripts once, on empty data. If that is cut short, the next start skips the rest.
 
-import { scan, type Work } from "../../core/files/work.ts"
 import { fromRfc3339, hours, type Instant } from "../../core/instant.ts"
 import { initFolder } from "../../core/model/databases.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import type { DataWarning } from "./left-folders.ts"

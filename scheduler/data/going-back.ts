@@ -1,8 +1,8 @@
 // Whether a command may offer to give a service with data an earlier spec.
 
-import { complete } from "../../core/files/work.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { complete } from "../../core/work.ts"
 import { revisionsOf } from "../orchestrator/revisions.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { writesData } from "./holdings.ts"

@@ -1,12 +1,12 @@
 // What a manager knows of a stack's data.
 
-import { collect, each, type Work } from "../../core/files/work.ts"
 import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { collect, each, type Work } from "../../core/work.ts"
 import type { NodeAttributes } from "../placement/constraint.ts"
 import { dataOfPath } from "../volumes/kept/mounts.ts"
 import { type ClusterVolumes, type ShownVolume, showVolume, unrecordedVolumes } from "../volumes/view.ts"

@@ -1,12 +1,12 @@
 // What the tasks that the cluster remembers show about data that has no record.
 
-import type { Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { lacksUnpushableImage, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import type { Work } from "../../core/work.ts"
 import { newestOf } from "../tasks.ts"
 import { bindingOf } from "../volumes/binding.ts"
 import { hasStarted } from "../volumes/starts.ts"

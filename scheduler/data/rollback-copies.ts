@@ -1,6 +1,5 @@
 // Which copies a rollback makes before it runs a job again, and how long they are kept.
 
-import { each, scan, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
 import { usesOf } from "../../core/model/mounts.ts"
@@ -11,6 +10,7 @@ import { stateRank, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { each, scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { changeVolume, copyOn, withCopy } from "../volumes/records.ts"
 

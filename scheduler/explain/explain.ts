@@ -1,7 +1,7 @@
-import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import type { Work } from "../../core/work.ts"
 import { volumesOfTask } from "../data/holdings.ts"
 import { waitsForFolder } from "../data/left-folders.ts"
 import { pastData } from "../data/past-tasks.ts"

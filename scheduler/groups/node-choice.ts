@@ -1,10 +1,10 @@
 // Chooses the node of a group's tasks.
 
-import type { Work } from "../../core/files/work.ts"
 import { isCheck } from "../../core/model/check.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isLeaving, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import type { Work } from "../../core/work.ts"
 import { isOwnData } from "../data/holdings.ts"
 import { volumeHomeOf } from "../data/whereabouts.ts"
 import { mustGiveUpTasks } from "../orchestrator/nodes.ts"

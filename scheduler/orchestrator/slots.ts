@@ -1,7 +1,7 @@
-import { scan, type Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { scan, type Work } from "../../core/work.ts"
 import { isDesiredRunning, latestOf } from "../tasks.ts"
 import { mayRestart } from "./restart-policy.ts"
 

@@ -1,7 +1,7 @@
-import { scan, type Work } from "../../core/files/work.ts"
 import { type Instant, seconds } from "../../core/instant.ts"
 import { awaitsRegistration } from "../../core/model/node.ts"
 import { policyOf } from "../../core/store/policy.ts"
+import { scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 
 /** Healthy nodes usually register within a second. One that does not must not delay new tasks for long. */

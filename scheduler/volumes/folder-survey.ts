@@ -1,12 +1,12 @@
 // Collects the facts for the rules in ../data/folders.ts.
 
-import { each, scan, type Work } from "../../core/files/work.ts"
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/folders.ts"
 import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { each, scan, type Work } from "../../core/work.ts"
 import { homeAfterStart, noteStop, putFolderHome } from "../data/folder-homes.ts"
 import {
   canAnswer,

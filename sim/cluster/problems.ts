@@ -1,7 +1,7 @@
-import { complete } from "../../core/files/work.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
 import { listReader } from "../../core/store/list-reader.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { complete } from "../../core/work.ts"
 import { diagnose } from "../../nodes/diagnosis/diagnose.ts"
 import { logsWantedBy, quoteEntries, quotesFor, tailFor, type WantedLog } from "../../nodes/diagnosis/evidence.ts"
 import type { ClusterFacts, HostFault } from "../../nodes/diagnosis/facts.ts"

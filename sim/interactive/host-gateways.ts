@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { apiError } from "../../core/errors.ts"
-import { complete } from "../../core/files/work.ts"
+import { complete } from "../../core/work.ts"
 import type { HostFolders } from "../../nodes/api/backend.ts"
 import { secretsOfTask } from "../../nodes/diagnosis/log-lines.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"

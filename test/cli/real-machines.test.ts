@@ -13,7 +13,7 @@ import { defaultServers } from "../../client/servers/default.ts"
 import { isPublic } from "../../client/servers/ports.ts"
 import { savedCluster } from "../../client/servers/saved.ts"
 import type { Node } from "../../client/types.ts"
-import { swarmModeWarning } from "../../nodes/daemon/swarm-mode.ts"
+import { swarmModeWarning } from "../../nodes/daemon/engine/swarm-mode.ts"
 import { drydock } from "./helper.ts"
 
 const env = { DOCKER_CONFIG: "" }

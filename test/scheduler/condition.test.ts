@@ -1,7 +1,7 @@
 // Which tasks count for a service's condition, and the state that follows.
 
 import { expect, it } from "vitest"
-import { complete } from "../../core/files/work.ts"
+import { complete } from "../../core/work.ts"
 import { conditionOf, type SeenService } from "../../scheduler/condition/condition.ts"
 import { crashed, lookAt, never, service, task, updated, waiting } from "../nodes/manager/stacks/seen.ts"
 import { globally, replicas } from "./world.ts"

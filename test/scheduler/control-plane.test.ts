@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
-import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import { ClusterStore } from "../../core/store/store.ts"
+import { complete } from "../../core/work.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { firstSpecVersion } from "../../scheduler/orchestrator/spec-versions.ts"
 import { ms, replicas, serviceSpec, World } from "./world.ts"

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { complete } from "../../core/files/work.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { complete } from "../../core/work.ts"
 import { capacity, roomFor } from "../../scheduler/explain/capacity.ts"
 import { explainTask } from "../../scheduler/explain/explain.ts"
 import { globally, replicas, World } from "./world.ts"

@@ -4,7 +4,7 @@ import type { ClusterId } from "../../../client/container-nodes/objects.ts"
 import { CliError } from "../../../client/errors.ts"
 import { containersFile } from "../../../client/up-folder.ts"
 import { drydockVersion } from "../../../core/version.ts"
-import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../../nodes/daemon/private-file.ts"
+import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../../nodes/daemon/files/private-file.ts"
 import { State, type StateFolder } from "../state.ts"
 
 /** It has a file of its own, because the `down` of Drydock 0.7.0 would delete the folder and leave the containers. */

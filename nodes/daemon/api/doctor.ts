@@ -3,7 +3,7 @@ import { apiError } from "../../../core/errors.ts"
 import { json } from "../../api/reply.ts"
 import { type Route, route } from "../../api/route.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
-import type { NetworkDoctor } from "../network-doctor.ts"
+import type { NetworkDoctor } from "../network/network-doctor.ts"
 
 /** GET /drydock/networks/ID/doctor: what all nodes on a network see of it, and what is wrong. Managers answer. */
 export const doctorRoutes = (node: SwarmNode, doctor: NetworkDoctor): ReadonlyArray<Route> => [

@@ -11,9 +11,9 @@ import type { AddressUsage } from "../../network/free-addressing.ts"
 import { PortHandover } from "../../network/ingress/handover.ts"
 import { checkMounts } from "../check.ts"
 import type { DaemonConfig } from "../config.ts"
-import type { EngineRunner } from "../engine-runner.ts"
+import type { EngineRunner } from "../engine/engine-runner.ts"
+import { addressUsage, engineInfo } from "../engine/swarm-mode.ts"
 import type { NodeIngress } from "../platform/ingress.ts"
-import { addressUsage, engineInfo } from "../swarm-mode.ts"
 
 /** The answer to GET /drydock/host. */
 export interface HostReport extends AddressUsage {

@@ -1,7 +1,7 @@
 import fs from "node:fs"
 import { join } from "node:path"
 import { setImmediate as nextTurn } from "node:timers/promises"
-import type { Work } from "../../../core/files/work.ts"
+import type { Work } from "../../../core/work.ts"
 import { readManifest, type Writes } from "../../engine/kept/manifest.ts"
 import type { VolumeDisk } from "../../engine/kept/volume-disk.ts"
 import { dataOf, within } from "../../engine/kept/volume-files.ts"

@@ -3,8 +3,8 @@ import { join } from "node:path"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { manifestFile } from "../../engine/kept/manifest.ts"
-import { flushFolder } from "../flush.ts"
-import { writeAndFlush } from "../private-file.ts"
+import { flushFolder } from "../files/flush.ts"
+import { writeAndFlush } from "../files/private-file.ts"
 
 /** Says that a copy is complete and on disk. */
 const Seal = Schema.Struct({

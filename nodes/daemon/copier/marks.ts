@@ -5,7 +5,7 @@ import * as Schema from "effect/Schema"
 import type { CopyMark, FoundMark } from "../../../core/model/volume-mark.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { ReportedMark } from "../../transport/codec/volume-report.ts"
-import { flushFolder, flushPath } from "../flush.ts"
+import { flushFolder, flushPath } from "../files/flush.ts"
 
 /*
  * A copy's mark is a file beside the folder `_data`. No container sees it, and the engine deletes it with the volume.

@@ -1,6 +1,6 @@
 import fs from "node:fs"
 import { reportUnless } from "../../../core/unexpected.ts"
-import { flushPath } from "../flush.ts"
+import { flushPath } from "../files/flush.ts"
 
 /** The latest version of each file that is being flushed. */
 const flushing = new Map<string, symbol>()

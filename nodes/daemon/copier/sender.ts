@@ -1,5 +1,5 @@
 import fs from "node:fs"
-import { piecesOf } from "../../../core/files/work.ts"
+import { piecesOf } from "../../../core/files/pieces.ts"
 import { manifestFile } from "../../engine/kept/manifest.ts"
 import { packAside } from "../../engine/kept/set-aside.ts"
 import type { PassProgress } from "../../engine/volumes.ts"

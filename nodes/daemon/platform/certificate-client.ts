@@ -3,7 +3,7 @@ import { apiError } from "../../../core/errors.ts"
 import type { Identity } from "../../node/identity.ts"
 import type { JoinError } from "../../transport/join/exchange.ts"
 import { type JoinResult, join, renew } from "../../transport/join/join.ts"
-import type { Log } from "../log.ts"
+import type { Log } from "../logging/log.ts"
 import type { CertificateClient, CertificateReply } from "./certificate-authority.ts"
 
 /** Asks managers over their node port. */

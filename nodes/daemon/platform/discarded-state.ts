@@ -6,17 +6,17 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { complete } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { reporting } from "../../../core/unexpected.ts"
+import { complete } from "../../../core/work.ts"
 import { layersOf } from "../../api/backup-layers.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
 import type { Manager } from "../../manager/manager.ts"
 import { createBackup } from "../../node/backup/create.ts"
 import { backupFormat, encodeHeader } from "../../node/backup/format.ts"
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
-import { savePrivateFile } from "../private-file.ts"
+import { savePrivateFile } from "../files/private-file.ts"
 import { type ChunkFolder, checkSpace } from "../shipping/chunk-folder.ts"
 
 /**
@@ -45,7 +45,7 @@ export async function saveDiscardedState(
   const key = clusterOf(store)?.UnlockKey
 
   const path = join(dataDir, `discarded-${header.CreatedAt.replace(/[-:]|\.\d+/g, "")}.backup`)
-  const { packBackup } = await import("../backup-file.ts")
+  const { packBackup } = await import("../files/backup-file.ts")
   const save = (parts: Stream.Stream<Uint8Array, ApiError>): Promise<void> =>
     savePrivateFile(path, packBackup(Stream.toAsyncIterable(parts), key ? { text: key, isRandom: true } : undefined))
 

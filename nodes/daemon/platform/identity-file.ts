@@ -5,8 +5,8 @@ import { drydockVersion } from "../../../core/version.ts"
 import type { Identity } from "../../node/identity.ts"
 import type { IdentityStorage, StoredIdentity } from "../../node/platform.ts"
 import { open, parseUnlockKey, seal } from "../../transport/autolock/sealing.ts"
-import { flushFolder } from "../flush.ts"
-import { PrivateFileError, readPrivateFile, savePrivateFile } from "../private-file.ts"
+import { flushFolder } from "../files/flush.ts"
+import { PrivateFileError, readPrivateFile, savePrivateFile } from "../files/private-file.ts"
 import { IdentityRecord } from "./identity-record.ts"
 
 /** What is sealed in the box, and for whom. */

@@ -12,7 +12,7 @@ import { groupRoutes, type IngressRoute, type RouteGroup } from "../../network/i
 import { TunnelServer } from "../../network/ingress/serve-tunnel.ts"
 import { isTunnelHeader, type TunnelHeader } from "../../network/ingress/tunnel.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
-import type { Log } from "../log.ts"
+import type { Log } from "../logging/log.ts"
 import { type NodeStreamOptions, openToNode, relayStream } from "./node-streams.ts"
 
 export interface LiveIngressOptions extends NodeStreamOptions {

@@ -17,7 +17,7 @@ import type { AdmissionDecider } from "../../transport/server/admission.ts"
 import type { ConnectionLimiterMetrics } from "../../transport/server/connection-limiter.ts"
 import { makeTransportServer, type TransportServer } from "../../transport/server/server.ts"
 import { parseHostPort } from "../config.ts"
-import type { Log } from "../log.ts"
+import type { Log } from "../logging/log.ts"
 import { credentialsOf, type NodeCredentials } from "./credentials.ts"
 import { listenError } from "./listen-check.ts"
 

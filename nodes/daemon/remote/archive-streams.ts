@@ -14,7 +14,7 @@ import type { ExportSink, VolumeArchives } from "../../engine/archives.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"
 import { openWindow } from "../../transport/link/stream.ts"
 import { ConnectionLost, write } from "../copier/channel.ts"
-import type { Log } from "../log.ts"
+import type { Log } from "../logging/log.ts"
 import type { NodeRequest } from "./requests.ts"
 
 export type ArchiveRequest = Extract<NodeRequest, { readonly op: "export-volume" | "stage-volume" }>

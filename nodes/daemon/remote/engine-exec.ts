@@ -16,7 +16,7 @@ import {
 import { type ApiRequest, hijack, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import type { ContainerInspect } from "../../engine/docker/api-types.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"
-import { engineUnreachable } from "../engine-client.ts"
+import { engineUnreachable } from "../engine/engine-client.ts"
 import { connectToContainer } from "./task-port.ts"
 
 /** An engine may close a command's output shortly before it records the exit code. */

@@ -7,7 +7,7 @@ import { pullImage } from "../../engine/docker/pull.ts"
 import { readNodeImage } from "../../engine/node-image.ts"
 import type { NodeImage } from "../../protocol/node-image.ts"
 import { readRealPath } from "../copier/folder-state.ts"
-import { attempt } from "../engine-client.ts"
+import { attempt } from "../engine/engine-client.ts"
 
 const resolved = async (source: string): Promise<string> =>
   (isFolderName(source) && (await readRealPath(source))) || source

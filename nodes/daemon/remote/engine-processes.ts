@@ -4,7 +4,7 @@ import { taskIdLabel } from "../../agent/container-request.ts"
 import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { NodeProcesses } from "../../protocol/node-processes.ts"
-import { callEngine } from "../engine-client.ts"
+import { callEngine } from "../engine/engine-client.ts"
 import { processesAnswer } from "./requests.ts"
 
 export const listProcesses = (engine: UnixAddress, containerId: string): Effect.Effect<NodeProcesses, ApiError> =>

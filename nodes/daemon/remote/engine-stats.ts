@@ -5,7 +5,7 @@ import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { containerUsage, type Stats } from "../../engine/container-usage.ts"
 import type { ContainerUsage } from "../../protocol/usage.ts"
-import { callEngine } from "../engine-client.ts"
+import { callEngine } from "../engine/engine-client.ts"
 
 /** Each request takes the engine one to two seconds, nearly all of it waiting. */
 const atOnce_max = 128

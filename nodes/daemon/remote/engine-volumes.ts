@@ -4,7 +4,7 @@ import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { contentOf, type Inspected, type VolumeHost } from "../../engine/volumes.ts"
 import { type NodeVolume, nodeVolume, type VolumeContent } from "../../protocol/node-volumes.ts"
-import { callEngine } from "../engine-client.ts"
+import { callEngine } from "../engine/engine-client.ts"
 
 export const listVolumes = (engine: UnixAddress): Effect.Effect<ReadonlyArray<NodeVolume>, ApiError> =>
   Effect.map(callEngine(engine, { path: "/volumes" }), (body) => {

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { folderStateOf } from "../../../scheduler/volumes/folder-orders.ts"
 import { folderId, type NodeFolder } from "../../protocol/node-folder.ts"
-import type { EngineRunner } from "../engine-runner.ts"
+import type { EngineRunner } from "../engine/engine-runner.ts"
 import { inspectVolume } from "./engine-volumes.ts"
 import { folderAnswer } from "./requests.ts"
 

@@ -7,8 +7,8 @@ import { isChunkHash } from "../../../core/model/shipped-image.ts"
 import { reporting } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import * as sealing from "../../transport/autolock/sealing.ts"
-import { flushFile, flushFolder } from "../flush.ts"
-import { readPrivateFile } from "../private-file.ts"
+import { flushFile, flushFolder } from "../files/flush.ts"
+import { readPrivateFile } from "../files/private-file.ts"
 
 /** The folder has a format of its own, because it may be on another disk or come from a backup. Without the file, it is 1. */
 const plainFormat = 1

@@ -3,7 +3,7 @@ import * as Schema from "effect/Schema"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { OwnImagesStorage } from "../../shipping/host.ts"
-import { readPrivateFile, writePrivateFile } from "../private-file.ts"
+import { readPrivateFile, writePrivateFile } from "../files/private-file.ts"
 
 const format = 1
 const schema = Schema.Struct({

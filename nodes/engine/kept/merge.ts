@@ -1,6 +1,7 @@
 // Brings a release into a copy of a path, while containers may use it. Nothing that they have written is deleted.
-import type { Work } from "../../../core/files/work.ts"
+
 import { secondAfter } from "../../../core/model/file-times.ts"
+import type { Work } from "../../../core/work.ts"
 import {
   changeManifest,
   digestOf,

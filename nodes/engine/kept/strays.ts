@@ -1,5 +1,5 @@
-import type { Work } from "../../../core/files/work.ts"
 import { secondAfter } from "../../../core/model/file-times.ts"
+import type { Work } from "../../../core/work.ts"
 import { changeManifest, digestOf, hasContent, isSameContent, isWritten, readManifest } from "./manifest.ts"
 import { asideFolder } from "./set-aside.ts"
 import { Target } from "./target.ts"

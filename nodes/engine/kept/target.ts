@@ -1,6 +1,6 @@
 // The single steps that change a copy of a path. A crash between any two of them loses no written file.
 import type { Attributes } from "../../../core/files/entry.ts"
-import type { Work } from "../../../core/files/work.ts"
+import type { Work } from "../../../core/work.ts"
 import { hasContent, type Manifest, readManifest, shownName } from "./manifest.ts"
 import { asideRoot, makeRoom } from "./set-aside.ts"
 import { dataOf, type FileFacts, type VolumeFiles, within } from "./volume-files.ts"

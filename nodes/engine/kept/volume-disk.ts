@@ -1,4 +1,4 @@
-import type { Work } from "../../../core/files/work.ts"
+import type { Work } from "../../../core/work.ts"
 import type { Writes } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"
 

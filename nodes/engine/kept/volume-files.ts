@@ -1,5 +1,5 @@
 import type { Attributes } from "../../../core/files/entry.ts"
-import type { Work } from "../../../core/files/work.ts"
+import type { Work } from "../../../core/work.ts"
 
 export type Owner = Pick<Attributes, "uid" | "gid">
 

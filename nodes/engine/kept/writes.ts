@@ -1,7 +1,7 @@
 // Finds out whether containers have written to a copy of a path, and where.
 import { textOf } from "../../../core/files/bytes.ts"
-import type { Work } from "../../../core/files/work.ts"
 import { places_max } from "../../../core/model/kept-volumes.ts"
+import type { Work } from "../../../core/work.ts"
 import { changeManifest, isWritten, type Manifest, readManifest, shownName, type Writes, writesOf } from "./manifest.ts"
 import { dataOf, parentOf, type VolumeFiles, within } from "./volume-files.ts"
 

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import { complete, type Work } from "../../../core/files/work.ts"
+import { complete, type Work } from "../../../core/work.ts"
 import { listHistory } from "../history/list.ts"
 import { why } from "../history/why.ts"
 import { stackHistory } from "../stacks/history.ts"

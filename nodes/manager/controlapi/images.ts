@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
-import { each, scan, type Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import { type Node, type NodeSpec, nodeName } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -14,6 +13,7 @@ import {
   shippedImagesOf,
 } from "../../../core/model/shipped-image.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { each, scan, type Work } from "../../../core/work.ts"
 import type { KnownImages, Replication } from "../../protocol/shipping.ts"
 import { allowCompressedLayers, compressedLayersError } from "../cluster-format.ts"
 import type { ControlContext } from "./context.ts"

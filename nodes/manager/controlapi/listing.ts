@@ -1,6 +1,6 @@
-import type { Work } from "../../../core/files/work.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { TableName, Tables } from "../../../core/store/tables.ts"
+import type { Work } from "../../../core/work.ts"
 import { sortedById } from "./filters.ts"
 
 /**

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
-import { each, type Work } from "../../../core/files/work.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { each, type Work } from "../../../core/work.ts"
 import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
 import { type Plan, planOf } from "../../../scheduler/plan/plan.ts"

@@ -2,10 +2,10 @@
 
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import type { Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isToRun, specId } from "../../../core/model/task.ts"
+import type { Work } from "../../../core/work.ts"
 import { Pipeline } from "../../../scheduler/placement/pipeline.ts"
 import { Placer } from "../../../scheduler/placement/placer.ts"
 import { nodesWithJobImage } from "../../../scheduler/placement/pulled.ts"

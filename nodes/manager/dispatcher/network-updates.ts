@@ -1,7 +1,7 @@
-import { complete, each, scan, type Work } from "../../../core/files/work.ts"
 import type { Millis } from "../../../core/instant.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { complete, each, scan, type Work } from "../../../core/work.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import { computeDigest } from "../../network/digest.ts"
 import type { NetworkRecord, RecordChanges } from "../../network/record.ts"

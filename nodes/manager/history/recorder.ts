@@ -1,4 +1,3 @@
-import { scan, type Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import {
   type Actor,
@@ -11,6 +10,7 @@ import type { Applied } from "../../../core/store/change.ts"
 import { recordsHistory } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { scan, type Work } from "../../../core/work.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { nodeEvents, serviceEvents, volumeEvents } from "./object-events.ts"
 import { hostnameOf, taskEvents } from "./task-events.ts"

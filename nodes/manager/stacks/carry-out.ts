@@ -1,5 +1,4 @@
 import * as Result from "effect/Result"
-import type { Work } from "../../../core/files/work.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
@@ -9,6 +8,7 @@ import type { Release, ReleaseRecord, Trial } from "../../../core/model/stack.ts
 import { hasWorked } from "../../../core/model/worked.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Work } from "../../../core/work.ts"
 import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
 import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"

@@ -7,7 +7,6 @@
  * - The leader learns of a lost node late. So a failure counts only once the stack's nodes have confirmed their tasks since.
  */
 
-import type { Work } from "../../../core/files/work.ts"
 import { formatDuration } from "../../../core/go/duration.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { checkTimeoutOf, notRunMessage } from "../../../core/model/check.ts"
@@ -18,6 +17,7 @@ import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../../core/store/steady-time.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Work } from "../../../core/work.ts"
 import { endOf } from "../../../scheduler/causes.ts"
 import { type CheckState, checkStateOf } from "../../../scheduler/condition/check.ts"
 import type { ServiceCondition } from "../../../scheduler/condition/condition.ts"

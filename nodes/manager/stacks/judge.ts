@@ -1,7 +1,7 @@
-import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { lacksUnpushableImage } from "../../../core/model/task.ts"
 import { isToRun } from "../../../core/model/task-state.ts"
+import type { Work } from "../../../core/work.ts"
 import {
   blamedTask,
   conditionOf,

@@ -1,11 +1,11 @@
 // No spec tells a slow script from a server that is never restarted. What the service did last time does.
 
-import type { Work } from "../../../core/files/work.ts"
 import { type Millis, minutes } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import { hasWorked } from "../../../core/model/worked.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Work } from "../../../core/work.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { lifeOf } from "../../../scheduler/condition/slot.ts"
 import { newestOf } from "../../../scheduler/tasks.ts"

@@ -1,12 +1,12 @@
 // Decides the state of a stack's last release. README.md has the states.
 
-import type { Work } from "../../../core/files/work.ts"
 import { minutes } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import type { ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
 import { hasWorked, isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Work } from "../../../core/work.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"

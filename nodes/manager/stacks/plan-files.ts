@@ -1,10 +1,10 @@
-import type { Work } from "../../../core/files/work.ts"
 import type { Labels } from "../../../core/model/common.ts"
 import { type ReferenceIds, referencesOf } from "../../../core/model/reference-ids.ts"
 import type { Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
+import type { Work } from "../../../core/work.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import {
   contentDigest,

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import type { Work } from "../../../core/files/work.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import type { Work } from "../../../core/work.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import type { ShownStep } from "../../protocol/release.ts"
 import { specWork } from "./plan-services.ts"

@@ -1,9 +1,9 @@
 // A script is a service that finishes, but is no job. Any change starts it again, unless a rollback finds the label "skip".
 
-import type { Work } from "../../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import type { Work } from "../../../core/work.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { skippedMessage } from "../../../scheduler/dependencies/run-once.ts"
 import { mayGetTask } from "../../../scheduler/orchestrator/nodes.ts"

@@ -1,12 +1,12 @@
 // Applies the rule of rollback-jobs.ts to the store.
 
-import { collect, type Work } from "../../../core/files/work.ts"
 import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import { collect, type Work } from "../../../core/work.ts"
 import { outputsOf } from "../../../scheduler/data/job-outputs.ts"
 import { copiesBefore } from "../../../scheduler/data/rollback-copies.ts"
 import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"

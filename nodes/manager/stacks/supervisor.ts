@@ -1,4 +1,3 @@
-import { scan, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, seconds } from "../../../core/instant.ts"
 import type { AssertionSubject } from "../../../core/model/cluster.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
@@ -7,6 +6,7 @@ import { isolated, isolatedCall, unstoppable, unstoppableCall } from "../../../c
 import type { Applied } from "../../../core/store/change.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
+import { scan, type Work } from "../../../core/work.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
 import { allConfirmed, type Confirmations, type HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ControlContext } from "../controlapi/context.ts"

@@ -1,7 +1,6 @@
 // What an automatic rollback returns to, and what it leaves alone.
 
 import * as Result from "effect/Result"
-import type { Work } from "../../../core/files/work.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { describeCheckout, isSameCheckout } from "../../../core/model/in-place.ts"
@@ -9,6 +8,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"
 import type { Reader } from "../../../core/store/reader.ts"
+import type { Work } from "../../../core/work.ts"
 import { dataFactsOf, hasMounted } from "../../../scheduler/data/known-data.ts"
 import { takenData } from "../../../scheduler/data/taken-data.ts"
 import type { WantedStack } from "../../protocol/release.ts"

@@ -1,6 +1,6 @@
-import type { Work } from "../../../core/files/work.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import type { Work } from "../../../core/work.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
 import type { ShownStep } from "../../protocol/release.ts"
 import { specWork } from "./plan-services.ts"

@@ -1,7 +1,7 @@
 // The verdict on each service of a release, for a command that waits. It includes those that the release left alone.
 
-import type { Work } from "../../../core/files/work.ts"
 import { isStopped } from "../../../core/model/lifecycle.ts"
+import type { Work } from "../../../core/work.ts"
 import type { SeenService } from "../../../scheduler/condition/condition.ts"
 import type { ServiceVerdict, ShownRelease, StackHistory } from "../../protocol/release.ts"
 import type { Judge, JudgedTask, Look, Outcome } from "./judge.ts"

@@ -1,10 +1,10 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
-import type { Work } from "../../../core/files/work.ts"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import { isBatch } from "../../../core/model/shipped-image.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { drydockVersion } from "../../../core/version.ts"
+import type { Work } from "../../../core/work.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
 import { type Backup, backupKind, stateFormat } from "./format.ts"
 

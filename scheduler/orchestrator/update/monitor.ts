@@ -1,6 +1,6 @@
-import { scan, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import type { Task } from "../../../core/model/task.ts"
+import { scan, type Work } from "../../../core/work.ts"
 import type { HasConfirmed } from "../../confirmations.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning } from "../../tasks.ts"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import { complete } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
+import { complete } from "../../../core/work.ts"
 import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import { type Action, perform } from "../../actions/table.ts"

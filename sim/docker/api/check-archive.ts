@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { each } from "../../../core/files/work.ts"
 import { TarReader } from "../../../core/tar/tar-reader.ts"
+import { each } from "../../../core/work.ts"
 import { inTurns } from "./turns.ts"
 
 /** Fails with Go's message if a tar archive is damaged. It reads only the headers. */

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import type { Entry } from "../../../core/files/entry.ts"
-import { piece_bytes, piecesOf } from "../../../core/files/work.ts"
+import { piece_bytes, piecesOf } from "../../../core/files/pieces.ts"
 import { type ArchiveEntry, pack } from "../../../core/tar/tar.ts"
 import { block, type Member } from "../../../core/tar/tar-reader.ts"
 import { fromAnswer } from "../../../nodes/api/route.ts"

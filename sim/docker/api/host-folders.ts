@@ -13,7 +13,7 @@ import {
 import { basename, join } from "node:path"
 import { bytesOf } from "../../../core/files/bytes.ts"
 import { file, folder, symlink } from "../../../core/files/entry.ts"
-import { piece_bytes } from "../../../core/files/work.ts"
+import { piece_bytes } from "../../../core/files/pieces.ts"
 import { type ArchiveEntry, pack } from "../../../core/tar/tar.ts"
 import { defaultLimits } from "../files/file-tree.ts"
 

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { piecesOf } from "../../../core/files/work.ts"
+import { piecesOf } from "../../../core/files/pieces.ts"
 import { familiarName, repositoryOf } from "../../../core/image-name.ts"
 import { readableAuth } from "../../../core/registry-auth.ts"
 import { json, progress } from "../../../nodes/api/reply.ts"

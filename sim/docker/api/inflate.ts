@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { concat, piecesOf } from "../../../core/files/work.ts"
+import { concat, piecesOf } from "../../../core/files/pieces.ts"
 import { limits } from "../../../core/limits.ts"
 import { inTurns } from "./turns.ts"
 

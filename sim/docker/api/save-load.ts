@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { apiError } from "../../../core/errors.ts"
-import { piecesOf } from "../../../core/files/work.ts"
+import { piecesOf } from "../../../core/files/pieces.ts"
 import { familiarName } from "../../../core/image-name.ts"
 import { progress } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"

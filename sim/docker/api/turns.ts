@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import type { Work } from "../../../core/files/work.ts"
+import type { Work } from "../../../core/work.ts"
 
 /** Longest time for work before other requests get their turn. */
 const turn_ms = 3

@@ -1,5 +1,5 @@
 import * as Schema from "effect/Schema"
-import type { FileFormat } from "../../../nodes/daemon/private-file.ts"
+import type { FileFormat } from "../../../nodes/daemon/files/private-file.ts"
 import { ImageCatalogue } from "../engine/catalogue.ts"
 
 /** What the migration needs to know of format 1 (0.1.0). */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { PrivateFileError, writePrivateFile } from "../../../nodes/daemon/private-file.ts"
+import { PrivateFileError, writePrivateFile } from "../../../nodes/daemon/files/private-file.ts"
 import { type ImageLayer, sha256 } from "../engine/image.ts"
 import type { StoredLayer } from "../engine/layer-store.ts"
 import { archiveOf, layerOf } from "../files/layer-archive.ts"

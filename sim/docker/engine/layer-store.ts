@@ -1,5 +1,6 @@
 import { type Folder, folder } from "../../../core/files/entry.ts"
-import { complete, piecesOf, type Work } from "../../../core/files/work.ts"
+import { piecesOf } from "../../../core/files/pieces.ts"
+import { complete, type Work } from "../../../core/work.ts"
 import { type Layer, merging } from "../files/layer.ts"
 import { archivePieces } from "../files/layer-archive.ts"
 import type { Quota } from "../files/quota.ts"

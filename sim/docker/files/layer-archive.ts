@@ -1,9 +1,9 @@
 import { type Entry, type Folder, file, partsOf } from "../../../core/files/entry.ts"
 import { copied_min } from "../../../core/files/large-file.ts"
-import { complete, each, type Work } from "../../../core/files/work.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { type ArchiveEntry, pack, packPieces } from "../../../core/tar/tar.ts"
 import { type Member, TarReader } from "../../../core/tar/tar-reader.ts"
+import { complete, each, type Work } from "../../../core/work.ts"
 import { type Layer, merging, opaque } from "./layer.ts"
 
 /** What the name of a file begins with that hides one of a lower layer. */

@@ -1,5 +1,5 @@
 import { type Entry, type Folder, folder } from "../../../core/files/entry.ts"
-import { complete, type Work } from "../../../core/files/work.ts"
+import { complete, type Work } from "../../../core/work.ts"
 import { FileTree } from "./file-tree.ts"
 
 /**

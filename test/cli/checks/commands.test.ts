@@ -1,7 +1,7 @@
 // What the commands and the screen say of checks. The leader's rules are in test/nodes/manager/stacks/checks.test.ts.
 
 import { describe, expect, it } from "vitest"
-import { ClusterMetrics } from "../../../nodes/daemon/cluster-metrics.ts"
+import { ClusterMetrics } from "../../../nodes/daemon/metrics/cluster-metrics.ts"
 import { asCheck, CheckedShop, checks, script, watching, web } from "./checked-shop.ts"
 
 describe.for(["script", "watching"] as const)("a %s check", (kind) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import type { NodeProblem } from "../../../core/model/node.ts"
-import { ClusterMetrics } from "../../../nodes/daemon/cluster-metrics.ts"
+import { ClusterMetrics } from "../../../nodes/daemon/metrics/cluster-metrics.ts"
 import { isWhole } from "../../../rehearsal/outcome.ts"
 import { Rehearsal } from "../../../rehearsal/rehearsal.ts"
 import { outlooks, type ServiceState } from "../../../scheduler/condition/condition.ts"

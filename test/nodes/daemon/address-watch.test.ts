@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { currentAddresses } from "../../../nodes/daemon/address-watch.ts"
+import { currentAddresses } from "../../../nodes/daemon/network/address-watch.ts"
 
 const having = (...addresses: ReadonlyArray<string>) =>
   addresses.map((address) => ({ address, family: "IPv4", internal: false }))

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { CpuHealth } from "../../../nodes/daemon/cpu-health.ts"
+import { CpuHealth } from "../../../nodes/daemon/health/cpu-health.ts"
 
 interface Reading {
   readonly after_ms?: number

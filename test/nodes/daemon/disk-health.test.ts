@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { DiskHealth, type Writer } from "../../../nodes/daemon/disk-health.ts"
+import { DiskHealth, type Writer } from "../../../nodes/daemon/health/disk-health.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
 
 function watched() {

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises"
 import { expect, it } from "vitest"
-import { flushFile } from "../../../nodes/daemon/flush.ts"
+import { flushFile } from "../../../nodes/daemon/files/flush.ts"
 import { until } from "../../support/eventually.ts"
 
 it("flushes that hang leave one of Node's four threads free, and a failed one makes room for the next", async () => {

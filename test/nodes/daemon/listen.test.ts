@@ -14,7 +14,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vit
 import { startRelay } from "../../../client/relay.ts"
 import { makeApiHandlers } from "../../../nodes/daemon/api/handlers.ts"
 import { type ApiHost, type ApiTls, listen } from "../../../nodes/daemon/api/listen.ts"
-import { holdDataDir } from "../../../nodes/daemon/data-dir.ts"
+import { holdDataDir } from "../../../nodes/daemon/files/data-dir.ts"
 import { createRoot, issue } from "../../../nodes/transport/ca/issue.ts"
 import { createRequest } from "../../../nodes/transport/ca/x509.ts"
 import { Wire } from "./proxied.ts"

@@ -6,7 +6,7 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
-import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
+import { type Log, makeLog } from "../../../nodes/daemon/logging/log.ts"
 import { openSimulatedEngine } from "../../../sim/docker/daemon/open.ts"
 import { reserveNetwork } from "../../support/ports.ts"
 

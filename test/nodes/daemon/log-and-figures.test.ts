@@ -1,8 +1,8 @@
 import * as Effect from "effect/Effect"
 import * as Logger from "effect/Logger"
 import { describe, expect, it } from "vitest"
-import { effectLogger, type LogOptions, makeLog } from "../../../nodes/daemon/log.ts"
-import { counter, gauge, Metrics } from "../../../nodes/daemon/metrics.ts"
+import { effectLogger, type LogOptions, makeLog } from "../../../nodes/daemon/logging/log.ts"
+import { counter, gauge, Metrics } from "../../../nodes/daemon/metrics/metrics.ts"
 
 const logged = (options: Partial<LogOptions> = {}) => {
   const lines: Array<string> = []

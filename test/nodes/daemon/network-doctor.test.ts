@@ -1,7 +1,7 @@
 import { Duplex, PassThrough } from "node:stream"
 import * as Effect from "effect/Effect"
 import { expect, it } from "vitest"
-import { mayExamine, NetworkDoctor } from "../../../nodes/daemon/network-doctor.ts"
+import { mayExamine, NetworkDoctor } from "../../../nodes/daemon/network/network-doctor.ts"
 import type { NetworkReport } from "../../../nodes/network/doctor/diagnose.ts"
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { nodeProblems } from "../../../nodes/daemon/node-problems.ts"
+import { nodeProblems } from "../../../nodes/daemon/health/node-problems.ts"
 import { FailureDetector } from "../../../nodes/network/driver/failure-detector.ts"
 
 it("a peer is reported as silent until it first answers, and as excluded when it stops", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { storageReason } from "../../../nodes/daemon/storage-reason.ts"
+import { storageReason } from "../../../nodes/daemon/storage/storage-reason.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
 
 const path = "/var/lib/drydock/manager.db"

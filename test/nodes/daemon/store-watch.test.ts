@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest"
 import { limits } from "../../../core/limits.ts"
 import type { LocalView } from "../../../nodes/api/backend.ts"
 import { infoWarnings } from "../../../nodes/api/swarm-section.ts"
-import { makeLog } from "../../../nodes/daemon/log.ts"
-import { StoreWatch } from "../../../nodes/daemon/store-watch.ts"
+import { StoreWatch } from "../../../nodes/daemon/health/store-watch.ts"
+import { makeLog } from "../../../nodes/daemon/logging/log.ts"
 
 describe("what the log says of the store's size", () => {
   it("comes once when it fills up, when it is full, and when it has room again, however often it changes between", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { isNearlyFull } from "../../../nodes/daemon/low-space.ts"
+import { isNearlyFull } from "../../../nodes/daemon/health/low-space.ts"
 import { Alerts, alertLook_ms, messageOf } from "../../../nodes/diagnosis/alerts.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 

@@ -1,4 +1,4 @@
-import { complete } from "../../../core/files/work.ts"
+import { complete } from "../../../core/work.ts"
 import { diagnose } from "../../../nodes/diagnosis/diagnose.ts"
 import type { ClusterFacts } from "../../../nodes/diagnosis/facts.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
-import { complete } from "../../../core/files/work.ts"
 import type { Task, TaskState } from "../../../core/model/task.ts"
 import type { Change, ChangeSet } from "../../../core/store/change.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
+import { complete } from "../../../core/work.ts"
 import { entriesOf } from "../../../nodes/manager/entries.ts"
 import { admitted } from "../admitted.ts"
 

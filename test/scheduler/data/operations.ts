@@ -1,9 +1,9 @@
 // Each operation runs the code that decides it, and says in a word what has come of it.
 
-import { complete, each } from "../../../core/files/work.ts"
 import { mountsOf, namedVolumesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { Random } from "../../../core/random.ts"
+import { complete, each } from "../../../core/work.ts"
 import { stillAtStake, worthAsking } from "../../../scheduler/data/empty-volumes.ts"
 import { takesData } from "../../../scheduler/data/finding.ts"
 import { dataFactsOf } from "../../../scheduler/data/known-data.ts"

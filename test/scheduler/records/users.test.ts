@@ -2,9 +2,9 @@
 
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
-import { complete } from "../../../core/files/work.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import { Random } from "../../../core/random.ts"
+import { complete } from "../../../core/work.ts"
 import { RollbackCopyKeeper } from "../../../scheduler/data/rollback-copies.ts"
 import { liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"

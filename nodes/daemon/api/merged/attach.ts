@@ -13,7 +13,7 @@ import { addressOption } from "../../../engine/docker/attachments.ts"
 import type { NetworkLease } from "../../../engine/docker/networks.ts"
 import { resolverConfig } from "../../../engine/docker/resolver-config.ts"
 import type { AttachmentRequest } from "../../../protocol/dispatcher.ts"
-import { callEngine } from "../../engine-client.ts"
+import { callEngine } from "../../engine/engine-client.ts"
 import { isExactly, localNetwork } from "./networks.ts"
 
 export interface AttachOptions {

@@ -5,7 +5,7 @@ import { choiceOf, pruneSwarmNetworks } from "../../../api/prune.ts"
 import { json } from "../../../api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
-import { callEngine } from "../../engine-client.ts"
+import { callEngine } from "../../engine/engine-client.ts"
 import { swarmNetworkLabel } from "./networks.ts"
 
 /** Requests that the engine alone would answer wrongly, because it does not know the swarm's networks. */

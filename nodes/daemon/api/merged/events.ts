@@ -10,8 +10,8 @@ import { eventFormat, eventQuery, messages } from "../../../api/events.ts"
 import { ApiLevel } from "../../../api/protocol-version.ts"
 import { streamed } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
-import { openEngine } from "../../engine-client.ts"
-import type { EngineState } from "../../engine-state.ts"
+import { openEngine } from "../../engine/engine-client.ts"
+import type { EngineState } from "../../engine/engine-state.ts"
 
 /**
  * GET /events: the engine's events merged with the swarm's. The stream ends when both have ended, or when the engine's

@@ -6,8 +6,8 @@ import { json } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
 import { infoWarnings, swarmSection } from "../../../api/swarm-section.ts"
 import { isInSwarmMode } from "../../../engine/docker/describe.ts"
-import type { EngineState } from "../../engine-state.ts"
-import { swarmModeWarning } from "../../swarm-mode.ts"
+import type { EngineState } from "../../engine/engine-state.ts"
+import { swarmModeWarning } from "../../engine/swarm-mode.ts"
 
 /**
  * GET /info: the engine's answer with the swarm's section. Clients ask for it before they list nodes, so it is answered without the engine, too: with what

@@ -16,7 +16,7 @@ import type { UnixAddress } from "../../../engine/client/client.ts"
 import { joinedNetwork } from "../../../manager/controlapi/network-services.ts"
 import { swarmNetworks } from "../../../manager/controlapi/networks.ts"
 import { nameTaken } from "../../../manager/controlapi/validate-network.ts"
-import { callEngine } from "../../engine-client.ts"
+import { callEngine } from "../../engine/engine-client.ts"
 import { listResponse } from "../list-stream.ts"
 
 /** Label of an engine's bridge for a swarm network. Its value is the swarm network's ID. */

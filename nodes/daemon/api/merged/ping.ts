@@ -3,7 +3,7 @@ import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import type { Gateway, LocalView } from "../../../api/backend.ts"
 import { plain } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
-import type { EngineState } from "../../engine-state.ts"
+import type { EngineState } from "../../engine/engine-state.ts"
 
 const fresh = { "Cache-Control": "no-cache, no-store, must-revalidate", Pragma: "no-cache" }
 

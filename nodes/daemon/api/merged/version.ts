@@ -6,7 +6,7 @@ import { apiVersion, highestApiVersion, lowerVersion } from "../../../api/protoc
 import { json } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
-import { callEngine } from "../../engine-client.ts"
+import { callEngine } from "../../engine/engine-client.ts"
 
 /** GET /version: the engine's answer, with Drydock as a component of its own. */
 export const versionRoutes = (engine: UnixAddress): ReadonlyArray<Route> => [

@@ -11,7 +11,7 @@ import { checkMountedVolumes, planPrune } from "../../../api/volume-guards.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { decodeVolumeList, plainFolder } from "../../copier/engine-volumes.ts"
 import { readMark } from "../../copier/marks.ts"
-import { callEngine } from "../../engine-client.ts"
+import { callEngine } from "../../engine/engine-client.ts"
 import type { Change } from "../proxy/forward-json.ts"
 
 const pathOf = (url: string): string | undefined => splitVersion(url).url.split("?", 1)[0]

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http"
 import { connect, type Socket } from "node:net"
 import type { UnixAddress } from "../../../engine/client/client.ts"
-import { engineUnreachable } from "../../engine-client.ts"
+import { engineUnreachable } from "../../engine/engine-client.ts"
 import { headLines } from "./headers.ts"
 import { writeError } from "./write-error.ts"
 

@@ -1,6 +1,6 @@
 import { request as ask, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from "node:http"
 import { connection, type UnixAddress } from "../../../engine/client/client.ts"
-import { engineUnreachable } from "../../engine-client.ts"
+import { engineUnreachable } from "../../engine/engine-client.ts"
 import { endToEnd } from "./headers.ts"
 import { upload } from "./upload.ts"
 import { writeError } from "./write-error.ts"

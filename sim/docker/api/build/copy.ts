@@ -1,7 +1,7 @@
 import { bytesOf, textOf } from "../../../../core/files/bytes.ts"
 import { type Entry, type Folder, folder, partsOf, pathsTo } from "../../../../core/files/entry.ts"
 import { withAttributes } from "../../../../core/files/large-file.ts"
-import { each, type Work } from "../../../../core/files/work.ts"
+import { each, type Work } from "../../../../core/work.ts"
 import { sha256 } from "../../engine/image.ts"
 import { FileSystem, walk } from "../../files/file-system.ts"
 import { FileTree } from "../../files/file-tree.ts"

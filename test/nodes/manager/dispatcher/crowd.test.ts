@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import { seconds } from "../../../../core/instant.ts"
 import { Random } from "../../../../core/random.ts"
+import { complete } from "../../../../core/work.ts"
 import { Liveness } from "../../../../nodes/manager/dispatcher/liveness.ts"
 import { Bench, register, worker } from "./bench.ts"
 import { distribute } from "./distribute.ts"

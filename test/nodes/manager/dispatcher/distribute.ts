@@ -1,7 +1,7 @@
-import { complete } from "../../../../core/files/work.ts"
 import type { Instant } from "../../../../core/instant.ts"
 import type { Applied } from "../../../../core/store/change.ts"
 import type { Reader } from "../../../../core/store/reader.ts"
+import { complete } from "../../../../core/work.ts"
 import type { Dispatcher } from "../../../../nodes/manager/dispatcher/dispatcher.ts"
 import type { Dispatch } from "../../../../nodes/manager/dispatcher/session.ts"
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import { Random } from "../../../../core/random.ts"
+import { complete } from "../../../../core/work.ts"
 import { Dispatcher } from "../../../../nodes/manager/dispatcher/dispatcher.ts"
 import { admitted } from "../../admitted.ts"
 import { addTask, Bench, of, register, worker } from "./bench.ts"

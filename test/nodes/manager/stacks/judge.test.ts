@@ -1,8 +1,8 @@
 // The expected verdicts are those of docs/release-reference.md, "Releases and exit codes" and "When is a service well?".
 
 import { describe, expect, it } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import { seconds } from "../../../../core/instant.ts"
+import { complete } from "../../../../core/work.ts"
 import { Judge, type JudgedTask } from "../../../../nodes/manager/stacks/judge.ts"
 import type { SeenService } from "../../../../scheduler/condition/condition.ts"
 import { job, ms, replicas } from "../../../scheduler/world.ts"

@@ -1,8 +1,8 @@
 // The expected outcomes are those of docs/release-reference.md, "How a release ends" and "When is a service well?".
 
 import { describe, expect, it } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import { minutes, seconds } from "../../../../core/instant.ts"
+import { complete } from "../../../../core/work.ts"
 import { Examiner } from "../../../../nodes/manager/stacks/examiner.ts"
 import { on, StackWorld } from "./stack-world.ts"
 

@@ -1,8 +1,8 @@
 // What a waiting command is told about each service. docs/release-reference.md has the exit code of each verdict.
 
 import { describe, expect, it } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import type { ReleaseOutcome, ServiceFailure } from "../../../../core/model/stack.ts"
+import { complete } from "../../../../core/work.ts"
 import { Judge, type JudgedTask } from "../../../../nodes/manager/stacks/judge.ts"
 import { type Subject, supervisedRelease, verdictsOn } from "../../../../nodes/manager/stacks/verdicts.ts"
 import type { ShownRelease } from "../../../../nodes/protocol/release.ts"

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
-import { complete } from "../../../../core/files/work.ts"
 import type { Task } from "../../../../core/model/task.ts"
+import { complete } from "../../../../core/work.ts"
 import { why } from "../../../../nodes/manager/history/why.ts"
 import type { WhyStatement } from "../../../../nodes/protocol/history.ts"
 import { Monitor } from "../../../../sim/chaos/cluster/monitor.ts"

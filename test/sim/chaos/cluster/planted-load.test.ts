@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest"
-import { complete, each } from "../../../../core/files/work.ts"
+import { complete, each } from "../../../../core/work.ts"
 import { ControlPlane } from "../../../../scheduler/control-plane.ts"
 import { drawPlan } from "../../../../sim/chaos/cluster/plan.ts"
 import { runPlan } from "../../../../sim/chaos/cluster/run.ts"

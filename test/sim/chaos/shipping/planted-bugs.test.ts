@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest"
-import { each } from "../../../../core/files/work.ts"
+import { each } from "../../../../core/work.ts"
 import { OpenPulls } from "../../../../nodes/agent/open-pulls.ts"
 import { ChunkStore } from "../../../../nodes/shipping/chunk-store.ts"
 import { Replica } from "../../../../nodes/shipping/replica.ts"

@@ -1,0 +1,300 @@
+import { hostname } from "node:os"
+import { resolve } from "node:path"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
+import * as Scope from "effect/Scope"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+import { routesLabel } from "../../../core/model/host-addresses.ts"
+import type { Network } from "../../../core/model/network.ts"
+import type { NodeDescription } from "../../../core/model/node.ts"
+import { lowSpaceLabel, networkFaultLabels, networksLabel } from "../../../core/model/node.ts"
+import type { HostFolders } from "../../api/backend.ts"
+import { objectAt } from "../../api/json.ts"
+import type { UnixAddress } from "../../engine/client/client.ts"
+import { moveFilesOutOfDataDir, releaseIfEmpty, taskFilesFolder } from "../../engine/docker/files-folder.ts"
+import type { NetworkLease } from "../../engine/docker/networks.ts"
+import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
+import { NetworkExaminer } from "../../network/doctor/examiner.ts"
+import { makeNetworkDriver } from "../../network/driver/host-networks.ts"
+import { hostFeatures, missingFeatures, missingForOverlay } from "../../network/driver/support.ts"
+import type { Underlay } from "../../network/driver/underlay.ts"
+import { readRoutes, reportedSubnets } from "../../network/host/routes.ts"
+import type { TaskAddress } from "../../network/ingress/dial.ts"
+import type { IngressRoute } from "../../network/ingress/routes.ts"
+import { hostResolver } from "../../network/names/host-resolver.ts"
+import { dataPathLabel, type RecordChanges, sourcePortsLabel } from "../../network/record.ts"
+import { type FrameTunnel, type FrameTunnelOptions, makeFrameTunnel } from "../../network/tunnel/frame-tunnel.ts"
+import type { AttachmentRequest, RefusedAttachment } from "../../protocol/dispatcher.ts"
+import type { NodeUsage } from "../../protocol/usage.ts"
+import type { DataPath, EngineChoice } from "../config.ts"
+import { DockerVolumes } from "../copier/docker-volumes.ts"
+import { volumeLabels } from "../copier/engine-volumes.ts"
+import type { CopyStreams, DaemonVolumes } from "../copier/streams.ts"
+import { withHostOffer } from "../description/host-offer.ts"
+import type { HostClock } from "../driver/host-clock.ts"
+import { findLowSpace } from "../health/low-space.ts"
+import type { Log } from "../logging/log.ts"
+import { callEngine } from "./engine-client.ts"
+
+/** The engine of this node, real or simulated. */
+export interface EngineRunner {
+  /** Where its API is. */
+  readonly address: UnixAddress
+  readonly isSimulated?: true
+  /** What a simulated one has of this host's folders. */
+  readonly hostFolders?: HostFolders
+  /** What this node's agent asks of it; answers come through `event`. */
+  readonly command: (nodeId: string, number: number, command: EngineCommand) => void
+  readonly volumes: DaemonVolumes
+  /** What it says of its host. */
+  readonly describe: Effect.Effect<NodeDescription, ApiError>
+  /** What the containers of a simulated one use. Absent: the host's own use counts. */
+  readonly usage?: () => NodeUsage
+  /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
+  readonly addressOf: (taskId: string) => TaskAddress | undefined
+  /**
+   * The engine's network that stands for one of the cluster, for a container that somebody makes by hand; it stays until it is released. Absent:
+   * an engine whose containers have no networks.
+   */
+  readonly holdNetwork?: (network: Network) => Effect.Effect<NetworkLease, ApiError>
+  /**
+   * The same, with an address that the cluster gives. Undefined: the cluster's networks end at this host, or it has none
+   * of that name. Absent: an engine that never has.
+   */
+  readonly attach?: (asked: Omit<AttachmentRequest, "id">) => Effect.Effect<NetworkLease | undefined, ApiError>
+  /** Gives a standalone container its addresses before it starts. Call the result after the start. */
+  readonly reattach?: (container: string) => Effect.Effect<() => void, ApiError>
+  /** The managers refuse places on networks that were asked for. */
+  readonly refused?: (refused: ReadonlyArray<RefusedAttachment>) => void
+  /** What changed in the networks that this node is on. Absent: an engine whose containers have no networks. */
+  readonly networks?: (changes: RecordChanges, complete: boolean) => void
+  /** Calls back once this host's networks are as they were told. */
+  readonly networksApplied?: (done: () => void) => void
+  /** The published ports that this host's kernel may forward. */
+  readonly forward?: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
+  /** Undefined while there are no networks. */
+  readonly examiner?: () => NetworkExaminer | undefined
+  /** What this host lacks for networks that span hosts. */
+  readonly missing?: string
+  /** A node opened a stream of frames. */
+  readonly takeFrames?: FrameTunnel["take"]
+  /** The node has left the swarm: takes such containers off the cluster's networks, and removes those from the host. */
+  readonly leaveNetworks?: Effect.Effect<void>
+}
+
+export interface EngineRunnerOptions {
+  readonly choice: EngineChoice
+  readonly openSimulated: OpenEngine
+  readonly dataDir: string
+  /** Where the daemon serves its API to tasks. */
+  readonly taskSocket?: string | undefined
+  /** The daemon's other sockets. A task that mounts one gets `taskSocket` too. */
+  readonly operatorSockets?: ReadonlyArray<string> | undefined
+  /** The address that ports are published on. */
+  readonly publishAddr: string
+  readonly dataPath: DataPath
+  /** Whom containers ask for names of the outside; none: whom the host asks. */
+  readonly nameServers: ReadonlyArray<string>
+  readonly underlay: () => Underlay
+  /** A stream for frames to another node. */
+  readonly openFrames: FrameTunnelOptions["open"]
+  readonly copyStreams: CopyStreams
+  readonly clock: HostClock
+  readonly nodeName: string
+  readonly log: Log
+  readonly event: (event: EngineEvent) => void
+  /** All containers that are no tasks and belong on the cluster's networks. */
+  readonly attachments: (requests: ReadonlyArray<AttachmentRequest>) => void
+  /** Told every second which nodes do not answer on the networks. `silent`: see FailureDetector.silent. */
+  readonly unreachable: (nodes: ReadonlyArray<string>, silent: ReadonlyArray<string>) => void
+}
+
+export type OpenEngine = (options: EngineRunnerOptions) => Effect.Effect<EngineRunner, never, Scope.Scope>
+
+export const openEngine: OpenEngine = (options) => {
+  const { choice } = options
+  return choice.type === "simulated" ? options.openSimulated(options) : dockerRunner(options, choice)
+}
+
+/** GET /info makes the engine start several programs. With this, every other description asks it: every 20 s, as in Swarm. */
+const engineFacts_ms = 15_000
+
+/** Keeps a label short. */
+const namedNetworks_max = 30
+
+const labelOfNetworks = (ids: ReadonlyArray<string>): string => ids.toSorted().slice(0, namedNetworks_max).join(" ")
+
+/** An engine may lack this route, or an authorization plugin may forbid it. */
+const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> =>
+  Effect.catch(callEngine(address, { path: "/plugins" }), (error) =>
+    error.status === 503 ? Effect.fail(error) : Effect.succeed([]),
+  )
+
+/** A real engine. What is seen of it is what belongs to this node, and a node that joins anew is another one. */
+const dockerRunner: (
+  options: EngineRunnerOptions,
+  address: UnixAddress,
+) => Effect.Effect<EngineRunner, never, Scope.Scope> = Effect.fnUntraced(function* (options, address) {
+  const { makeDockerEngine } = yield* Effect.promise(() => import("../../engine/docker/docker-engine.ts"))
+  const { describeEngine } = yield* Effect.promise(() => import("../../engine/docker/describe.ts"))
+  const engineFacts = yield* Effect.cachedWithTTL(
+    Effect.zipWith(callEngine(address, { path: "/info" }), managedPlugins(address), (info, plugins) => ({
+      info,
+      description: describeEngine(info, plugins),
+    })),
+    (exit) => (Exit.isSuccess(exit) ? engineFacts_ms : 0),
+  )
+  const filesFolder = taskFilesFolder(options.dataDir)
+  yield* Effect.promise(() =>
+    moveFilesOutOfDataDir(options.dataDir).catch((error: unknown) =>
+      options.log.warn("cannot move the tasks' secrets out of the data directory", { reason: String(error) }),
+    ),
+  )
+  const releaseFiles = Effect.promise(() => releaseIfEmpty(filesFolder))
+  yield* Effect.addFinalizer(() => releaseFiles)
+  const { dataDir, copyStreams: streams } = options
+  const volumes = new DockerVolumes({ address, dataDir, streams, warn: (message) => options.log.warn(message) })
+  yield* Effect.addFinalizer(() => Effect.promise(() => volumes.close()))
+  const outer = yield* Effect.scope
+  const missing = missingForOverlay()
+  if (missing) options.log.warn("overlay networks cannot reach other hosts", { missing: missing.missing })
+  const features = missing ? undefined : hostFeatures()
+  for (const { what, fix } of features ? missingFeatures(features) : [])
+    options.log.warn("networks", { reason: what, remedy: fix })
+  const open = (nodeId: string) => {
+    const scope = Scope.forkUnsafe(outer)
+    const inScope = <A>(made: Effect.Effect<A, never, Scope.Scope>): A => Effect.runSync(Scope.provide(made, scope))
+    const warn = (message: string): void => options.log.warn("networks", { reason: message })
+
+    const tunnel = missing ? undefined : inScope(makeFrameTunnel({ warn, open: options.openFrames }))
+    const networks =
+      tunnel &&
+      features &&
+      inScope(
+        makeNetworkDriver({
+          warn,
+          nodeId,
+          tunnel,
+          publishAddr: options.publishAddr,
+          resolver: hostResolver({ nameServers: options.nameServers }),
+          nameServers: options.nameServers,
+          dataDir: options.dataDir,
+          features,
+          underlay: options.underlay,
+          unreachable: (nodes, silent) => {
+            if (current?.nodeId === nodeId) options.unreachable(nodes, silent)
+          },
+        }),
+      )
+
+    const made = makeDockerEngine({
+      disk: volumes.openDisk,
+      ...(networks && { networks }),
+      socketPath: address.socketPath,
+      taskSocket: options.taskSocket,
+      operatorSockets: options.operatorSockets,
+      nodeId,
+      daemon: `${hostname()}:${resolve(options.dataDir)}`,
+      filesFolder,
+      event: (event) => {
+        if (current?.nodeId === nodeId) options.event(event)
+      },
+      warn: (message) => options.log.warn(message),
+      attachments: (requests) => {
+        if (current?.nodeId === nodeId) options.attachments(requests)
+      },
+    })
+    return {
+      nodeId,
+      scope,
+      examiner: networks && new NetworkExaminer(nodeId, networks),
+      tunnel,
+      networks,
+      engine: Effect.runPromise(Scope.provide(made, scope)),
+      addressOf: () => undefined,
+    }
+  }
+  let lowSpace: string | undefined
+  let current: (Omit<ReturnType<typeof open>, "addressOf"> & { addressOf: EngineRunner["addressOf"] }) | undefined
+  return {
+    address,
+    volumes,
+    command: (nodeId, number, command) => {
+      if (current?.nodeId !== nodeId) {
+        if (current)
+          Effect.runFork(Effect.uninterruptible(Scope.close(current.scope, Exit.void))).pipe(Fiber.runIn(outer))
+        current = open(nodeId)
+      }
+      const { engine } = current
+      const asked = current
+      void engine.then((opened) => {
+        asked.addressOf = opened.addressOf
+        if (asked === current) opened.command(number, command)
+      })
+    },
+    describe: Effect.gen(function* () {
+      const { info, description } = yield* engineFacts
+      lowSpace = yield* findLowSpace([String(objectAt(info).DockerRootDir ?? ""), resolve(options.dataDir)], lowSpace)
+      const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
+      const { nat = [], dns = [] } = current?.networks?.faults() ?? {}
+      const own = {
+        ...(nat.length > 0 && { [networkFaultLabels.nat]: labelOfNetworks(nat) }),
+        ...(dns.length > 0 && { [networkFaultLabels.dns]: labelOfNetworks(dns) }),
+        ...volumeLabels(info),
+        ...(lowSpace && { [lowSpaceLabel]: lowSpace }),
+        ...(routes !== "" && { [routesLabel]: routes }),
+        ...(features?.hasZones && { [sourcePortsLabel]: "any" }),
+        ...(missing && { [networksLabel]: "host" }),
+        ...(options.dataPath === "tunnel" && { [dataPathLabel]: options.dataPath }),
+      }
+      const { Engine } = description
+      return { ...description, Engine: { ...Engine, Labels: { ...withHostOffer(Engine.Labels ?? {}, info), ...own } } }
+    }),
+    addressOf: (taskId) => current?.addressOf(taskId),
+    networks: (changes, complete) => {
+      current?.networks?.apply(changes, complete)
+      void current?.engine.then(({ attachments }) => attachments?.changed(complete))
+    },
+    networksApplied: (done) => void Effect.runPromise(current?.networks?.applied ?? Effect.void).then(done),
+    refused: (refused) => void current?.engine.then(({ attachments }) => attachments?.refused(refused)),
+    attach: (asked) =>
+      Effect.suspend(() => {
+        const { engine } = current ?? {}
+        return engine ? Effect.promise(() => engine) : Effect.succeed(undefined)
+      }).pipe(
+        Effect.flatMap((engine) => engine?.attachments?.attach(asked) ?? Effect.succeed(undefined)),
+        Effect.mapError(({ status, message }) => apiError(status ?? 500, message)),
+      ),
+    reattach: (container) =>
+      Effect.promise(async () => await current?.engine).pipe(
+        Effect.flatMap((engine) => engine?.attachments?.reattach(container) ?? Effect.succeed(() => {})),
+        Effect.mapError(({ status, message }) => apiError(status ?? 500, message)),
+      ),
+    forward: async (routes) => await current?.networks?.forward(routes),
+    examiner: () => current?.examiner,
+    ...(missing && { missing: missing.missing }),
+    takeFrames: (nodeId, stream) => {
+      if (current?.tunnel) current.tunnel.take(nodeId, stream)
+      else stream.destroy()
+    },
+    holdNetwork: (network) =>
+      Effect.suspend(() => {
+        const asked = current
+        if (!asked) return Effect.fail(apiError(503, "This node is not a swarm manager or worker yet."))
+        return Effect.flatMap(
+          Effect.promise(() => asked.engine),
+          (engine) => engine.holdNetwork(network),
+        ).pipe(Effect.mapError(({ status, message }) => apiError(status ?? 500, message)))
+      }),
+    leaveNetworks: Effect.suspend(() => {
+      // A locked manager does not know its ID: all containers of this daemon are then those of a former node.
+      current ??= open("")
+      const asked = current
+      return Effect.flatMap(
+        Effect.promise(() => asked.engine),
+        (engine) => Effect.andThen(engine.leaveNetworks, releaseFiles),
+      )
+    }),
+  }
+})

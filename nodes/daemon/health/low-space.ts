@@ -1,0 +1,23 @@
+import { statfs } from "node:fs/promises"
+import * as Effect from "effect/Effect"
+import { reporting, unreadable } from "../../../core/unexpected.ts"
+
+const spareShare = 0.1
+const spare_bytes_max = 5 * 2 ** 30
+
+/** `wasLow`: it then needs some more, so that a disk at the limit is not reported again and again. */
+export const isNearlyFull = (free_bytes: number, total_bytes: number, wasLow: boolean): boolean =>
+  free_bytes < Math.min(total_bytes * spareShare, spare_bytes_max) * (wasLow ? 1.2 : 1)
+
+/** The first of these folders whose disk is nearly full. `before`: the last answer. An engine's folder may be out of sight. */
+export const findLowSpace = (
+  folders: ReadonlyArray<string>,
+  before: string | undefined,
+): Effect.Effect<string | undefined> =>
+  Effect.promise(async () => {
+    for (const folder of folders) {
+      const disk = await statfs(folder).catch(reporting("cannot measure a disk", ...unreadable))
+      if (disk && isNearlyFull(disk.bavail * disk.bsize, disk.blocks * disk.bsize, folder === before)) return folder
+    }
+    return undefined
+  }).pipe(Effect.timeoutOrElse({ duration: "2 seconds", orElse: () => Effect.succeed(before) }))

@@ -1,0 +1,167 @@
+import type { Duplex } from "node:stream"
+import { text } from "node:stream/consumers"
+import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
+import { disconnected, reportUnless } from "../../../core/unexpected.ts"
+import { diagnose, type ExaminedNode, type NetworkReport } from "../../network/doctor/diagnose.ts"
+import type { NetworkExaminer } from "../../network/doctor/examiner.ts"
+import type { StreamHeader } from "../../transport/links/links.ts"
+
+/** What the opener of a stream asks of the node at its other end: to send probes, or to report what arrived. */
+export const doctorHeader = { type: "doctor" } as const
+
+/**
+ * Whether a node may ask about a network: managers do for whoever examines it, and the nodes on it do among themselves. Others learn nothing of
+ * its addresses, and have no packets sent.
+ */
+export const mayExamine = (
+  nodeId: string,
+  { networkId }: StreamHeader,
+  isManager: (nodeId: string) => boolean,
+  examiner: Pick<NetworkExaminer, "isOn"> | undefined,
+): boolean => isManager(nodeId) || (typeof networkId === "string" && examiner?.isOn(networkId, nodeId) === true)
+
+export interface NetworkDoctorOptions {
+  readonly nodeId: () => string
+  /** Undefined: this node's networks end at its host, for the reason given. */
+  readonly examiner: () =>
+    | Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "probePorts" | "report">
+    | undefined
+  readonly missing: string | undefined
+  readonly open: (nodeId: string, header: StreamHeader) => Duplex
+  readonly warn: (message: string) => void
+}
+
+/** What GET /drydock/networks/ID/doctor answers. */
+export interface NetworkExamination {
+  readonly nodes: ReadonlyArray<ExaminedNode>
+  readonly findings: ReadonlyArray<string>
+}
+
+const answer_ms = 5_000
+/** Until probes have arrived. */
+const travel_ms = 1_000
+const atOnce_max = 8
+const watch_ms = 60_000
+/** Of the watch; examinations have others. */
+const watchRound = 0
+
+/** Examines networks across nodes, for whoever asks, and by itself whether packets of other nodes arrive here. */
+export class NetworkDoctor {
+  readonly #options: NetworkDoctorOptions
+  #round = watchRound
+  #busy = 0
+  /** Nodes of which nothing arrives. */
+  #unheard = new Map<string, "new" | "told">()
+
+  constructor(options: NetworkDoctorOptions) {
+    this.#options = options
+  }
+
+  /** All nodes on a network send probes to each other, then say what they got. */
+  examine(networkId: string, nodes: ReadonlyArray<Omit<ExaminedNode, "report">>): Effect.Effect<NetworkExamination> {
+    this.#round = (this.#round % 255) + 1
+    const question = { networkId, round: this.#round }
+    const askAll = (act: "probe" | "report") =>
+      Effect.forEach(nodes, ({ nodeId }) => this.#ask(nodeId, { ...question, act }), { concurrency: 32 })
+    return Effect.gen(function* () {
+      const probed = yield* askAll("probe")
+      yield* Effect.sleep(travel_ms)
+      const reports = yield* askAll("report")
+      const examined = nodes.map((node, index) => ({
+        ...node,
+        ...(reports[index] && { report: { ...probed[index], ...reports[index] } }),
+      }))
+      return { nodes: examined, findings: diagnose(examined) }
+    })
+  }
+
+  /** Another node asks. */
+  take(header: StreamHeader, stream: Duplex): void {
+    stream.on("error", () => undefined)
+    const { networkId, round, act } = header
+    if (typeof networkId !== "string" || typeof round !== "number" || this.#busy >= atOnce_max) {
+      stream.destroy()
+      return
+    }
+    this.#busy++
+    stream.resume()
+    void Effect.runPromise(Effect.result(this.#answer({ networkId, round: round & 255, act }))).then((answer) => {
+      this.#busy--
+      if (answer._tag === "Success") stream.end(JSON.stringify(answer.success))
+      else stream.destroy()
+    })
+  }
+
+  get watch(): Effect.Effect<never> {
+    return Effect.forever(Effect.andThen(Effect.sleep(watch_ms), this.check))
+  }
+
+  /** Says once when nothing arrives from a node that is there. What was not there the last time has time to begin. */
+  get check(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      const examiner = this.#options.examiner()
+      const heard = new Set<string>()
+      const unheard = new Map<string, { readonly networkId: string; readonly address: string; readonly port: number }>()
+      for (const networkId of examiner?.networks ?? []) {
+        yield* examiner?.ping(networkId, watchRound) ?? Effect.void
+        // A report starts programs, and most often the failure detector has heard everybody.
+        if (examiner?.silentPeers(networkId).every((nodeId) => heard.has(nodeId))) continue
+        const { device, peers } = yield* this.#answer({ networkId, round: watchRound, act: "report" })
+        if (device === undefined) continue
+        for (const { nodeId, dataPathAddr: address, received_bytes } of peers.filter((peer) => !peer.isTunnelled)) {
+          if (received_bytes > 0) heard.add(nodeId)
+          else unheard.set(nodeId, { networkId, address, port: device.port })
+        }
+      }
+      for (const nodeId of heard) unheard.delete(nodeId)
+      const before = this.#unheard
+      this.#unheard = new Map([...unheard.keys()].map((nodeId) => [nodeId, before.get(nodeId) ?? "new"]))
+      for (const [nodeId, { networkId, address, port }] of unheard) {
+        // A node that is down sends nothing either.
+        if (before.get(nodeId) !== "new" || !(yield* this.#isThere(nodeId, networkId))) continue
+        this.#unheard.set(nodeId, "told")
+        this.#options.warn(
+          `no packet from node ${nodeId} (${address}) arrives here: open UDP port ${port}, or start the daemon with --data-path tunnel`,
+        )
+      }
+    }).pipe(orReport("cannot check the paths to other nodes"))
+  }
+
+  /** Whether a node answers, and means to send here. */
+  #isThere(nodeId: string, networkId: string): Effect.Effect<boolean> {
+    return Effect.map(this.#ask(nodeId, { networkId, round: watchRound, act: "report" }), (report) => {
+      const own = this.#options.nodeId()
+      return report?.device !== undefined && report.peers.some((peer) => peer.nodeId === own)
+    })
+  }
+
+  #answer({ networkId, round, act }: { networkId: string; round: number; act: unknown }) {
+    const examiner = this.#options.examiner()
+    const nothing: NetworkReport = { peers: [], conflicts: [] }
+    if (examiner === undefined)
+      return Effect.succeed({ ...nothing, missing: this.#options.missing ?? "a place in the swarm" })
+    if (act !== "probe") return examiner.report(networkId, round)
+    const probes = Effect.all([examiner.probe(networkId, round), examiner.probePorts(networkId)], { concurrency: 2 })
+    return Effect.map(probes, ([, ports]): NetworkReport => ({ ...nothing, ...ports }))
+  }
+
+  #ask(nodeId: string, question: { networkId: string; round: number; act: "probe" | "report" }) {
+    if (nodeId === this.#options.nodeId())
+      return Effect.catch(this.#answer(question), () => Effect.succeed<NetworkReport | undefined>(undefined))
+    return Effect.promise(async (): Promise<NetworkReport | undefined> => {
+      const stream = this.#options.open(nodeId, { ...doctorHeader, ...question })
+      stream.on("error", () => undefined)
+      const late = setTimeout(() => stream.destroy(new Error("timed out")), answer_ms)
+      try {
+        stream.end()
+        return JSON.parse(await text(stream))
+      } catch (error) {
+        reportUnless("a node has not answered the network's doctor", error, ...disconnected)
+        return undefined
+      } finally {
+        clearTimeout(late)
+      }
+    })
+  }
+}
