@@ -1,0 +1,176 @@
+// What holds a task's container back before it is created or started.
+
+import { describe, expect, it } from "vitest"
+import { inPlaceLabel } from "../../../core/model/in-place.ts"
+import { namespaceLabel } from "../../../core/model/stack.ts"
+import { folder, guard, hook, hooked, project, taskWith, volume } from "./driven-task.ts"
+
+const filled = { found: "plain", isEmpty: false }
+const absent = { found: "absent" }
+const CopyFirst = [
+  { Name: "copy1", Of: "dumps" },
+  { Name: "copy2", Of: "assets" },
+]
+const fileTimes = [{ target: "/app" }]
+const inPlace = { ...project, [inPlaceLabel]: "node1:/srv/shop" }
+const dataPath = "/var/lib/postgresql/data"
+const database = {
+  container: { Image: "postgres:16", Mounts: [folder("/srv/db", dataPath), volume()] },
+  serviceLabels: { ...project, [namespaceLabel]: "shop" },
+  newFolders: ["/srv/db"],
+}
+const rival = { writers: [{ name: "old-db", image: "postgres:16", labels: {}, target: dataPath }] }
+
+it("a task meets its preconditions one after the other, so nothing is copied or run beside another writer", () => {
+  const old = taskWith({ container: { Mounts: [volume()] } }).ended()
+  const node = Object.assign(old.node, { orders: [guard()] })
+  node.obstacle = "another container writes to data"
+  const container = { ...database.container, ...hooked({ PreStart: [hook] }) }
+  const task = node.add({ ...database, container, fileTimes, neededFolders: ["/srv/needed"], task: { CopyFirst } })
+
+  expect([task.ops(), node.answer(filled), task.ops()]).toEqual([["pull"], "/srv/needed", ["create", "retime"]])
+  expect([task.ops(1_000), task.controller.awaited, task.status.Err]).toEqual([[], ["t1"], undefined])
+  old.retired().runs()
+  expect([task.ops(2_000), task.ops(3_000), task.controller.awaited, task.status.Err, node.asked]).toEqual([
+    [],
+    [],
+    [],
+    node.obstacle,
+    [],
+  ])
+  node.obstacle = undefined
+  const answers = [{ writers: [] }, filled, undefined, undefined]
+  expect(answers.flatMap((answer) => [...task.ops(4_000), node.answer(answer)])).toEqual([
+    "/srv/db",
+    "/srv/needed",
+    "copy1",
+    "copy2",
+  ])
+  expect([task.ops(4_000), task.status.Err, task.controller.nextWake()]).toEqual([
+    ["create", "start"],
+    undefined,
+    undefined,
+  ])
+  expect([task.exits(0, { containerId: "step" }).ops(4_000), task.status.State]).toEqual([
+    ["remove", "start"],
+    "running",
+  ])
+})
+
+it("the times of files are set before the start, and again whenever the leader asks", () => {
+  const task = taskWith({ fileTimes })
+  expect(task.ops()).toEqual(["pull", "create", "retime", "start"])
+  expect(task.change({ Retimed: 2 }).drive()).toEqual([{ op: "retime", containerId: "c1", mounts: fileTimes }])
+})
+
+it("a task waits until the task of its slot that writes to its volume has stopped", () => {
+  const given = { container: { Mounts: [volume()] } }
+  const old = taskWith(given).runs().shutDown()
+  const { ops, controller } = old.node.add(given)
+  expect([ops(), controller.nextWake(), old.ops(), ops(1_000)]).toEqual([
+    ["pull", "create"],
+    1_000,
+    ["stop"],
+    ["start"],
+  ])
+})
+
+it("a step of pre_start that fails keeps the container from starting", () => {
+  const task = taskWith({ container: hooked({ PreStart: [hook] }) })
+    .runs()
+    .exits(2, { containerId: "step" })
+  expect([task.ops(), task.status.State, task.status.Err]).toEqual([
+    [],
+    "failed",
+    "pre_start step 1 exited with code 2",
+  ])
+})
+
+describe("a database's first start on a folder", () => {
+  function waiting() {
+    const task = taskWith(database).runs()
+    task.node.answer(rival)
+    task.ops(1_000)
+    return task
+  }
+
+  it("names the container that runs there, and goes on when that has stopped", () => {
+    const task = waiting()
+    expect(task.status.Err).toContain("docker stop old-db")
+    task.node.answer({ writers: [] })
+    expect([task.ops(1_000), task.status.Err]).toEqual([["start"], undefined])
+  })
+
+  it("reports nothing new while its volumes are checked again", () => {
+    const task = waiting()
+    const before = task.status
+    task.node.obstacle = "not known yet"
+    expect([task.ops(2_000), task.status]).toEqual([[], before])
+  })
+})
+
+describe("a folder that must have files", () => {
+  it.each([
+    [
+      "a database without its data is rejected",
+      { neededFolders: ["/srv/db"] },
+      [absent],
+      "rejected",
+      "its data folder /srv/db is missing or empty",
+    ],
+    [
+      "it fails if the disk goes away before its start",
+      { neededFolders: ["/srv/db"] },
+      [filled, absent],
+      "failed",
+      "its data folder /srv/db is missing or empty",
+    ],
+    [
+      "a job without its checkout is rejected",
+      { serviceLabels: inPlace, task: { JobIteration: {} } },
+      [absent],
+      "rejected",
+      "its checkout /srv/shop is missing or empty",
+    ],
+    [
+      "a service waits for its checkout",
+      { serviceLabels: inPlace },
+      [absent, absent],
+      "preparing",
+      expect.stringContaining("waiting for its checkout /srv/shop"),
+    ],
+    ["it starts when that is back", { serviceLabels: inPlace }, [absent, filled, filled], "running", undefined],
+  ])("%s", (_, given, answers, state, error) => {
+    const task = taskWith(given).runs()
+    for (const answer of answers) {
+      task.node.answer(answer)
+      task.runs()
+    }
+    expect([task.status.State, task.status.Err]).toEqual([state, error])
+  })
+
+  it("is looked at again a second after the engine has failed to answer", () => {
+    const { node, controller, ops } = taskWith({ neededFolders: ["/srv/db"] }).runs()
+    node.answer(undefined)
+    expect([controller.nextWake(), ops(1_000), node.answer(filled)]).toEqual([1_000, [], "/srv/db"])
+  })
+})
+
+describe("a rollback's job", () => {
+  it("asks once for a copy, and does not run if that fails", () => {
+    const task = taskWith({ task: { CopyFirst } }).runs().runs()
+    expect([task.controller.nextWake(), task.node.answer("no space"), task.ops(), task.node.asked]).toEqual([
+      undefined,
+      "copy1",
+      [],
+      [],
+    ])
+    expect(task.status.Err).toBe("the job did not run, because dumps could not be copied first: no space")
+  })
+
+  it("does not run on a node that cannot copy", () => {
+    const task = taskWith({ task: { CopyFirst } })
+    task.node.volumes = undefined as never
+    expect(task.runs().status.Err).toContain("this node cannot copy volumes")
+  })
+})
