@@ -21,7 +21,7 @@ import { createdAt } from "../../core/store/steady-time.ts"
 import { databaseFoldersOf } from "../../scheduler/data/folders.ts"
 import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
-import { serviceSpecOf } from "./first-start.ts"
+import { serviceSpecOf } from "./service-spec.ts"
 
 /** A task of this node, as the others see it. */
 export interface LocalTask {

@@ -35,21 +35,22 @@ import {
   stopCommand,
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
-import { CopiesFirst } from "./copies-first.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
-import { FirstStart } from "./first-start.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
-import { NeededFolders } from "./needed-folders.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
+import { FileTimes } from "./preconditions/file-times.ts"
+import { Preconditions } from "./preconditions/list.ts"
+import { NeededFolders } from "./preconditions/needed-folders.ts"
+import type { Verdict } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
-import { hasRunningSuccessor, type LocalTask, losesItsData, unfencedPredecessors } from "./succession.ts"
+import { hasRunningSuccessor, type LocalTask, losesItsData } from "./succession.ts"
 import { TaskHealth } from "./task-health.ts"
 import { isOfDatabase, TaskImages, unpinnedTag } from "./task-images.ts"
 import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
-import { MountCheck, withUnnamed } from "./task-volumes.ts"
+import { withUnnamed } from "./task-volumes.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
 import type { VolumeController } from "./volumes/controller.ts"
@@ -85,7 +86,7 @@ type Tenure = "assigned" | "removing" | "removing-but-keeping-volumes"
  * |---------------------|------------|-------------------------------------------------------------------------|
  * | preparing           | `prepare`  | pulls the image, and creates the container                              |
  * | ready               |            | waits until the leader wants it to run                                  |
- * | starting            | `start`    | checks the mounts, runs the hooks, starts it, and waits for its health  |
+ * | starting            | `start`    | meets preconditions/list.ts, starts it, and waits for its health        |
  * | running             | `watch`    | ends the task when its container exits, or stays unhealthy              |
  * | to stop, or ended   | `stop`     | lets other nodes drain their connections, and stops the container       |
  * | ended, and stopped  | `afterEnd` | fences the container if another one gets its data (succession.ts)       |
@@ -114,13 +115,10 @@ export class TaskController implements LocalTask {
 
   readonly #images = new TaskImages()
   readonly #stopDelay = new StopDelay()
-  readonly #mountCheck = new MountCheck()
-  readonly #firstStart = new FirstStart()
-  /** A disk may go away between the two. */
-  readonly #folders = { create: new NeededFolders(), start: new NeededFolders() }
-  readonly #copies = new CopiesFirst()
-  /** The container and the task's `Retimed` for which the times of files were last set. */
-  #retimed: string | undefined
+  readonly #fileTimes = new FileTimes()
+  /** The engine creates missing folders with the container too. A disk may go away later, so the start has its own check. */
+  readonly #beforeCreate = new NeededFolders()
+  readonly #beforeStart = new Preconditions(this.#fileTimes)
   readonly #health: TaskHealth
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
@@ -372,7 +370,7 @@ export class TaskController implements LocalTask {
   }
 
   failed(now: Instant, op: EngineOp, error: string): void {
-    if (this.#hooks?.failed(op, error)) this.#retryAt = now + this.#options.timing.engineRetry
+    if (this.#hooks?.failed(op, error)) this.#retryLater(now)
     if (this.#busy !== op) return
     this.#busy = undefined
     switch (op) {
@@ -394,7 +392,7 @@ export class TaskController implements LocalTask {
       case "activity":
       case "list":
         if (isNoSuchContainer(error)) this.#container = undefined
-        else this.#retryAt = now + this.#options.timing.engineRetry
+        else this.#retryLater(now)
         // The container may have been started again, so stop it before the next attempt.
         if (op === "remove") this.#setContainer({ state: "running" })
     }
@@ -403,7 +401,7 @@ export class TaskController implements LocalTask {
   #createFailed(now: Instant, error: string): void {
     // A removed network keeps its subnet on this host until its last container has stopped, which may be just now.
     if (isSubnetTaken(error) && (this.#isAnotherTaskLeaving || this.#mayRetryLoss())) {
-      this.#retryAt = now + this.#options.timing.engineRetry
+      this.#retryLater(now)
       return
     }
     // A prune may have removed the image after the pull.
@@ -542,8 +540,12 @@ export class TaskController implements LocalTask {
     if (pull !== undefined) return pull
     // Swarm reports errors of secrets and configs only when it starts the container, so they are deferred until then.
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
-    if (!this.#hasFolders(now, "create")) return undefined
-    const request = containerRequest(assignment, this.#options.node)
+    const verdict = this.#beforeCreate.check({ volumes: this.#options.volumes, assignment })
+    return this.#follow(now, verdict, () => this.#create(now))
+  }
+
+  #create(now: Instant): EngineCommand | undefined {
+    const request = containerRequest(this.#needAssignment(), this.#options.node)
     return Result.isSuccess(request) ? { op: "create", container: request.success } : this.#fail(now, request.failure)
   }
 
@@ -574,47 +576,44 @@ export class TaskController implements LocalTask {
     return undefined
   }
 
-  /** Starts the container, once it may use its mounts, its copies are made and its `pre_start` steps have succeeded. */
+  /** Starts the container once its preconditions are met. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
-    const { timing, node } = this.#options
-    const retime = this.#retime(containerId)
-    if (retime !== undefined) return retime
-    const assignment = this.#needAssignment()
-    const own = { name: this.#name, mounts: this.#mounts, containerId }
-    this.#awaited = unfencedPredecessors(this, this.#options)
-    const mayStart =
-      this.#awaited.length === 0 &&
-      this.#mountCheck.passes(now, this.#options, assignment, own) &&
-      this.#firstStart.isAlone(this.#options.volumes, assignment)
-    if (!mayStart) {
-      this.#progress.showWait(now, this.#mountCheck.obstacle ?? this.#firstStart.obstacle)
-      this.#retryAt = now + timing.engineRetry
-      return undefined
+    const { node, controllers, volumes } = this.#options
+    const verdict = this.#beforeStart.check({
+      now,
+      containerId,
+      name: this.#name,
+      mounts: this.#mounts,
+      task: this,
+      assignment: this.#needAssignment(),
+      hooks: this.#hooks,
+      node,
+      controllers,
+      volumes,
+    })
+    return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
+  }
+
+  /** Does what the verdict of a precondition says. */
+  #follow(now: Instant, verdict: Verdict, proceed: () => EngineCommand | undefined): EngineCommand | undefined {
+    this.#progress.showWait(now, verdict.type === "wait" ? verdict.reason : undefined)
+    switch (verdict.type) {
+      case "met":
+        return proceed()
+      case "command":
+        return verdict.command
+      case "busy":
+        return undefined
+      case "wait":
+        this.#awaited = verdict.awaited ?? []
+        return this.#retryLater(now)
+      case "fail":
+        return this.#fail(now, verdict.reason)
     }
-    if (!this.#hasFolders(now, "start")) return undefined
-    if (!this.#copies.areMade(this.#options.volumes, assignment.task, containerId))
-      return this.#copies.error === undefined ? undefined : this.#fail(now, this.#copies.error)
-    if (this.#hooks === undefined || this.#hooks.steps.hasSucceeded)
-      return { op: "start", containerId, ...(this.hasData && { mayImport: true }) }
-    const step = this.#hooks.beforeStart({ assignment, node, containerId })
-    return this.#hooks.startFailure ? this.#fail(now, this.#hooks.startFailure) : step
   }
 
-  /** If not, the task waits or has failed. */
-  #hasFolders(now: Instant, before: "create" | "start"): boolean {
-    const verdict = this.#folders[before].check(this.#options.volumes, this.#needAssignment())
-    if (verdict.type === "fail") this.#fail(now, verdict.reason)
-    else this.#progress.showWait(now, verdict.type === "wait" ? verdict.reason : undefined)
-    if (verdict.type === "wait") this.#retryAt = now + this.#options.timing.engineRetry
-    return verdict.type === "go"
-  }
-
-  #retime(containerId: string): EngineCommand | undefined {
-    const { task, fileTimes } = this.#needAssignment()
-    const wanted = `${containerId} ${task.Retimed}`
-    if (fileTimes === undefined || this.#retimed === wanted) return undefined
-    this.#retimed = wanted
-    return { op: "retime", containerId, mounts: fileTimes }
+  #retryLater(now: Instant): undefined {
+    this.#retryAt = now + this.#options.timing.engineRetry
   }
 
   get #mounts(): MountingTask["mounts"] {
@@ -629,13 +628,12 @@ export class TaskController implements LocalTask {
     const question = this.#health.question(now, this.#container)
     if (question !== undefined) return question
     const reason = replacementReason(this.#container, this.#needAssignment().spec)
-    if (reason === undefined) return this.#retime(this.#container.id)
+    if (reason === undefined) return this.#fileTimes.next(this.#needAssignment(), this.#container.id)
 
     // Its replacement would lose the anonymous volumes that the managers do not keep yet.
     if ((this.status.Volumes ?? []).every(({ Name }) => this.#options.volumes?.isTracked(Name)))
       return this.#fail(now, `replaced, because ${reason}`)
-    this.#retryAt = now + this.#options.timing.engineRetry
-    return undefined
+    return this.#retryLater(now)
   }
 
   /** Ends the task because its container has exited or is missing. */

@@ -5,6 +5,7 @@ import { isOfProject } from "../../core/model/project-labels.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import type { EngineCommand } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
+import { serviceSpecOf } from "./service-spec.ts"
 
 /** The tag of a project's task that has no digest, because its registry did not answer during the deploy. */
 export function unpinnedTag({ spec, serviceLabels }: Assignment): string | undefined {
@@ -12,8 +13,7 @@ export function unpinnedTag({ spec, serviceLabels }: Assignment): string | undef
   return isOfProject(serviceLabels) && !Image.includes("@") && !isShipped(Image) ? Image : undefined
 }
 
-export const isOfDatabase = ({ serviceName, serviceLabels = {}, spec }: Assignment): boolean =>
-  isKnownDatabase({ Name: serviceName, Labels: serviceLabels, TaskTemplate: spec })
+export const isOfDatabase = (assignment: Assignment): boolean => isKnownDatabase(serviceSpecOf(assignment))
 
 /** Pulls the images that a task's container is made from: those with its project's files, and then its own. */
 export class TaskImages {

@@ -1,27 +1,22 @@
-import { checkoutOf } from "../../core/model/in-place.ts"
-import type { Assignment } from "../protocol/dispatcher.ts"
-import type { VolumeController } from "./volumes/controller.ts"
-
-type Verdict =
-  | { readonly type: "go" }
-  | { readonly type: "wait"; readonly reason?: string }
-  | { readonly type: "fail"; readonly reason: string }
+import { checkoutOf } from "../../../core/model/in-place.ts"
+import type { VolumeController } from "../volumes/controller.ts"
+import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
 
 /**
  * Looks at a task's checkout and data folders just before the engine would create them. A service waits for its checkout.
  * A job fails, so that it holds up no deploy. So does a database without its files: the leader makes the next task wait.
  */
-export class NeededFolders {
+export class NeededFolders implements Precondition {
   /** How many are known to have files. */
   #found = 0
   #isLooking = false
   #isBlank = false
 
-  /** After "wait" it has to be called again. The task is resumed as soon as there is news. */
-  check(volumes: VolumeController | undefined, { task, serviceLabels, neededFolders = [] }: Assignment): Verdict {
+  check({ volumes, assignment }: Pick<Launch, "volumes" | "assignment">): Verdict {
+    const { task, serviceLabels, neededFolders = [] } = assignment
     const checkout = checkoutOf(serviceLabels)?.Folder
     const name = [...(checkout ? [checkout] : []), ...neededFolders][this.#found]
-    if (volumes === undefined || name === undefined) return { type: "go" }
+    if (volumes === undefined || name === undefined) return met
 
     const fact = `its ${name === checkout ? "checkout" : "data folder"} ${name}`
     if (this.#isBlank && (name !== checkout || task.JobIteration))
@@ -32,6 +27,7 @@ export class NeededFolders {
     return { type: "wait", reason: `waiting for ${fact}, which is missing or empty. ${remedy}` }
   }
 
+  /** Resumes the task as soon as there is news. */
   #look(volumes: VolumeController, taskId: string, name: string): void {
     this.#isLooking = true
     volumes.inspectFolder(taskId, { name }, (answer) => {

@@ -1,44 +1,41 @@
-import { isDataFolder, isSameDatabase } from "../../core/model/databases.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
-import { stackNameOf } from "../../core/model/stack.ts"
-import { hasShareLabel, shareLabel } from "../../core/model/volume-labels.ts"
-import { type FolderUse, foldersOf } from "../../scheduler/data/folders.ts"
-import type { FolderWriter } from "../engine/volumes.ts"
-import type { Assignment } from "../protocol/dispatcher.ts"
-import type { VolumeController } from "./volumes/controller.ts"
-
-export const serviceSpecOf = ({ serviceName, serviceLabels = {}, spec }: Assignment): ServiceSpec => ({
-  Name: serviceName,
-  Labels: serviceLabels,
-  TaskTemplate: spec,
-})
+import { isDataFolder, isSameDatabase } from "../../../core/model/databases.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { stackNameOf } from "../../../core/model/stack.ts"
+import { hasShareLabel, shareLabel } from "../../../core/model/volume-labels.ts"
+import { type FolderUse, foldersOf } from "../../../scheduler/data/folders.ts"
+import type { FolderWriter } from "../../engine/volumes.ts"
+import { serviceSpecOf } from "../service-spec.ts"
+import type { VolumeController } from "../volumes/controller.ts"
+import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
 
 /** Holds a database's first start on a host folder while another container of that database, such as compose's, writes there. */
-export class FirstStart {
+export class FirstStart implements Precondition {
   /** How many of its folders are known to be free. */
   #free = 0
   #isLooking = false
-  obstacle: string | undefined
+  #obstacle: string | undefined
 
-  /** If not, it has to be called again later. The task is resumed as soon as a folder is free. */
-  isAlone(volumes: VolumeController | undefined, assignment: Assignment): boolean {
+  check({ volumes, assignment }: Launch): Verdict {
     const { newFolders, task } = assignment
-    if (volumes === undefined || newFolders === undefined) return true
+    if (volumes === undefined || newFolders === undefined) return met
     const spec = serviceSpecOf(assignment)
     const use = foldersOf(spec).filter((own) => newFolders.includes(own.folder) && isDataFolder(spec, own))[this.#free]
-    if (use === undefined) return true
-    if (this.#isLooking) return false
+    if (use === undefined) return met
+    if (!this.#isLooking) this.#look(volumes, task.ID, spec, use)
+    return { type: "wait", reason: this.#obstacle }
+  }
 
+  /** Resumes the task as soon as the folder is free. */
+  #look(volumes: VolumeController, taskId: string, spec: ServiceSpec, use: FolderUse): void {
     this.#isLooking = true
-    volumes.inspectFolder(task.ID, { name: use.folder, wants: "writers" }, (found) => {
+    volumes.inspectFolder(taskId, { name: use.folder, wants: "writers" }, (found) => {
       this.#isLooking = false
       if (found === undefined) return false
       const rival = found.writers?.find((writer) => isRival(spec, use, writer))
-      this.obstacle = rival && describeRival(use, rival)
+      this.#obstacle = rival && describeRival(use, rival)
       if (rival === undefined) this.#free++
       return rival === undefined
     })
-    return false
   }
 }
 

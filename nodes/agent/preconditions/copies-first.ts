@@ -1,0 +1,27 @@
+import { copyFailure, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
+import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+
+/** Holds a job's container until the copies that its rollback asks for are made. After a restart it asks for all again. */
+export class CopiesFirst implements Precondition {
+  #made = 0
+  #isCopying = false
+  #error: string | undefined
+
+  check({ volumes, assignment: { task }, containerId }: Launch): Verdict {
+    const copy = task.CopyFirst?.[this.#made]
+    if (copy === undefined) return met
+
+    if (!this.#isCopying && this.#error === undefined) {
+      this.#isCopying = true
+      if (volumes === undefined) this.#ended(copy, "this node cannot copy volumes")
+      else volumes.copyAside(task.ID, containerId, copy, (error) => this.#ended(copy, error))
+    }
+    return this.#error === undefined ? { type: "busy" } : { type: "fail", reason: this.#error }
+  }
+
+  #ended(copy: RollbackCopy, error: string | undefined): void {
+    this.#isCopying = false
+    if (error === undefined) this.#made++
+    else this.#error = `${copyFailure(copy)}: ${error}`
+  }
+}

@@ -1,0 +1,21 @@
+import type { EngineCommand } from "../../engine/engine.ts"
+import type { Assignment } from "../../protocol/dispatcher.ts"
+import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+
+/** Sets the times of project files that have replaced others: before the start, and again when the leader asks. */
+export class FileTimes implements Precondition {
+  /** The container and the task's `Retimed` for which they were last set. */
+  #last: string | undefined
+
+  check({ assignment, containerId }: Launch): Verdict {
+    const command = this.next(assignment, containerId)
+    return command ? { type: "command", command } : met
+  }
+
+  next({ task, fileTimes }: Assignment, containerId: string): EngineCommand | undefined {
+    const wanted = `${containerId} ${task.Retimed}`
+    if (fileTimes === undefined || this.#last === wanted) return undefined
+    this.#last = wanted
+    return { op: "retime", containerId, mounts: fileTimes }
+  }
+}

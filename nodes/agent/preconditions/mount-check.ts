@@ -1,0 +1,34 @@
+import { writtenSources } from "../../../scheduler/data/sharing.ts"
+import { waitsForPredecessor } from "../predecessor.ts"
+import type { PendingStart } from "../volumes/guard-job.ts"
+import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+
+/** Holds a task's container until its predecessors have stopped, and its volumes are shown to be its data. */
+export class MountCheck implements Precondition {
+  #start: (PendingStart & { readonly containerId: string }) | undefined
+  /** Why the task waits, if that is for another writer. */
+  #obstacle: string | undefined
+
+  check(launch: Launch): Verdict {
+    if (!this.#passes(launch)) return { type: "wait", reason: this.#obstacle }
+    this.#obstacle = undefined
+    return met
+  }
+
+  #passes({ now, controllers, volumes, assignment, name, mounts = [], containerId }: Launch): boolean {
+    if (mounts.length === 0) return true
+    const isTracked = (volume: string): boolean => volumes?.isTracked(volume) ?? false
+    for (const { ending } of controllers.values())
+      if (ending && waitsForPredecessor({ name, mounts }, ending, isTracked)) return false
+
+    const isRetry = this.#start?.obstacle !== undefined
+    if (isRetry) this.#obstacle = this.#start?.obstacle
+    if (isRetry || this.#start?.containerId !== containerId) {
+      const { task, serviceName: service } = assignment
+      this.#start = { taskId: task.ID, containerId, name, service, written: writtenSources(mounts), isRetry }
+    }
+
+    const names = mounts.flatMap(({ Source }) => Source ?? [])
+    return volumes?.permits(now, this.#start, names) ?? true
+  }
+}

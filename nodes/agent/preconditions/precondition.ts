@@ -1,0 +1,37 @@
+import type { Instant } from "../../../core/instant.ts"
+import type { EngineCommand } from "../../engine/engine.ts"
+import type { Assignment } from "../../protocol/dispatcher.ts"
+import type { TaskHooks } from "../hooks/task-hooks.ts"
+import type { MountingTask } from "../predecessor.ts"
+import type { LocalTask } from "../succession.ts"
+import type { TemplateNode } from "../template/context.ts"
+import type { VolumeController } from "../volumes/controller.ts"
+
+/** A container that is created and not started yet, with its task and its node. */
+export interface Launch extends MountingTask {
+  readonly now: Instant
+  readonly containerId: string
+  readonly task: LocalTask
+  readonly assignment: Assignment
+  readonly hooks: TaskHooks | undefined
+  readonly node: TemplateNode
+  readonly controllers: ReadonlyMap<string, LocalTask & { readonly ending: MountingTask | undefined }>
+  readonly volumes: VolumeController | undefined
+}
+
+export type Verdict =
+  | { readonly type: "met" }
+  /** The engine has to do this first. */
+  | { readonly type: "command"; readonly command: EngineCommand }
+  /** Work is under way, and its end wakes the task. */
+  | { readonly type: "busy" }
+  /** Ask again in a moment. The task shows `reason`, and the agent retires the tasks in `awaited`. */
+  | { readonly type: "wait"; readonly reason?: string | undefined; readonly awaited?: ReadonlyArray<string> }
+  | { readonly type: "fail"; readonly reason: string }
+
+export const met: Verdict = { type: "met" }
+
+/** Something that must hold before a container starts. It is asked again and again, so it remembers the work that it has begun. */
+export interface Precondition {
+  check(launch: Launch): Verdict
+}
