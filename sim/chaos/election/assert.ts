@@ -8,6 +8,7 @@ import type { PropertyOptions, PropertyResult } from "../property/assert.ts"
 import { type Effect, reportUntested } from "../property/effects.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "../property/search.ts"
 import type { Failure } from "../suite.ts"
+import { holdDatabases } from "./databases.ts"
 import { explainElection, regressionHeading } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
 import { electionSchedules } from "./schedules.ts"
@@ -104,6 +105,7 @@ export async function assertElection<Message>(
     for (const text of warnings.merge(world.warnings)) warnOnce(text)
   }
   const run: Run = (schedule, settings) => runElection(spec, schedule, { ...settings, trace, onEnd })
+  const closeDatabases = holdDatabases()
   try {
     const { effects, ...result } = await (given
       ? assertOne(spec, given, run, trace)
@@ -120,6 +122,8 @@ export async function assertElection<Message>(
       last && hangsInStart(spec, last) ? withMessage(error, `${notStarted}\n\n${error.message}`) : error,
       warnings,
     )
+  } finally {
+    closeDatabases()
   }
 }
 

@@ -1,4 +1,10 @@
 // SQLite reads and locks its files in native code, where no crash of a simulated process would end that.
+//
+// A crash rolls a connection back, which releases its ordinary locks. Closing it has to wait, because modules outlive
+// a crash, and one may hand the connection and its statements to the next process. So it is closed:
+// - before another connection uses its file, if either needs the file for itself;
+// - after its run, unless a module has been seen to keep a connection.
+import { statSync } from "node:fs"
 import { resolve } from "node:path"
 import { outside } from "../../async/zone.ts"
 import { currentNode, type NodeProcess } from "./process.ts"
@@ -48,74 +54,139 @@ function attempt<A>(call: () => A): A | undefined {
 
 const remedy = "Open the database in start, with a file in node.folder"
 
+/** An exclusive lock outlasts a rollback. So does the shared lock of WAL mode, which blocks both of these pragmas. */
+const exclusivePragma = /locking_mode\W+exclusive|journal_mode\W+(delete|truncate|persist|memory|off)/i
+
+/** The open connections that belong to a process, dead or alive, of a run that is under way. */
+const ofCurrentRuns = new Set<Connection>()
+
+/** Those of finished runs, oldest first. The next run shows whether a module has kept them. */
+const ofFinishedRuns = new Set<Connection>()
+const ofFinishedRuns_max = 32
+
+let doModulesKeepConnections = false
+
 /** It belongs to the process that uses it first, because a module may have kept the constructor from its import. */
-export class Connection {
+class Connection {
   /** Calls that are under way. A function in a statement may end its own process. */
   depth = 0
-  /** By statement. One that is not read to its end holds a lock, and better-sqlite3 then refuses to close. */
-  readonly iterators = new Map<object, Iterator<unknown>>()
+  /** One that is not read to its end holds a lock, and better-sqlite3 then refuses to close. */
+  readonly iterators = new Set<Iterator<unknown>>()
+  /** Undefined if it is the test's, is shared, or is not in the node's folder. */
+  owner: NodeProcess | undefined
+  isClosedBySimulation = false
   readonly #database: Database
   readonly #file: string
-  /** Undefined if it is the test's, is shared, or is not in the node's folder. */
-  #owner: NodeProcess | undefined
-  #isReadByTest = false
-  #isClosed = false
+  /** Identifies the file, whose path is new at each boot. */
+  readonly #inode: bigint | undefined
   readonly #opener: NodeProcess | undefined
+  #isExclusive = false
 
   constructor(database: Database, file: string, node: NodeProcess | undefined) {
     this.#database = database
     this.#file = file
+    this.#inode = attempt(() => statSync(file, { bigint: true }).ino)
     this.#opener = node
-    if (!node?.files.owns(file)) return
-    this.#owner = node
-    const { databases } = node.world
-    for (const earlier of databases) earlier.closeIfLeftBy(node.id)
-    databases.add(this)
+    if (node?.files.owns(file)) this.setOwner(node)
   }
 
-  usedBy(node: NodeProcess | undefined): void {
-    if (node === undefined) this.#isReadByTest = true
-    if (!node?.isAlive) return
-    const { warnings } = node.world
-    if (node === this.#owner) node.files.noteSynchronousSave()
-    else if (this.#isClosed)
-      warnings.add("database", `${node.id} used a database that was closed with the process that opened it`, remedy)
-    else if (node !== this.#opener) {
-      this.#owner?.world.databases.delete(this)
-      this.#owner = undefined
+  setOwner(node: NodeProcess | undefined): void {
+    this.owner = node
+    ofFinishedRuns.delete(this)
+    if (node?.isAlive) ofCurrentRuns.add(this)
+    else ofCurrentRuns.delete(this)
+  }
+
+  /** `node` is undefined for the test's own code. */
+  beforeCall(node: NodeProcess | undefined, sql: string): void {
+    // Its code may run on, as in a `finally` around process.exit(), but must not commit the rest of a transaction.
+    if (this.owner && node && !node.isAlive) throw new Error("the database is not open: its process has exited")
+    if (node?.isAlive) this.#noteUser(node)
+    if (this.isClosedBySimulation) return
+
+    this.#isExclusive ||= exclusivePragma.test(sql)
+    for (const other of ofCurrentRuns) {
+      const conflicts = other !== this && other.#inode === this.#inode && (this.#isExclusive || other.#isExclusive)
+      if (conflicts && !other.owner?.isAlive) other.close()
+    }
+  }
+
+  #noteUser(node: NodeProcess): void {
+    const warn = (what: string, advice: string): void =>
+      node.world.warnings.add("database", `${node.id} ${what}`, advice)
+
+    if (node === this.owner) {
+      node.files.noteSynchronousSave()
+    } else if (this.isClosedBySimulation) {
+      warn("used a database that was closed with the process that opened it", remedy)
+    } else if (node.id === this.owner?.id) {
+      doModulesKeepConnections = true
+      this.setOwner(node)
+      warn(
+        "used a connection to SQLite that its own earlier process opened",
+        `A crash only rolls it back, and its rows carry over into later runs. ${remedy}`,
+      )
+    } else if (node !== this.#opener) {
+      this.setOwner(undefined)
       warnOfSharing(node, this.#file)
-    } else if (this.#file !== "" && !node.files.owns(this.#file))
-      warnings.add(
-        "database",
-        `${node.id} used the SQLite database ${this.#file}, outside its folder`,
+    } else if (this.#file !== "" && !node.files.owns(this.#file)) {
+      warn(
+        `used the SQLite database ${this.#file}, outside its folder`,
         `All nodes and runs share it, and no crash closes it. ${remedy}`,
       )
+    }
   }
 
-  /** One that the test's checks read loses its transaction now, and is closed when the node opens another. */
-  processDied(dead: NodeProcess): void {
-    if (dead !== this.#owner) return
-    if (this.depth > 0) queueMicrotask(() => this.processDied(dead))
-    else if (this.#isReadByTest) this.#abandon()
-    else this.close()
-  }
-
-  /** Closes it if it belongs to a dead process of this node. */
-  closeIfLeftBy(id: string): void {
-    if (this.#owner?.id === id && !this.#owner.isAlive) this.close()
+  /** Its process has died. */
+  release(): void {
+    if (this.depth > 0) {
+      queueMicrotask(() => this.release())
+      return
+    }
+    for (const iterator of this.iterators) attempt(() => iterator.return?.())
+    this.iterators.clear()
+    attempt(() => this.#database.exec("rollback"))
+    // Windows can neither rename nor remove a folder that has an open file.
+    if (process.platform === "win32") this.close()
   }
 
   close(): void {
-    this.#abandon()
     attempt(() => this.#database.close())
-    this.#isClosed = true
-    this.#owner?.world.databases.delete(this)
+    this.isClosedBySimulation = true
+    this.setOwner(undefined)
   }
+}
 
-  #abandon(): void {
-    for (const iterator of this.iterators.values()) attempt(() => iterator.return?.())
-    this.iterators.clear()
-    attempt(() => this.#database.exec("rollback"))
+export function releaseDatabases(dead: NodeProcess): void {
+  for (const connection of ofCurrentRuns) if (connection.owner === dead) connection.release()
+}
+
+/** Call it at the end of a run, after its checks. */
+export function retireDatabases(world: NodeProcess["world"]): void {
+  for (const connection of ofCurrentRuns) {
+    if (connection.owner?.world !== world) continue
+    ofCurrentRuns.delete(connection)
+    ofFinishedRuns.add(connection)
+    connection.release()
+  }
+  closeAllBut(ofFinishedRuns_max)
+}
+
+function closeAllBut(newest: number): void {
+  // A later test may use any of them. The garbage collector closes those that no module has.
+  if (doModulesKeepConnections) ofFinishedRuns.clear()
+  for (const connection of ofFinishedRuns) if (ofFinishedRuns.size > newest) connection.close()
+}
+
+let searches = 0
+
+/** For one call of `assertElection`. Returns the function that closes what its runs have left open. */
+export function holdDatabases(): () => void {
+  searches++
+  return () => {
+    if (--searches > 0) return
+    closeAllBut(0)
+    doModulesKeepConnections = false
   }
 }
 
@@ -126,6 +197,8 @@ function warnOfSharing({ id, world }: NodeProcess, file: string): void {
 
 /** By database and by statement. */
 const connections = new WeakMap<object, Connection>()
+
+const queries = ["run", "get", "all", "iterate"]
 
 /** Calls outside nodes count too, so that the test's own connections are known. */
 function follow(
@@ -139,12 +212,13 @@ function follow(
     const node = currentNode()
     const connection = isOwnCall ? undefined : connectionOf(this, node)
     if (connection === undefined) return original.apply(this, args)
-    connection.usedBy(node)
+    connection.beforeCall(node, name === "exec" || name === "prepare" ? String(args[0]) : "")
     connection.depth++
     try {
       const result = original.apply(this, args)
       if (name === "prepare") connections.set(result, connection)
-      if (name === "iterate" && node) connection.iterators.set(this, result)
+      if (name === "createTagStore") for (const query of queries) follow(result, query, () => connection)
+      if (name === "iterate" && connection.owner) connection.iterators.add(result)
       return result
     } finally {
       connection.depth--
@@ -152,7 +226,22 @@ function follow(
   })
 }
 
+/** node:sqlite refuses a second `close()`, which must not fail a test that cleans up after its nodes. */
+function followClose(prototype: object): void {
+  const original: Database["close"] = Reflect.get(prototype, "close")
+  Reflect.set(prototype, "close", function (this: object): unknown {
+    const connection = isOwnCall ? undefined : connections.get(this)
+    if (connection === undefined) return original.call(this)
+    const result = connection.isClosedBySimulation ? attempt(() => original.call(this)) : original.call(this)
+    connection.setOwner(undefined)
+    // After `open()`, the same object is a new connection.
+    connections.delete(this)
+    return result
+  })
+}
+
 export function followDatabases({ Database, Statement, fileOf }: Driver): void {
+  followClose(Database.prototype)
   for (const name of ["exec", "prepare", "createTagStore", "applyChangeset"])
     follow(Database.prototype, name, (self, node) => {
       const database = self as Database
@@ -160,7 +249,7 @@ export function followDatabases({ Database, Statement, fileOf }: Driver): void {
       if (file !== undefined) connections.set(self, new Connection(database, file, node))
       return connections.get(self)
     })
-  for (const name of ["run", "get", "all", "iterate"])
+  for (const name of queries)
     follow(Statement.prototype, name, (self, node) => {
       // It was prepared before the first run.
       if (node && !connections.has(self)) warnOfSharing(node, "")

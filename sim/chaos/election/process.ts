@@ -61,8 +61,6 @@ export interface Surroundings {
   readonly hasRealSockets: boolean
   readonly traffic: Traffic
   readonly folders: Folders
-  /** The open connections to SQLite that belong to a process. */
-  readonly databases: Set<{ closeIfLeftBy(id: string): void }>
   readonly warnings: Warnings
   /** Of all hosts. */
   readonly ids: ReadonlyArray<string>

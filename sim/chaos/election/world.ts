@@ -9,7 +9,7 @@ import { EventQueue } from "../../time/event-queue.ts"
 import { CheckMisuse } from "../property/check.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
-import type { Connection } from "./databases.ts"
+import { releaseDatabases, retireDatabases } from "./databases.ts"
 import { Folders } from "./folders.ts"
 import { LateReplies } from "./late-replies.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
@@ -42,7 +42,6 @@ export class ElectionWorld implements Surroundings {
   readonly store: StoreHost | undefined
   readonly traffic: Traffic
   readonly folders = new Folders()
-  readonly databases = new Set<Connection>()
   readonly warnings = new Warnings()
   readonly ids: ReadonlyArray<string>
   readonly addressOf = addressOf
@@ -277,7 +276,7 @@ export class ElectionWorld implements Surroundings {
       host.process?.files.closeAll()
       host.process = undefined
     }
-    for (const connection of this.databases) connection.close()
+    retireDatabases(this)
     this.folders.remove()
   }
 
@@ -344,7 +343,7 @@ export class ElectionWorld implements Surroundings {
     host.disk.crash()
     if (dead) {
       dead.files.closeAll()
-      for (const connection of this.databases) connection.processDied(dead)
+      releaseDatabases(dead)
       this.#stops.noteDeath(dead)
       tcpOf(this).release(dead)
       udpOf(this).release(dead)

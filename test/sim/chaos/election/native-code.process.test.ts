@@ -66,6 +66,21 @@ describe.skipIf(!existsSync(node24) && !process.env.CI)("with Node 24, if it is 
     expect(run(node24, { head, start: locking(Database) }).stdout).toBe(passed)
   })
 
+  it("a test may close its nodes' databases itself, at the next boot and at its end", () => {
+    const head = 'import { DatabaseSync } from "node:sqlite"; const opened = {}'
+    const start = `opened[id]?.close(); ${locking("DatabaseSync")}; opened[id] = db`
+    const tail = "for (const db of Object.values(opened)) db.close()"
+    expect(run(node24, { head, start, tail }).stdout).toBe(passed)
+  })
+
+  it("a crash ends an unfinished read of a tag store", () => {
+    const start = `${locking('require("node:sqlite").DatabaseSync')}
+      db.exec("create table if not exists votes (name); insert into votes values (1), (2); commit")
+      db.rows = db.createTagStore().iterate\`select * from votes\`
+      db.rows.next()`
+    expect(run(node24, { start }).stdout).toBe(passed)
+  })
+
   it("an election without SQLite loads none", () => {
     const tail =
       "console.log([...process.moduleLoadList, ...Object.keys(require.cache)].filter((name) => /sqlite/.test(name)))"

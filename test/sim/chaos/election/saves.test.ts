@@ -63,6 +63,80 @@ describe("a crash", () => {
     expect(() => rowsOf(databases.get("n1"))).toThrow("not open")
   })
 
+  it("lets a check open the database of a node that is down", async () => {
+    const folders = new Map<string, string>()
+    const whileDown = new Set()
+    const check = always<ElectionRun>("it reads", ({ nodes }) => {
+      const folder = folders.get("n1")
+      if (folder === undefined || nodes[0]?.state !== "down") return true
+      const db = open(folder)
+      whileDown.add(rowsOf(db))
+      db.close()
+      return true
+    })
+    const main = ({ id, folder }: ElectionNode) => {
+      folders.set(id, folder)
+      open(folder).exec("insert into votes values ('kept'); begin; insert into votes values ('lost')")
+    }
+    await play({ ...fixedLeader(main), checks: ["recovery", check] }, crash)
+    expect([...whileDown]).toEqual(["kept"])
+  })
+
+  it("lets no code of the dead process write", async () => {
+    const found: Array<unknown> = []
+    const main = ({ id, folder }: ElectionNode) => {
+      const db = open(folder)
+      if (id !== "n1" || found.push(rowsOf(db)) > 1) return
+      try {
+        process.exit(1)
+      } finally {
+        db.exec("insert into votes values ('late')")
+      }
+    }
+    await play(fixedLeader(main))
+    expect(found).toEqual([null, null])
+  })
+
+  it("lets the next process leave WAL mode", async () => {
+    const modes: Array<unknown> = []
+    const main = ({ folder }: ElectionNode) => {
+      const db = new Database(join(folder, "votes.db"), { timeout: 0 })
+      const mode = modes.length < 2 ? "wal" : "delete"
+      modes.push(db.prepare(`pragma journal_mode = ${mode}`).get().journal_mode)
+      db.exec("create table if not exists votes (name)")
+    }
+    await play(fixedLeader(main), crash)
+    expect(modes).toEqual(["wal", "wal", "delete"])
+  })
+
+  it.for(["normal", "exclusive"])(
+    "only rolls back a connection that a module keeps for its node, with the locking mode %s",
+    async (mode) => {
+      const connect = (folder: string) => {
+        const db = new Database(join(folder, "kept.db"))
+        onTestFinished(() => void db.close())
+        db.exec(`pragma locking_mode = ${mode}; pragma synchronous = off; pragma journal_mode = wal`)
+        db.exec("create table votes (name)")
+        return { db, insert: db.prepare("insert into votes values (?)") }
+      }
+      const kept: Record<string, ReturnType<typeof connect>> = {}
+      const found: Array<unknown> = []
+      const spec = fixedLeader(({ id, folder }) => {
+        open(folder)
+        kept[id] ??= connect(folder)
+        const { db, insert } = kept[id]
+        if (id === "n1") found.push(rowsOf(db))
+        insert.run("kept")
+        db.exec("begin")
+        insert.run("lost")
+      })
+      const result = await play(spec, crash, { ...crash, at_ms: 300 })
+      expect(found).toEqual([null, "kept", "kept,kept"])
+      expect(warningsOf(result)).toEqual([expect.stringMatching(`its own earlier process opened .*${here}`)])
+      expect((await assertElection(fc, spec, { seed: 1, numRuns: 15 })).runs).toBe(15)
+    },
+  )
+
   it.for(["the test has opened", "nodes share"])("leaves a connection alone that %s, and warns", async (whose) => {
     const elsewhere = fs.mkdtempSync(join(tmpdir(), "drydock-saves-"))
     onTestFinished(() => fs.rmSync(elsewhere, { recursive: true }))
@@ -77,6 +151,19 @@ describe("a crash", () => {
     expect(rowsOf(db)).toBeNull()
     db.close()
   })
+})
+
+it("a search closes the databases of its earlier runs as it goes, and the rest at its end", async () => {
+  const opened: Array<ReturnType<typeof open>> = []
+  const countOpen = () => opened.filter((db) => db.isOpen ?? db.open).length
+  let most = 0
+  const spec = fixedLeader(({ folder }) => {
+    opened.push(open(folder))
+    most = Math.max(most, countOpen())
+  })
+  await assertElection(fc, spec, { seed: 1, numRuns: 25 })
+  expect(most).toBeLessThan(opened.length / 2)
+  expect(countOpen()).toBe(0)
 })
 
 it("a database outside the folder gets a warning, and one in memory does not", async () => {
