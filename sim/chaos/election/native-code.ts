@@ -10,8 +10,8 @@ const realProcess = (): NodeJS.Process => runInThisContext("process")
 
 const known = new WeakSet<object>()
 
-/** The optional addons of ws only compute. */
-const harmless = /[\\/](bufferutil|utf-8-validate)[\\/]/
+/** The optional addons of ws only compute. Test runners call the others, to find and compile a module that a node loads. */
+const harmless = /[\\/](bufferutil|utf-8-validate|@unrs|unrs-resolver|@swc|@oxc-[a-z]+)[\\/]/
 
 function noteAddon(path: string, exported: Parameters<typeof betterSqlite>[0]): void {
   if (known.has(exported) || harmless.test(path)) return

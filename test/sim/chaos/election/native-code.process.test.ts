@@ -1,11 +1,14 @@
 import { spawnSync } from "node:child_process"
-import { existsSync } from "node:fs"
-import { beforeAll, describe, expect, it } from "vitest"
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join, resolve } from "node:path"
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { mustBeBuilt } from "../../../support/watched-simulation.ts"
 
 beforeAll(mustBeBuilt)
 
 const node24 = "/opt/node24/bin/node"
+const jest = "/opt/drydock-testbed/jest/bin/jest"
 const once =
   '{ schedule: { seed: 1, size: 2, latency_ms: 1, drift: 0, steps: [{ at_ms: 500, do: "crash", host: "n1", for_ms: 50 }] } }'
 
@@ -80,6 +83,35 @@ describe.skipIf(!existsSync(node24) && !process.env.CI)("with Node 24, if it is 
       db.rows.next()`
     expect(run(node24, { start }).stdout).toBe(passed)
   })
+
+  it.skipIf(!existsSync(jest))(
+    "under jest, a node that loads a module is not blamed for jest's native resolver",
+    () => {
+      const cwd = mkdtempSync(join(tmpdir(), "drydock-jest-"))
+      onTestFinished(() => rmSync(cwd, { recursive: true }))
+      mkdirSync(join(cwd, "node_modules"))
+      symlinkSync(resolve("."), join(cwd, "node_modules/drydock"))
+      symlinkSync(resolve("node_modules/fast-check"), join(cwd, "node_modules/fast-check"))
+      const test = `test("elects", async () => {
+      function start({ id, folder }) {
+        ${locking('require("./storage.js").DatabaseSync')}
+        return () => ({ leads: id === "n1" })
+      }
+      const election = { timeout_ms: 100, checks: ["recovery"], start }
+      const { summary } = await require("drydock/chaos").assertElection(require("fast-check"), election, ${once})
+      process.stdout.write(summary)
+    }, 600_000)`
+      writeFileSync(join(cwd, "election.test.js"), test)
+      writeFileSync(join(cwd, "storage.js"), 'module.exports = require("node:sqlite")')
+      writeFileSync(
+        join(cwd, "package.json"),
+        JSON.stringify({ jest: { setupFiles: ["drydock/sim/async"], transform: {} } }),
+      )
+
+      const { stdout, stderr } = spawnSync(node24, ["--experimental-vm-modules", jest], { cwd, encoding: "utf8" })
+      expect(stdout, stderr).toBe(passed.trimEnd())
+    },
+  )
 
   it("an election without SQLite loads none", () => {
     const tail =
