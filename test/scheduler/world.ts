@@ -1,4 +1,4 @@
-import { type Instant, millisToNanos, toRfc3339 } from "../../core/instant.ts"
+import { type Instant, millisToNanos, seconds, toRfc3339 } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { asRegistered, type Node, newLeaderMessage } from "../../core/model/node.ts"
@@ -92,30 +92,38 @@ export class World {
     return this.#leaderWith(new ControlPlane({ random, isLostLeader: (id) => id === lostLeader }), this.store)
   }
 
-  /** Another leader takes over: all that the old one remembered is lost. */
-  changeLeader(): void {
+  /** Another leader takes over: all that the old one remembered is lost. `unseen`: a last entry, to which no loop has reacted. */
+  changeLeader(unseen?: (tx: Transaction) => void): this {
+    if (unseen) {
+      this.#leader = { ...this.#leader, cycle: (_, tx, write) => write(tx) }
+      this.#cycle(unseen)
+    }
     this.#leader = this.#newLeader()
     this.commit()
+    return this
   }
 
   /** The same, and every node is unknown until it registers. `lostLeader`: the node whose silence caused the election. */
-  elect(lostLeader?: string): void {
+  elect(lostLeader?: string): this {
     this.#leader = this.#newLeader(lostLeader)
     this.commit((tx) => {
       for (const node of [...tx.all("nodes")].filter(({ Status }) => Status.State === "ready"))
         tx.update("nodes", { ...node, Status: { ...node.Status, State: "unknown", Message: newLeaderMessage } })
     })
+    return this
   }
 
-  register(...ids: ReadonlyArray<string>): void {
+  register(...ids: ReadonlyArray<string>): this {
     for (const id of ids) this.changeNode(id, asRegistered)
+    return this
   }
 
   /** From now on, the managers decide as Docker's do. */
-  imitateSwarm(): void {
+  imitateSwarm(): this {
     this.commit((tx) => {
       for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, Imitates: "swarm" })
     })
+    return this
   }
 
   /** The wall clocks of all managers are set forward, or back. */
@@ -159,6 +167,12 @@ export class World {
     return this.#agents.behaviours
   }
 
+  /** From now on. */
+  behave(image: string, behaviour: Behaviour): this {
+    this.behaviours.set(image, behaviour)
+    return this
+  }
+
   get nextWake(): Instant | undefined {
     return this.#leader.nextWake()
   }
@@ -177,6 +191,11 @@ export class World {
       })
     }
     this.now = end
+  }
+
+  after(span_s: number): this {
+    this.run(seconds(span_s))
+    return this
   }
 
   // What clients do
@@ -223,29 +242,33 @@ export class World {
     })
   }
 
-  availability(id: string, Availability: Node["Spec"]["Availability"]): void {
+  availability(id: string, Availability: Node["Spec"]["Availability"]): this {
     this.changeNode(id, (node) => ({ ...node, Spec: { ...node.Spec, Availability } }))
+    return this
   }
 
-  label(id: string, Labels: Record<string, string>): void {
+  label(id: string, Labels: Record<string, string>): this {
     this.changeNode(id, (node) => ({ ...node, Spec: { ...node.Spec, Labels } }))
+    return this
   }
 
   /** The node's agent falls silent and the manager notices at once. */
-  down(id: string): void {
+  down(id: string): this {
     this.#agents.fallSilent(id)
     this.changeNode(id, (node) => ({ ...node, Status: { ...node.Status, State: "down" } }))
+    return this
   }
 
   /** The node comes back with what it still has. */
-  up(id: string): void {
+  up(id: string): this {
     this.#agents.answerAgain(id)
     this.changeNode(id, (node) => ({ ...node, Status: { ...node.Status, State: "ready" } }))
     for (const task of this.store.find("tasks", "node", id)) this.#agents.ask(this.now, task)
+    return this
   }
 
   /** As `node rm --force`: its tasks are orphans from then on. */
-  removeNode(id: string): void {
+  removeNode(id: string): this {
     this.#agents.fallSilent(id)
     this.commit((tx) => {
       for (const task of tx.find("tasks", "node", id)) {
@@ -254,6 +277,7 @@ export class World {
       }
       tx.delete("nodes", id)
     })
+    return this
   }
 
   network(id: string, Subnet?: string, more: { readonly Ingress?: boolean; readonly Driver?: string } = {}): void {

@@ -40,6 +40,8 @@ const strykerOptions = (targets, jobs, folder) => ({
   concurrency: jobs,
   plugins: [resolve("tools/mutate/stryker-plugin.mjs")],
   testRunner: "resident-vitest",
+  // As in vitest.config.ts: the tests make many short-lived objects.
+  testRunnerNodeArgs: ["--min-semi-space-size=64", "--max-semi-space-size=64"],
   tempDirName: join(folder, "copy"),
   ignorePatterns: ["dist", "/release"],
   // Stryker would rewrite these with the compiler's API, which TypeScript 7 lacks. Vitest checks no types.

@@ -50,10 +50,11 @@ export class StackWorld extends World {
     for (const name of nodes) this.join(name)
   }
 
-  join(name: string): void {
+  join(name: string): this {
     const plugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
     this.node(name, { plugins, engineLabels })
     this.changeNode(name, (node) => ({ ...node, Features: ["volumes", "releases", "keep", "folders"] }))
+    return this
   }
 
   /** Throws if it is refused. */
@@ -116,11 +117,6 @@ export class StackWorld extends World {
         tx.update("tasks", { ...task, Status: { Timestamp: tx.timestamp, State: "failed", Err, ContainerStatus } })
       }
     })
-    return this
-  }
-
-  after(span_s: number): this {
-    this.run(seconds(span_s))
     return this
   }
 
