@@ -1,35 +1,33 @@
 import { earliest, type Instant } from "../../../core/instant.ts"
 import { isCheck } from "../../../core/model/check.ts"
-import { replicasOf } from "../../../core/model/defaults.ts"
-import { isStopped } from "../../../core/model/lifecycle.ts"
-import type { Service, ServiceSpec } from "../../../core/model/service.ts"
-import { rulesOf } from "../../../core/model/service-kind.ts"
+import type { Service } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { Work } from "../../../core/work.ts"
-import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { allConfirmed, type HasConfirmed } from "../../../scheduler/confirmations.ts"
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { withAllDependencies } from "../../../scheduler/dependencies/needed.ts"
 import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
-import { isOwnFailure } from "../../../scheduler/tasks.ts"
-import type { ReleaseWait, ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
-import { describeIncident } from "../history/words.ts"
+import type { ServiceVerdict, ShownRelease } from "../../protocol/release.ts"
 import type { CheckStep } from "./check-runs.ts"
 import { CheckExaminer, type OtherServices, verdictOnCheck } from "./checks.ts"
-import { Judge, type Look, type Outcome, withoutEarlierRollback } from "./judge.ts"
+import { Judge, type Look, withoutEarlierRollback } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
-import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
-import { haveSameTasks, isSameButForScale, isSameSpec, trialOf } from "./records.ts"
+import { oneShot_ms_max } from "./one-shots.ts"
+import { isSameSpec, trialOf } from "./records.ts"
+import {
+  departureFrom,
+  isBystander,
+  isExempt,
+  type Seen,
+  type Situation,
+  standingOf,
+  type Undecided,
+  type Waiting,
+} from "./standings.ts"
 import { type Subject, verdictsOn } from "./verdicts.ts"
-
-/** A service that does not work yet. */
-export interface Undecided extends Required<ReleaseWait> {
-  /** Something has gone wrong with it, for which no lost node is to blame. */
-  readonly isUnwell: boolean
-}
 
 /** What keeps a release from being good. It is good if both lists are empty. */
 export interface Findings {
@@ -45,26 +43,6 @@ export const isBroken = ({ Verdict }: ServiceFailure): boolean => Verdict !== "s
 
 export const mustBeUndone = (record: ReleaseRecord, { failures }: Pick<Findings, "failures">): boolean =>
   failures.some((failure) => isBroken(failure) && trialOf(record).UndoFor?.includes(failure.Name))
-
-interface Seen {
-  /** The release's. */
-  readonly spec: ServiceSpec
-  readonly service: Service
-  readonly judge: Judge<Task>
-  readonly outcome: Outcome | undefined
-}
-
-/**
- * - "on trial": it gets a verdict, at the latest at the timeout.
- * - "lacks a node": it is degraded because a node is lost: its own, or that of a service which it may need. It gets no
- *   verdict. When the node is back, it is monitored again from the start.
- * - "held": it waits for its dependencies while another service is down. It would be paused first, and be blamed in
- *   place of that one.
- */
-type Standing = "on trial" | "lacks a node" | "held"
-
-const unfinishedReason =
-  "waiting for it to finish, as it did last time. It counts as a server at the timeout, or if it always restarts"
 
 /** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
 export class Examiner {
@@ -157,66 +135,59 @@ export class Examiner {
     return { failures, undecided, until, checkSteps }
   }
 
-  /**
-   * - The services that count are those that the release has to prove, and any other that has crashed since it began.
-   * - Each gets a verdict, unless its `Standing` puts that off.
-   * - The checks wait for each service without a verdict, except one that was stranded before the release or crashes for
-   *   want of such a one, a job's earlier run, and a service that is held behind a failed one.
-   */
+  /** standings.ts has the rules for each service. */
   *#examineServices(
     tx: Transaction,
     record: ReleaseRecord,
     now: Instant,
   ): Work<Omit<Findings, "checkSteps"> & OtherServices> {
-    const { Unproven, Ignored = [], Stranded = [], Deadline, FailsFast } = trialOf(record)
-    const unproven = new Set(Unproven)
     const look = lookAt(tx, now, this.#slack_ms, this.#hasConfirmed)
-    const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
-    const finishBy = deadline ?? now + Date.parse(record.CreatedAt) + oneShot_ms_max - tx.wallTime
-    const failures: Array<ServiceFailure> = []
-    const undecided: Array<Undecided> = []
-
-    const seen: Array<Seen> = []
-    for (const spec of record.Services) {
-      if (isCheck(spec) || rulesOf(spec).awaited === "nothing") continue
-      // A deploy of some services leaves the others stopped.
-      if (isStopped(spec) && record.Release.Action !== "found") continue
-      const [service] = tx.find("services", "name", spec.Name)
-      const departure = unproven.has(spec.Name) ? departureFrom(spec, service) : undefined
-      if (departure) failures.push(departure)
-      else if (service) seen.push({ spec, service, ...(yield* this.#see(tx, service, look, FailsFast)) })
-    }
-
-    const stranded = seen.filter(({ service, judge }) => lacksNode(tx, service, judge.condition))
-    const counted = seen.filter(
-      ({ spec: { Name }, service, judge }) =>
-        unproven.has(Name) || (!service.JobStatus && !Ignored.includes(Name) && hasCrashedSince(judge, record)),
-    )
+    const { present, departures } = yield* this.#seeAll(tx, record, look)
+    const counted = present.filter((seen) => !isBystander(record, seen))
     if (counted.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
       for (const { judge } of counted) judge.leaveAlone(look)
 
-    const standingOf = standings(record, counted, stranded)
-    const wereStrandedBefore = stranded.every(({ spec }) => Stranded.includes(spec.Name))
-    const notAwaitedByChecks = new Set(Stranded)
+    const situation = situationOf(tx, record, look, present, counted)
+    const { deadline } = situation
+    const failures = [...departures]
+    const waiting: Array<Waiting> = []
     let until = deadline !== undefined && deadline > now ? deadline : undefined
-    for (const entry of counted) {
-      const { spec, service, judge } = entry
-      const standing = standingOf(entry)
-      const outcome = standing === "on trial" ? (entry.outcome ?? judge.timeOut(look, deadline)) : undefined
-      if (!this.settled?.has(service.ID)) until = earliest(until, judge.nextChange(service, look))
-      if (standing === "lacks a node") this.#judges.delete(service.ID)
-      if ((standing === "lacks a node" && wereStrandedBefore) || isEarlierRun(record, service))
-        notAwaitedByChecks.add(spec.Name)
+    for (const seen of counted) {
+      const { service, judge } = seen
+      const standing = standingOf(seen, situation)
+      if (standing.type !== "decided") {
+        waiting.push(standing)
+        until = earliest(until, standing.until)
+      } else if (standing.failure) failures.push(standing.failure)
 
-      if (outcome === undefined) undecided.push(waitFor(entry, standing))
-      else if (outcome.verdict === "converged" && isUnfinished(record, entry) && !judge.hasRunUntil(finishBy, look)) {
-        undecided.push({ Name: spec.Name, Reason: unfinishedReason, Kind: "one-shot", isUnwell: false })
-        if (now < finishBy) until = earliest(until, finishBy)
-      } else failures.push(...failuresOf(record, entry, outcome, unproven))
+      if (!this.settled?.has(service.ID)) until = earliest(until, judge.nextChange(service, look))
+      // When the node is back, the service is monitored again from the start.
+      if (standing.type === "lacks a node") this.#judges.delete(service.ID)
     }
 
-    const isAwaited = undecided.some(({ Name }) => !notAwaitedByChecks.has(Name) && !isHeldBehind(tx, Name, failures))
-    return { failures, undecided, until, isAwaited }
+    const isAwaited = waiting.some(({ wait, delaysChecks }) => delaysChecks && !isHeldBehind(tx, wait.Name, failures))
+    return { failures, undecided: waiting.map(({ wait }) => wait), until, isAwaited }
+  }
+
+  /** Shows each service to its judge, unless it is exempt or has departed. */
+  *#seeAll(
+    tx: Transaction,
+    record: ReleaseRecord,
+    look: Look,
+  ): Work<{ readonly present: ReadonlyArray<Seen>; readonly departures: ReadonlyArray<ServiceFailure> }> {
+    const { Unproven, FailsFast } = trialOf(record)
+    const unproven = new Set(Unproven)
+    const present: Array<Seen> = []
+    const departures: Array<ServiceFailure> = []
+    for (const spec of record.Services) {
+      if (isExempt(record, spec)) continue
+      const [service] = tx.find("services", "name", spec.Name)
+      const isUnproven = unproven.has(spec.Name)
+      const departure = isUnproven ? departureFrom(spec, service) : undefined
+      if (departure) departures.push(departure)
+      else if (service) present.push({ spec, service, isUnproven, ...(yield* this.#see(tx, service, look, FailsFast)) })
+    }
+    return { present, departures }
   }
 
   *#see(tx: Transaction, service: Service, look: Look, failsFast = false): Work<Pick<Seen, "judge" | "outcome">> {
@@ -232,44 +203,23 @@ export class Examiner {
   }
 }
 
-/** `stranded`: the services whose tasks have lost their node. */
-function standings(
+function situationOf(
+  tx: Transaction,
   record: ReleaseRecord,
+  look: Look,
+  present: ReadonlyArray<Seen>,
   counted: ReadonlyArray<Seen>,
-  stranded: ReadonlyArray<Seen>,
-): (entry: Seen) => Standing {
-  const isOneAboutToFail = counted.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down")
-  return (entry) => {
-    const { service, judge } = entry
-    const mayLackNode = (): boolean =>
-      stranded.includes(entry) || (stranded.length > 0 && hasCrashedSince(judge, record))
-    if (judge.condition?.state === "degraded" && mayLackNode()) return "lacks a node"
-    return isOneAboutToFail && service.Hold !== undefined ? "held" : "on trial"
-  }
-}
-
-function waitFor({ spec, service, judge }: Seen, standing: Standing): Undecided {
-  const state = judge.condition?.state ?? "starting"
+): Situation {
+  const { Deadline } = trialOf(record)
+  const deadline = Deadline === undefined ? undefined : look.now + Deadline - tx.steadyTime
   return {
-    Name: spec.Name,
-    Reason: judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`,
-    Kind: waitsForMigration(service) ? "migration" : "other",
-    isUnwell: standing !== "lacks a node" && ["unwell", "stuck"].includes(outlooks[state]),
+    record,
+    look,
+    deadline,
+    finishBy: deadline ?? look.now + Date.parse(record.CreatedAt) + oneShot_ms_max - tx.wallTime,
+    withoutNode: present.filter(({ service, judge }) => lacksNode(tx, service, judge.condition)),
+    isOneAboutToFail: counted.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down"),
   }
-}
-
-/** A service that works proves nothing if it no longer has the release's spec, and some kinds of services may fail. */
-function failuresOf(
-  record: ReleaseRecord,
-  { spec, service }: Seen,
-  { verdict, reason }: Outcome,
-  unproven: ReadonlySet<string>,
-): ReadonlyArray<ServiceFailure> {
-  const { Name } = spec
-  if (verdict === "converged" || verdict === "completed")
-    return unproven.has(Name) && !haveSameTasks(spec, service.Spec) ? [changedByHand(Name)] : []
-  if (verdict === "failed" && rulesOf(spec, record.Services).onFailure !== "fail") return []
-  return [{ Name, Verdict: verdict, Reason: reason ?? verdict }]
 }
 
 /** No service waits for a rollback's job once it has failed, so one that is retried for ever would only use up the timeout. */
@@ -293,13 +243,6 @@ function* presentTasks(tx: Transaction, service: Service): Work<ReadonlyArray<Ta
   return tasks
 }
 
-/** Whether it is a job or a script that was already at work when the release came. */
-function isEarlierRun(record: ReleaseRecord, { Spec: { Name }, JobStatus }: Service): boolean {
-  if (JobStatus) return Date.parse(JobStatus.LastExecution ?? "") < Date.parse(record.CreatedAt)
-  const { Created, Updated } = record.Release
-  return (trialOf(record).OneShots ?? []).includes(Name) && ![...Created, ...Updated].includes(Name)
-}
-
 function isHeldBehind(tx: Transaction, name: string, failures: ReadonlyArray<ServiceFailure>): boolean {
   const waits = tx.find("services", "name", name)[0]?.Hold?.For ?? []
   const awaited = withAllDependencies(
@@ -307,37 +250,4 @@ function isHeldBehind(tx: Transaction, name: string, failures: ReadonlyArray<Ser
     waits.map(({ Service }) => Service),
   )
   return failures.some((failure) => isBroken(failure) && awaited.has(failure.Name))
-}
-
-const waitsForMigration = ({ Hold }: Service): boolean =>
-  Hold?.For.some(({ Condition }) => Condition === "earlier_run_stopped") ?? false
-
-/** A script that finished in the last release, and still runs in this one. */
-const isUnfinished = (record: ReleaseRecord, { spec, service, judge }: Seen): boolean =>
-  (trialOf(record).OneShots ?? []).includes(spec.Name) && mayBeOneShot(service) && Boolean(judge.condition?.running)
-
-function hasCrashedSince({ condition }: Judge<Task>, { CreatedAt }: ReleaseRecord): boolean {
-  const isRecent = (task: Task): boolean => isOwnFailure(task) && Date.parse(task.UpdatedAt) > Date.parse(CreatedAt)
-  return condition?.slots.some(({ failures }) => failures.some(isRecent)) ?? false
-}
-
-const changedByHand = (Name: string): ServiceFailure => ({
-  Name,
-  Verdict: "superseded",
-  Reason: "another command has changed it",
-})
-
-/** Why a service can no longer show whether the release's spec works. */
-export function departureFrom(spec: ServiceSpec, service: Service | undefined): ServiceFailure | undefined {
-  const { Name } = spec
-  if (service === undefined) return { Name, Verdict: "superseded", Reason: "it was removed" }
-
-  const { Deploy, UpdateStatus } = service
-  const isRolledBack = Deploy?.Action === "rollback" || UpdateStatus?.State.startsWith("rollback")
-  if (isRolledBack && !isSameButForScale(spec, service.Spec)) {
-    const Reason = Deploy?.Failed ? describeIncident(Deploy.Failed.Cause, "a task") : "it was rolled back"
-    return { Name, Verdict: "rolled back", Reason }
-  }
-  const isScaledAway = replicasOf(service.Spec) === 0 && replicasOf(spec) > 0
-  return isScaledAway || isStopped(service.Spec) ? changedByHand(Name) : undefined
 }

@@ -11,11 +11,11 @@ import { hasEndedByItself, lifeOf, probationOf, regularLife_ms } from "../../../
 import { isCurrentTask } from "../../../scheduler/current-task.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
-import { departureFrom } from "./examiner.ts"
 import { areConfirmed, type Look, probationEnds } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { guardedServices } from "./outcomes.ts"
 import { haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+import { departureFrom } from "./standings.ts"
 
 type Asking = Pick<Look, "now" | "hasConfirmed">
 

@@ -13,9 +13,10 @@ import { isRunByRollback } from "../../../scheduler/dependencies/run-once.ts"
 import type { ReleaseOptions } from "../../protocol/release.ts"
 import type { Judging } from "../controlapi/context.ts"
 import { checksOf } from "./check-runs.ts"
-import { Examiner, type Findings, isBroken, mustBeUndone, type Undecided } from "./examiner.ts"
+import { Examiner, type Findings, isBroken, mustBeUndone } from "./examiner.ts"
 import { strandedServices } from "./lost-nodes.ts"
 import { outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+import type { Undecided } from "./standings.ts"
 
 /** Stores what follows from the findings for a release that has not been seen working. */
 export function advance(tx: Transaction, record: ReleaseRecord, { failures, undecided }: Findings): ReleaseRecord {
