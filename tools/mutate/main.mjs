@@ -51,7 +51,7 @@ const strykerOptions = (targets, jobs, folder) => ({
   ignoreStatic: true,
   // Most strings are states, whose spelling the compiler checks.
   mutator: { excludedMutations: ["StringLiteral"] },
-  // A timeout counts as a kill, so a busy machine must not cause one. Most endless loops exceed Stryker's hit limit sooner.
+  // A timeout counts as a kill, so a busy machine must not cause one. Most endless loops exceed the runner's hit limit sooner.
   timeoutFactor: 2,
   timeoutMS: 5_000,
   reporters: ["progress", "json"],

@@ -18,6 +18,8 @@ class ResidentVitest {
   }
 
   async init() {
+    // The worker would keep this process alive if a signal stopped only Stryker.
+    process.once("disconnect", () => process.exit(1))
     await this.#answer()
   }
 
