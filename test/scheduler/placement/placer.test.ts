@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { limits } from "../../../core/limits.ts"
+import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { Random } from "../../../core/random.ts"
@@ -92,7 +93,7 @@ function expectRound(_: string, expected: string, story: Story): void {
     ),
     ...unplaced.map(({ taskId, reason }) => `${rounds.nameOf(taskId)}: ${reason}`),
   ]
-  expect(decisions.join(", ") || "nothing").toBe(expected)
+  expect(decisions.join(", ") || "nothing").toEqual(expected)
 }
 
 describe("a preassigned task", () => {
@@ -111,6 +112,34 @@ describe("a preassigned task", () => {
     ],
     ["is left alone if its node is unknown", "nothing", (rounds) => rounds.add("a1", {}, { NodeID: "node9" })],
   ])("%s: %s", expectRound)
+})
+
+describe("a preassigned database whose folder was emptied", () => {
+  const Target = "/var/lib/postgresql/data"
+  const ContainerSpec = { Image: "postgres:16", Mounts: [{ Type: "bind", Source: "/srv/db", Target }] } as const
+
+  /** Makes it the service of a project, whose replica had files on node1. */
+  function withLabels(rounds: Rounds, labels: Readonly<Record<string, string>>): Rounds {
+    const home = { Node: "node1", Paths: ["/srv/db"], Filled: { "/srv/db": { Inode: "1" } }, Left: {} }
+    const Labels = { [earlyNamesLabel]: "true", ...labels }
+    rounds.commit((tx) => {
+      for (const service of tx.find("services", "name", "a"))
+        tx.update("services", { ...service, Spec: { ...service.Spec, Labels }, FolderHomes: { 1: home } })
+    })
+    return rounds
+  }
+
+  const Folders = { Answers: { "/srv/db": { node1: "empty" } } } as const
+  const emptied: Story = (rounds) => withLabels(rounds.add("a1", { ContainerSpec }, { ...onNode1, Folders }), {})
+
+  it.each<Row>([
+    ["waits for its files", expect.stringMatching(/^a1: .*the folder had files, and is empty now/), emptied],
+    [
+      "starts once a label says that it needs none",
+      "a1 stays on node1",
+      (rounds) => withLabels(emptied(rounds).round().round(), { [`drydock.volume.${Target}`]: "per-node" }),
+    ],
+  ])("%s", expectRound)
 })
 
 describe("a task that fits nowhere", () => {

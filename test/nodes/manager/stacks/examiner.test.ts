@@ -121,6 +121,24 @@ describe("the examiner", () => {
       "web awaited, check awaited",
       (world) => world.deployStack({ web: web("app:2"), check }),
     ],
+    [
+      "leaves out a job that it did not run, and that has failed since",
+      "web awaited",
+      (world) =>
+        updated(world.deployStack({ job: job("app:finishes") }).after(10))
+          .setImage("job", "app:crashes")
+          .after(2),
+    ],
+    [
+      "leaves out an unchanged service that had crashed before",
+      "web awaited",
+      (world) => updated(world.exit("db").after(6)),
+    ],
+    [
+      "accepts a rollback that leads to the release's spec",
+      "nothing",
+      (world) => updated(world).after(10).setImage("web", "app:3").after(10).rollBackService("web").after(10),
+    ],
   ])("%s: %s", (_, expected, story) => {
     expect(summarize(examine(story(opened())))).toBe(expected)
   })
@@ -194,6 +212,38 @@ it.each([
   const record = { ...lastOf(opened()), Trial: { Unproven: [], UndoFor: ["shop_web"] } }
   const failures = verdicts.map(([Name, Verdict]) => ({ Name, Verdict, Reason: "" }))
   expect(mustBeUndone(record, { failures })).toBe(expected)
+})
+
+it.each([
+  ["of a rollback gets a fourth attempt", true, 15, "migrate unwell"],
+  ["of a rollback is given up after that", true, 22, "migrate failed"],
+  ["of a deploy gets more", false, 22, "migrate unwell"],
+])("a failing job %s", (_, isRollback, after_s, expected) => {
+  const release = (image: string) => ({
+    migrate: { image, deploy: { mode: "replicated-job", labels: { "drydock.rollback": "rerun" } } },
+  })
+  const world = opened().behave("job:1", { exit: { after: 100, code: 0 } })
+  world.deployStack(release("job:1")).after(10).deployStack(release("app:finishes")).after(10)
+  world.behave("job:1", { exit: { after: seconds(1), code: 1 } })
+  if (isRollback) world.request({ op: "stack.rollback", name: "shop" })
+  else world.deployStack(release("job:1"))
+  expect(summarize(examine(world.after(after_s)))).toBe(expected)
+})
+
+describe("a service that had converged and now crashes in a loop", () => {
+  it.each([
+    ["is not blamed while a job that it may need is at work", "app:1", "deploying"],
+    ["fails its release when nothing else is starting", "app:finishes-after-1m", "failed"],
+  ])("%s", (_, image, expected) => {
+    const world = opened()
+      .deployStack({ api: app("api:1"), job: job(image) })
+      .after(50)
+    world
+      .behave("api:1", { exit: { after: seconds(1), code: 1 } })
+      .exit("api")
+      .after(30)
+    expect(lastOf(world).Release.Outcome?.State).toBe(expected)
+  })
 })
 
 describe("a check", () => {
