@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
+import { shareLabel } from "../../../core/model/volume-labels.ts"
 import { folder, guard, hook, hooked, project, taskWith, volume } from "./driven-task.ts"
 
 const filled = { found: "plain", isEmpty: false }
@@ -99,6 +100,26 @@ describe("a database's first start on a folder", () => {
     expect(task.status.Err).toContain("docker stop old-db")
     task.node.answer({ writers: [] })
     expect([task.ops(1_000), task.status.Err]).toEqual([["start"], undefined])
+  })
+
+  it.each([
+    ["a task of its own project", { labels: { [namespaceLabel]: "shop" } }],
+    ["a container that may share the folder", { labels: { [shareLabel]: "true" } }],
+    ["a backup program", { image: "restic", target: "/source" }],
+  ])("does not wait for %s", (_, writer) => {
+    const task = taskWith(database).runs()
+    task.node.answer({ writers: [{ ...rival.writers[0], ...writer }] })
+    expect(task.ops()).toEqual(["start"])
+  })
+
+  it("goes on waiting if the engine does not answer", () => {
+    const task = waiting()
+    task.node.answer(undefined)
+    expect(task.ops(2_000)).toEqual([])
+  })
+
+  it("is the only start that looks for another database", () => {
+    expect(taskWith({ ...database, newFolders: ["/srv/logs"] }).ops()).toEqual(["pull", "create", "start"])
   })
 
   it("reports nothing new while its volumes are checked again", () => {
