@@ -596,7 +596,7 @@ export class TaskController implements LocalTask {
 
   /** Does what the verdict of a precondition says. */
   #follow(now: Instant, verdict: Verdict, proceed: () => EngineCommand | undefined): EngineCommand | undefined {
-    this.#progress.showWait(now, verdict.type === "wait" ? verdict.reason : undefined)
+    this.#progress.showWait(now, verdict.type === "wait" || verdict.type === "command" ? verdict.reason : undefined)
     switch (verdict.type) {
       case "met":
         return proceed()

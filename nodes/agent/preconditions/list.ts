@@ -31,7 +31,8 @@ export class Preconditions implements Precondition {
     for (const [index, precondition] of this.#list.entries()) {
       const verdict = precondition.check(launch)
       this.#reasons[index] = verdict.type === "wait" ? verdict.reason : undefined
-      if (verdict.type === "wait") return { ...verdict, reason: this.#reasons.find(Boolean) }
+      if (verdict.type === "wait" || verdict.type === "command")
+        return { ...verdict, reason: this.#reasons.find(Boolean) }
       if (verdict.type !== "met") return verdict
     }
     return met

@@ -21,8 +21,8 @@ export interface Launch extends MountingTask {
 
 export type Verdict =
   | { readonly type: "met" }
-  /** The engine has to do this first. */
-  | { readonly type: "command"; readonly command: EngineCommand }
+  /** The engine has to do this first. Meanwhile the task shows `reason`. */
+  | { readonly type: "command"; readonly command: EngineCommand; readonly reason?: string | undefined }
   /** Work is under way, and its end wakes the task. */
   | { readonly type: "busy" }
   /** Ask again in a moment. The task shows `reason`, and the agent retires the tasks in `awaited`. */

@@ -226,10 +226,11 @@ describe("the next commands, and the state after them", () => {
       "a failed health check ends the wait for post_start",
       () =>
         withHooks({ PostStart: [hook] })
+          .answers("stop", { exitCode: 137 })
           .runs("hook")
           .turns("unhealthy"),
       "stop",
-      "complete",
+      "failed",
     ],
     ["a stop ends a step of pre_start", () => step().runs().shutDown(), "stop", "shutdown"],
     ["a removal removes the step's container too", () => step().runs().removed(), "stop remove remove", "starting"],

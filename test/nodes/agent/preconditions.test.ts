@@ -88,8 +88,8 @@ it("a step of pre_start that fails keeps the container from starting", () => {
 })
 
 describe("a database's first start on a folder", () => {
-  function waiting() {
-    const task = taskWith(database).runs()
+  function waiting(more = {}) {
+    const task = taskWith({ ...database, ...more }).runs()
     task.node.answer(rival)
     task.ops(1_000)
     return task
@@ -120,6 +120,12 @@ describe("a database's first start on a folder", () => {
 
   it("is the only start that looks for another database", () => {
     expect(taskWith({ ...database, newFolders: ["/srv/logs"] }).ops()).toEqual(["pull", "create", "start"])
+  })
+
+  it("reports nothing new while the times of its files are set again", () => {
+    const task = waiting({ fileTimes })
+    const before = task.status
+    expect([task.change({ Retimed: 2 }).ops(2_000), task.status]).toEqual([["retime"], before])
   })
 
   it("reports nothing new while its volumes are checked again", () => {
