@@ -167,6 +167,11 @@ describe("a task with a node of its own", () => {
       "nothing",
       (rounds) => waiting(rounds).set("a1", { DesiredState: "shutdown" }).availability("node2", "active"),
     ],
+  ])("%s: %s", expectRound)
+})
+
+describe("a task of a group", () => {
+  it.each<Row>([
     ["waits while its group chooses", "nothing", (rounds) => rounds.add("a1").hold("a1")],
     [
       "keeps its last reason meanwhile",

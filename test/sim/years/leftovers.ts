@@ -26,6 +26,8 @@ const remainders = (formerManagers: number): ReadonlyArray<readonly [field: RegE
   [/^PortPool.#next/, 1],
   [/^LoadOrder\./, 10],
   [/^Liveness.#silence.#heap/, 3],
+  // The leader has one time for each node, until that node is removed.
+  [/^RollCall.#confirmed/, 1],
 ]
 
 /** What the cluster's daemons and engines hold. */

@@ -107,7 +107,7 @@ describe("the examiner", () => {
           .after(2),
     ],
     [
-      "does not blame a service that waits for a failed migration",
+      "gives no verdict to a service that waits for a failed migration",
       "migrate unwell, api unwell",
       (world) => world.deployStack(migration("app:crashes")).after(2),
     ],
@@ -303,19 +303,19 @@ describe("the examiner looks again", () => {
 })
 
 describe("an examiner's memory", () => {
-  const failedJob = () =>
+  const failedService = () =>
     opened()
       .deployStack({ api: { image: "app:crashes", deploy: { restart_policy: { condition: "none" } } } })
       .after(2)
 
   it("goes to its copy", () => {
-    const [world, examiner] = [failedJob(), new Examiner()]
+    const [world, examiner] = [failedService(), new Examiner()]
     examine(world, examiner)
     expect(summarize(examine(world.after(2), examiner.copy()))).toBe("api failed")
   })
 
   it("does not change by the looks of its copy", () => {
-    const [world, examiner] = [failedJob(), new Examiner()]
+    const [world, examiner] = [failedService(), new Examiner()]
     examine(world, examiner.copy())
     expect(summarize(examine(world.after(2), examiner))).toBe("api unwell")
   })
