@@ -43,7 +43,12 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     return path
   }
 
-  function deploy(name: string, settings: object, volumes: object = {}, ...flags: ReadonlyArray<string>) {
+  function deploy(
+    name: string,
+    settings: object,
+    { volumes = {}, services = {} } = {},
+    ...flags: ReadonlyArray<string>
+  ) {
     const db = {
       image: "real/postgres",
       pull_policy: "never",
@@ -56,7 +61,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       ...settings,
     }
     const file = join(folder(`${name}-project`), "compose.yaml")
-    writeFileSync(file, JSON.stringify({ name, services: { db }, volumes }))
+    writeFileSync(file, JSON.stringify({ name, services: { db, ...services }, volumes }))
     return drydockOn(node(), "deploy", "--file", file, ...flags)
   }
 
@@ -93,10 +98,18 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       const device = folder(name)
       const placement = { constraints: [`node.hostname==${node().name}`] }
       const volumes = [`${name === "bound" ? "data" : device}:${data}`]
+      // Without another task on it, the paused node may remove the network in the middle of the engine's restart.
+      const idle = {
+        image: "real/postgres",
+        pull_policy: "never",
+        restart: "always",
+        command: ["sleep", "1d"],
+        stop_signal: "SIGKILL",
+      }
       await deploy(
         name,
         { volumes, deploy: { placement } },
-        { data: { driver_opts: { type: "none", o: "bind", device } } },
+        { volumes: { data: { driver_opts: { type: "none", o: "bind", device } } }, services: { idle } },
       )
       const first = await running(name)
       for (let round = 0; round < 2; round++) {
@@ -115,7 +128,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
       await eventually("the successor runs", async () => ![old, ""].includes(await running(name)), slowly)
       expect(await running(name)).not.toContain(old)
       expect(await rows(name)).toBe("4")
-      await swarm("service", "rm", `${name}_db`)
+      await swarm("service", "rm", `${name}_db`, `${name}_idle`)
     },
   )
 
