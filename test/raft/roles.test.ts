@@ -195,14 +195,14 @@ describe("a leader", () => {
   })
 })
 
-it.each<readonly [string, (leader: State) => void]>([
-  ["a leader follows in an earlier term", (leader) => becomeFollower(leader, 0, 2)],
-  ["a leader asks for pre-votes", becomePreCandidate],
-  ["a leader asks for votes", becomeCandidate],
-  ["a leader wins again", becomeLeader],
-])("a change of role that the paper's figure 4 lacks is a broken invariant: %s", (_, change) => {
+it.each<readonly [string, string, (leader: State) => void]>([
+  ["a leader follows in an earlier term", "the term would go back", (leader) => becomeFollower(leader, 0, 2)],
+  ["a leader asks for pre-votes", "a leader would stand for election", becomePreCandidate],
+  ["a leader asks for votes", "a leader would stand for election", becomeCandidate],
+  ["a leader wins again", "only a candidate can win", becomeLeader],
+])("a change of role that the paper's figure 4 lacks is a broken invariant: %s", (_, message, change) => {
   const state = startingState({ id: 1, voters: [1, 2, 3], random: () => 0.5, now: 0, restored: withLog() })
   becomeCandidate(state)
   becomeLeader(state)
-  expect(() => change(state)).toThrow()
+  expect(() => change(state)).toThrow(message)
 })
