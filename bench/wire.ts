@@ -27,14 +27,15 @@ const reply = (n: number): Envelope => ({
   member: 2,
   message: { type: "heartbeat-reply", term: 3, round: n },
 })
-const append = (bytes: number): ((n: number) => Envelope) => {
+/** Each entry has a new index, because a link leaves out the repetitions of a message that is on its way. */
+const append = (bytes: number): (() => Envelope) => {
   const data = new Uint8Array(randomBytes(bytes))
-  const entries = [{ index: 2, term: 3, kind: "command", data }] as const
-  return () => ({
-    kind: "raft",
-    member: 1,
-    message: { type: "append", term: 3, prevIndex: 1, prevTerm: 3, entries, commit: 1 },
-  })
+  let prevIndex = 0
+  return () => {
+    prevIndex++
+    const entries = [{ index: prevIndex + 1, term: 3, kind: "command", data }] as const
+    return { kind: "raft", member: 1, message: { type: "append", term: 3, prevIndex, prevTerm: 3, entries, commit: 1 } }
+  }
 }
 
 const cases = [

@@ -32,6 +32,17 @@ describe("a benchmark", () => {
     expect(stderr).toMatch(/^"network" cannot run on this machine. It needs:\n.*iperf3: apt-get install iperf3/s)
   })
 
+  it("measures entries of every size on a link that leaves out repetitions", async ({ onTestFinished }) => {
+    const args = ["dist/bench/wire.js", "--seconds", "0.05", "--runs", "2"]
+    const bench = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] })
+    onTestFinished(() => void bench.kill())
+
+    const [[code], stdout] = await Promise.all([once(bench, "exit"), text(bench.stdout)])
+
+    expect(code).toBe(0)
+    expect(stdout.match(/(?<=entries of )\d+ .iB/g)).toEqual(["1 KiB", "64 KiB", "1 MiB"])
+  })
+
   it.skipIf(process.platform !== "linux")("fails when a daemon dies (Linux only)", async () => {
     const bench = spawn(process.execPath, ["dist/bench/crash-loop.js"], { stdio: ["ignore", "ignore", "pipe"] })
     const ended = Promise.all([once(bench, "exit"), text(bench.stderr)])
