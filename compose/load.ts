@@ -103,10 +103,8 @@ const loadDocument = (
     input.skipInterpolation === true ? { document, errors: [] } : interpolate(document, lookup, "swarm")
   const minor = minorOf(document)
   if (Result.isFailure(minor)) return Result.fail([...withNew(forbidden, interpolated.errors), minor.failure])
-  const invalid = withNew(
-    withNew(forbidden, interpolated.errors),
-    validate(interpolated.document, minor.success).filter((error) => !isForbidden(error, forbidden)),
-  )
+  // A forbidden key also fails the schema as unknown, on the same line.
+  const invalid = withNew(withNew(forbidden, interpolated.errors), validate(interpolated.document, minor.success))
   if (invalid.length > 0) return Result.fail(invalid)
   const { workingDir, readFile } = input
   const errors: Array<ComposeError> = []
@@ -124,10 +122,6 @@ const loadDocument = (
   const config = decodeStack(interpolated.document, minor.success, load)
   return errors.length > 0 ? Result.fail(errors) : Result.succeed(config)
 }
-
-/** A forbidden key also fails the schema as unknown. That duplicate error is dropped. */
-const isForbidden = (error: ComposeError, forbidden: Errors): boolean =>
-  forbidden.some(({ location }) => location.line === error.location.line && location.column === error.location.column)
 
 /**
  * Loads compose files as one stack. All files are parsed first, then each is validated separately. If there are several

@@ -198,6 +198,7 @@ const squashed = (word: string): string => word.toLowerCase().replace(/[^a-z0-9]
 /** The known word closest to a misspelt one: equal except for case and separators, or with one or two typos. */
 const nearest = (word: string, known: ReadonlyArray<string>): string | undefined => {
   if (word.length > 60) return undefined
-  const same = known.find((candidate) => squashed(candidate) === squashed(word))
+  const letters = squashed(word)
+  const same = known.find((candidate) => squashed(candidate) === letters)
   return same ?? closestMatch(word.toLowerCase(), known)
 }

@@ -19,11 +19,15 @@ export function editDistance(a: string, b: string, swap = 1): number {
   return previous[b.length] ?? 0
 }
 
+const errorsAllowed = (candidate: string): number => Math.max(1, Math.min(2, Math.floor(candidate.length / 3)))
+
 /** The known words with the fewest typing errors, at most two. */
 export function closestMatches(word: string, known: ReadonlyArray<string>): Array<string> {
   const near = known
+    // Each missing or extra character is an error, and lengths are much cheaper to compare.
+    .filter((candidate) => Math.abs(candidate.length - word.length) <= errorsAllowed(candidate))
     .map((candidate) => ({ candidate, away: editDistance(word, candidate) }))
-    .filter(({ candidate, away }) => away <= Math.max(1, Math.min(2, Math.floor(candidate.length / 3))))
+    .filter(({ candidate, away }) => away <= errorsAllowed(candidate))
     .sort((a, b) => a.away - b.away)
   return near.filter(({ away }) => away === near[0]?.away).map(({ candidate }) => candidate)
 }
