@@ -1,12 +1,13 @@
 import { execFileSync, spawn } from "node:child_process"
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { join, relative } from "node:path"
 import { fileURLToPath } from "node:url"
+import { onTestFinished } from "vitest"
 
 const root = fileURLToPath(new URL("../..", import.meta.url))
 const programs = new Map<string, string>()
 
-/** The program as JavaScript: Node 20 runs no TypeScript. It lies where it finds the project's packages. */
+/** The program as JavaScript: Node 20 runs no TypeScript. It lies where it finds the project's packages, until the test ends. */
 function compiled(writer: URL): string {
   const source = fileURLToPath(writer)
   const known = programs.get(source)
@@ -14,8 +15,13 @@ function compiled(writer: URL): string {
   const cache = join(root, "node_modules/.cache")
   mkdirSync(cache, { recursive: true })
   const outDir = mkdtempSync(join(cache, "drydock-writer-"))
+  onTestFinished(() => {
+    programs.delete(source)
+    rmSync(outDir, { recursive: true, force: true })
+  })
   const project = join(outDir, "tsconfig.json")
-  const compilerOptions = { noEmit: false, rootDir: root, outDir }
+  // `npm run typecheck` checks the types.
+  const compilerOptions = { noEmit: false, noCheck: true, rootDir: root, outDir }
   writeFileSync(join(outDir, "package.json"), JSON.stringify({ type: "module" }))
   writeFileSync(project, JSON.stringify({ extends: join(root, "tsconfig.json"), compilerOptions, include: [source] }))
   execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", project], { stdio: "inherit" })

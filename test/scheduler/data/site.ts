@@ -33,6 +33,7 @@ const converted = new Map<string, WantedStack>()
 export class Site extends StackWorld {
   readonly #setting: Setting
   readonly hasData: boolean
+  #isOpened = false
 
   constructor(setting: Setting, hasData: boolean) {
     super(["node1"])
@@ -86,7 +87,8 @@ export class Site extends StackWorld {
 
   /** The release with the mount has run, and then an empty node2 has joined. */
   opened(): this {
-    this.release().join("node2")
+    if (!this.#isOpened) this.release().join("node2")
+    this.#isOpened = true
     return this
   }
 

@@ -1,7 +1,7 @@
 // Every kind of mount in every operation. The answers are those of docs/volumes.md, projects.md and maintenance.md.
 
 import { readFileSync } from "node:fs"
-import { describe, expect, it } from "vitest"
+import { afterAll, describe, expect, it } from "vitest"
 import { usesOf } from "../../../core/model/mounts.ts"
 import { type Kind, kinds, rowOf } from "./kinds.ts"
 import { type Answer, type Operation, operations } from "./operations.ts"
@@ -369,6 +369,9 @@ const table: { readonly [K in Kind]: { readonly [O in Operation]: Cell<O> } } = 
 
 const keysOf = <K extends string>(record: Readonly<Record<K, unknown>>) => Object.keys(record) as Array<K>
 
+/** These change nothing, so the rows of a kind share one site for them. */
+const readOnly: ReadonlyArray<Operation> = ["deploy", "remount", "backup", "stackDeploy", "rebalance"]
+
 describe.each(keysOf(table))("%s", (kind) => {
   const cells = keysOf(operations).flatMap((operation) => {
     const cell = table[kind][operation]
@@ -382,8 +385,24 @@ describe.each(keysOf(table))("%s", (kind) => {
     ]
   })
 
+  const sharedSites = new Map<boolean, Site>()
+  afterAll(() => sharedSites.clear())
+
+  function read(operation: Operation, hasData: boolean): string {
+    const site = sharedSites.get(hasData) ?? new Site(kinds[kind], hasData).opened()
+    const { index } = site.store
+    sharedSites.set(hasData, site)
+    const answer = operations[operation](site)
+    expect(site.store.index, `${operation} has changed a site that other rows use`).toBe(index)
+    return answer
+  }
+
   it.each(cells)("in $operation, $content: $answer", ({ operation, content, answer }) => {
-    expect(operations[operation](new Site(kinds[kind], content !== "empty"))).toBe(answer)
+    const hasData = content !== "empty"
+    const given = readOnly.includes(operation)
+      ? read(operation, hasData)
+      : operations[operation](new Site(kinds[kind], hasData))
+    expect(given).toBe(answer)
   })
 })
 

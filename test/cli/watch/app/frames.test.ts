@@ -122,11 +122,12 @@ describe("the screen", () => {
 
   it("shows what is chosen, wherever it is in a long list", () => {
     const status = largeCluster(1_000, 20_000)
-    for (const keys of [["G"], ["pagedown", "pagedown"], ["3", "G"], ["3", "enter", "G"]]) {
-      const drawn = text(press(opening({ size: { columns: 80, rows: 24 }, unicode: true, status }), keys))
-      expect(drawn).toContain("▸")
-    }
-    const last = text(press(opening({ size: { columns: 80, rows: 24 }, unicode: true, status }), ["G"]))
+    const first = opening({ size: { columns: 80, rows: 24 }, unicode: true, status })
+    const frames = [["G"], ["pagedown", "pagedown"], ["3", "G"], ["3", "enter", "G"]].map((keys) =>
+      text(press(first, keys)),
+    )
+    for (const drawn of frames) expect(drawn).toContain("▸")
+    const [last] = frames
     expect(last).toContain("node1000")
     expect(last).toContain("1000/1000 ")
   })
