@@ -36,7 +36,7 @@ describe("npm run mutate", () => {
   it.each([
     ["--jobs 2", "name at least one source file"],
     ["raft/role.ts", "raft/role.ts: no such file"],
-    ["raft", "raft: no such file"],
+    ["raft", "raft is a folder; name its files"],
     ["README.md", "is not a TypeScript source file"],
     ["test/tiers.ts", "is not a TypeScript source file"],
     ["raft/roles.ts:7", "lines must be FROM-TO"],

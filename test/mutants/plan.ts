@@ -43,7 +43,9 @@ function nearestTests(file: string): ReadonlyArray<string> {
 function parseTarget(argument: string): { readonly file: string; readonly target: string } {
   const [, path = argument, lines] = /^(.*\.ts):(.*)$/.exec(argument) ?? []
   const file = fromRoot(path)
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) throw new Error(`${path}: no such file`)
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (stats === undefined) throw new Error(`${path}: no such file`)
+  if (stats.isDirectory()) throw new Error(`${path} is a folder; name its files`)
   if (!file.endsWith(".ts") || /^(\.\.|test|dist|node_modules)\//.test(file))
     throw new Error(`${path} is not a TypeScript source file of this project`)
   if (lines === undefined) return { file, target: file }

@@ -76,7 +76,7 @@ function readPlan() {
   }
 }
 
-if (process.argv.includes("--help")) {
+if (process.argv.includes("--help") || process.argv.includes("-h")) {
   console.log(planning.usage)
   process.exit(0)
 }
