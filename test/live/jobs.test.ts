@@ -76,9 +76,11 @@ it.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)(
       .split("\n")
       .map((line) => line.split(":").map(Number))
     const found = dumps.map(([time = 0, rows]) => ({ minute: minuteOf(time * 1000), rows }))
-    expect(found.filter(({ minute }) => minute >= first && minute <= last)).toEqual(
-      kills_ms.map((_, index) => ({ minute: first + index, rows: 1000 })),
-    )
+    const history = [await drydock("service ps --no-trunc shop_dump shop_db"), await drydock("compose logs -t dump")]
+    expect(
+      found.filter(({ minute }) => minute >= first && minute <= last),
+      [...history, dumps.join("\n")].join("\n"),
+    ).toEqual(kills_ms.map((_, index) => ({ minute: first + index, rows: 1000 })))
   },
   900_000,
 )
