@@ -67,7 +67,6 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
       // Otherwise probes on this network would vouch for the node in the next test.
       if (name !== "inner") await swarm("service", "rm", name)
     },
-    300_000,
   )
 
   it("the doctor reports that the engine's NAT rules were flushed", async () => {
@@ -115,5 +114,5 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
       async () => expect(await at(1).inNamespace("ss", "-Htln")).toContain("10.77.0.32:2377"),
       slowly,
     )
-  }, 300_000)
+  })
 })

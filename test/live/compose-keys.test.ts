@@ -116,7 +116,7 @@ describe.skipIf(cannot !== undefined)("a compose file under docker compose and a
     expect(expected.containers.app?.[0]?.within).toMatch(
       /db is ready\nmigrated\napp starts\npost_start after 7 \/bin .*\ndb is ready\napp starts\n.*\npre_stop before 8 \/etc /,
     )
-  }, 240_000)
+  })
 
   it("runs pre_start, which docker compose 2.40 does not have, with the task's networks, volumes and secrets", async () => {
     const steps = join(engine.folder, "steps")

@@ -105,7 +105,7 @@ describe.skipIf(missingDockerd() !== undefined)("on real engines", () => {
       "the bridge is gone",
       async () => (await engine().docker("network", "ls", "-qf", "name=new")) === "",
     )
-  }, 300_000)
+  })
 
   it("exited containers free their addresses, and get others when they start again", async () => {
     await network("small", "10.99.0.0/29")
@@ -145,5 +145,5 @@ describe.skipIf(missingDockerd() !== undefined)("on real engines", () => {
     await eventually("it has another address", async () => (await address("any")) !== old)
     await reachesWeb("any")
     await swarm("kill", "fixed", "any")
-  }, 300_000)
+  })
 })

@@ -55,7 +55,7 @@ it("under crashes, partitions and clock steps, no due time runs twice, no runs o
     },
   )
   await fc.assert(property, { seed: 1, numRuns: randomRuns(40) })
-}, 600_000)
+})
 
 it("a clock that was a day ahead does not silence the schedule", async () => {
   const shop = new JobShop()
@@ -76,4 +76,4 @@ it("a nightly job runs once on each day of a year, also when daylight saving tim
   const days = (count: number, time: string) => Array(count).fill(`run ${time}`)
   expect(shop.lines()).toEqual([...days(87, "01:30"), ...days(210, "00:30"), ...days(68, "01:30")])
   expect(shop.started("tick")).toHaveLength(5)
-}, 600_000)
+})

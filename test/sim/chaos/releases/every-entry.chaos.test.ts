@@ -10,21 +10,17 @@ describe.each(["release", "rollback", "release that fails its check"] as const)(
   (change) => {
     let all: ReadonlyArray<CrashPoint> | undefined
 
-    it.each(hosts)(
-      "ends wholly on one release, with its rows, at whichever entry %s crashes",
-      (host) => {
-        all ??= crashPoints(change)
-        const points = all.filter((point, i) => point.host === host && i % stride === 0)
-        expect(points.length).toBeGreaterThan(0)
+    it.each(hosts)("ends wholly on one release, with its rows, at whichever entry %s crashes", (host) => {
+      all ??= crashPoints(change)
+      const points = all.filter((point, i) => point.host === host && i % stride === 0)
+      expect(points.length).toBeGreaterThan(0)
 
-        const before = process.cpuUsage()
-        for (const point of points) expect.soft(() => runWithCrash(change, point), JSON.stringify(point)).not.toThrow()
+      const before = process.cpuUsage()
+      for (const point of points) expect.soft(() => runWithCrash(change, point), JSON.stringify(point)).not.toThrow()
 
-        const { user, system } = process.cpuUsage(before)
-        if (hasAllSeeds)
-          console.log(`${change}, ${host}: ${points.length} runs, ${((user + system) / 1e6).toFixed(1)} s of CPU`)
-      },
-      600_000,
-    )
+      const { user, system } = process.cpuUsage(before)
+      if (hasAllSeeds)
+        console.log(`${change}, ${host}: ${points.length} runs, ${((user + system) / 1e6).toFixed(1)} s of CPU`)
+    })
   },
 )
