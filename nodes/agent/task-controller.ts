@@ -42,7 +42,7 @@ import { asUnderstood, refusalOf } from "./permission.ts"
 import { FileTimes } from "./preconditions/file-times.ts"
 import { Preconditions } from "./preconditions/list.ts"
 import { NeededFolders } from "./preconditions/needed-folders.ts"
-import type { Verdict } from "./preconditions/precondition.ts"
+import type { Launch, Verdict } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
@@ -541,6 +541,7 @@ export class TaskController implements LocalTask {
     // Swarm reports errors of secrets and configs only when it starts the container, so they are deferred until then.
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
     const verdict = this.#beforeCreate.check({ volumes: this.#options.volumes, assignment })
+    this.#progress.showWait(now, this.#beforeCreate.obstacle({ assignment }))
     return this.#follow(now, verdict, () => this.#create(now))
   }
 
@@ -579,7 +580,7 @@ export class TaskController implements LocalTask {
   /** Starts the container once its preconditions are met. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
     const { node, controllers, volumes } = this.#options
-    const verdict = this.#beforeStart.check({
+    const launch: Launch = {
       now,
       containerId,
       name: this.#name,
@@ -590,13 +591,14 @@ export class TaskController implements LocalTask {
       node,
       controllers,
       volumes,
-    })
+    }
+    const verdict = this.#beforeStart.check(launch)
+    this.#progress.showWait(now, this.#beforeStart.obstacle(launch))
     return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
   }
 
   /** Does what the verdict of a precondition says. */
   #follow(now: Instant, verdict: Verdict, proceed: () => EngineCommand | undefined): EngineCommand | undefined {
-    this.#progress.showWait(now, verdict.type === "wait" || verdict.type === "command" ? verdict.reason : undefined)
     switch (verdict.type) {
       case "met":
         return proceed()

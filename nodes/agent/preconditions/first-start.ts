@@ -4,6 +4,7 @@ import { stackNameOf } from "../../../core/model/stack.ts"
 import { hasShareLabel, shareLabel } from "../../../core/model/volume-labels.ts"
 import { type FolderUse, foldersOf } from "../../../scheduler/data/folders.ts"
 import type { FolderWriter } from "../../engine/volumes.ts"
+import type { Assignment } from "../../protocol/dispatcher.ts"
 import { serviceSpecOf } from "../service-spec.ts"
 import type { VolumeController } from "../volumes/controller.ts"
 import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
@@ -16,13 +17,21 @@ export class FirstStart implements Precondition {
   #obstacle: string | undefined
 
   check({ volumes, assignment }: Launch): Verdict {
-    const { newFolders, task } = assignment
-    if (volumes === undefined || newFolders === undefined) return met
+    const use = this.#nextFolder(assignment)
+    if (volumes === undefined || use === undefined) return met
+    if (!this.#isLooking) this.#look(volumes, assignment.task.ID, serviceSpecOf(assignment), use)
+    return { type: "wait" }
+  }
+
+  obstacle({ assignment }: Launch): string | undefined {
+    return this.#nextFolder(assignment) && this.#obstacle
+  }
+
+  #nextFolder(assignment: Assignment): FolderUse | undefined {
+    const { newFolders } = assignment
+    if (newFolders === undefined) return undefined
     const spec = serviceSpecOf(assignment)
-    const use = foldersOf(spec).filter((own) => newFolders.includes(own.folder) && isDataFolder(spec, own))[this.#free]
-    if (use === undefined) return met
-    if (!this.#isLooking) this.#look(volumes, task.ID, spec, use)
-    return { type: "wait", reason: this.#obstacle }
+    return foldersOf(spec).filter((own) => newFolders.includes(own.folder) && isDataFolder(spec, own))[this.#free]
   }
 
   /** Resumes the task as soon as the folder is free. */

@@ -9,8 +9,6 @@ import { type Launch, met, type Precondition, type Verdict } from "./preconditio
 /** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
 export class Preconditions implements Precondition {
   readonly #list: ReadonlyArray<Precondition>
-  /** Why each one has last held the task. A reason stays while an earlier one is checked again, so that the status does not flicker. */
-  readonly #reasons: Array<string | undefined> = []
 
   constructor(fileTimes: FileTimes) {
     this.#list = [
@@ -28,14 +26,16 @@ export class Preconditions implements Precondition {
 
   /** The verdict of the first one that is not met. */
   check(launch: Launch): Verdict {
-    for (const [index, precondition] of this.#list.entries()) {
+    for (const precondition of this.#list) {
       const verdict = precondition.check(launch)
-      this.#reasons[index] = verdict.type === "wait" ? verdict.reason : undefined
-      if (verdict.type === "wait" || verdict.type === "command")
-        return { ...verdict, reason: this.#reasons.find(Boolean) }
       if (verdict.type !== "met") return verdict
     }
     return met
+  }
+
+  /** An obstacle is shown also while an earlier precondition is checked again, so that the status does not flicker. */
+  obstacle(launch: Launch): string | undefined {
+    return this.#list.map((precondition) => precondition.obstacle?.(launch)).find(Boolean)
   }
 }
 

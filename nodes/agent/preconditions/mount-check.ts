@@ -10,9 +10,13 @@ export class MountCheck implements Precondition {
   #obstacle: string | undefined
 
   check(launch: Launch): Verdict {
-    if (!this.#passes(launch)) return { type: "wait", reason: this.#obstacle }
+    if (!this.#passes(launch)) return { type: "wait" }
     this.#obstacle = undefined
     return met
+  }
+
+  obstacle(): string | undefined {
+    return this.#obstacle
   }
 
   #passes({ now, controllers, volumes, assignment, name, mounts = [], containerId }: Launch): boolean {

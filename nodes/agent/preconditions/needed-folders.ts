@@ -22,9 +22,15 @@ export class NeededFolders implements Precondition {
     if (this.#isBlank && (name !== checkout || task.JobIteration))
       return { type: "fail", reason: `${fact} is missing or empty` }
     if (!this.#isLooking) this.#look(volumes, task.ID, name)
-    if (!this.#isBlank) return { type: "wait" }
+    return { type: "wait" }
+  }
+
+  obstacle({ assignment }: Pick<Launch, "assignment">): string | undefined {
+    // The checkout is looked at first.
+    const checkout = this.#isBlank && this.#found === 0 ? checkoutOf(assignment.serviceLabels) : undefined
+    if (checkout === undefined) return undefined
     const remedy = "If you have moved it, run 'drydock deploy --in-place' in its new place"
-    return { type: "wait", reason: `waiting for ${fact}, which is missing or empty. ${remedy}` }
+    return `waiting for its checkout ${checkout.Folder}, which is missing or empty. ${remedy}`
   }
 
   /** Resumes the task as soon as there is news. */

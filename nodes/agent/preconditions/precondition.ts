@@ -21,12 +21,12 @@ export interface Launch extends MountingTask {
 
 export type Verdict =
   | { readonly type: "met" }
-  /** The engine has to do this first. Meanwhile the task shows `reason`. */
-  | { readonly type: "command"; readonly command: EngineCommand; readonly reason?: string | undefined }
+  /** The engine has to do this first. */
+  | { readonly type: "command"; readonly command: EngineCommand }
   /** Work is under way, and its end wakes the task. */
   | { readonly type: "busy" }
-  /** Ask again in a moment. The task shows `reason`, and the agent retires the tasks in `awaited`. */
-  | { readonly type: "wait"; readonly reason?: string | undefined; readonly awaited?: ReadonlyArray<string> }
+  /** Ask again in a moment. Meanwhile the agent retires the tasks in `awaited`. */
+  | { readonly type: "wait"; readonly awaited?: ReadonlyArray<string> }
   | { readonly type: "fail"; readonly reason: string }
 
 export const met: Verdict = { type: "met" }
@@ -34,4 +34,6 @@ export const met: Verdict = { type: "met" }
 /** Something that must hold before a container starts. It is asked again and again, so it remembers the work that it has begun. */
 export interface Precondition {
   check(launch: Launch): Verdict
+  /** What is known to be in the way, for the task's status. Asking begins no work. */
+  obstacle?(launch: Launch): string | undefined
 }

@@ -20,12 +20,13 @@ const database = {
   serviceLabels: { ...project, [namespaceLabel]: "shop" },
   newFolders: ["/srv/db"],
 }
+const otherWriter = "another container writes to data"
 const rival = { writers: [{ name: "old-db", image: "postgres:16", labels: {}, target: dataPath }] }
 
 it("a task meets its preconditions one after the other, so nothing is copied or run beside another writer", () => {
   const old = taskWith({ container: { Mounts: [volume()] } }).ended()
   const node = Object.assign(old.node, { orders: [guard()] })
-  node.obstacle = "another container writes to data"
+  node.obstacle = otherWriter
   const container = { ...database.container, ...hooked({ PreStart: [hook] }) }
   const task = node.add({ ...database, container, fileTimes, neededFolders: ["/srv/needed"], task: { CopyFirst } })
 
@@ -133,6 +134,46 @@ describe("a database's first start on a folder", () => {
     const before = task.status
     task.node.obstacle = "not known yet"
     expect([task.ops(2_000), task.status]).toEqual([[], before])
+  })
+
+  it("no longer names a container that has stopped, although its volumes still hold it", () => {
+    const task = waiting()
+    task.node.obstacle = otherWriter
+    task.node.answer({ writers: [] })
+    expect([task.ops(2_000), task.status.Err]).toEqual([[], otherWriter])
+  })
+
+  it("no longer names that container once the leader stops counting the folder as new", () => {
+    const { controller, ops } = waiting()
+    controller.assign({ ...controller.assignment, newFolders: undefined } as never)
+    expect([ops(2_000, "start"), controller.status.Err]).toEqual([["start"], undefined])
+  })
+})
+
+describe("a service whose checkout goes away just before its start", () => {
+  function waiting() {
+    const task = taskWith({ serviceLabels: inPlace, container: { Mounts: [volume()] } }).runs()
+    for (const answer of [filled, absent]) {
+      task.node.answer(answer)
+      task.runs()
+    }
+    return task
+  }
+
+  it.each([
+    ["goes on naming the checkout while it is missing", absent, expect.stringContaining("its checkout /srv/shop")],
+    ["no longer names the checkout once it is back", filled, otherWriter],
+  ])("%s, when its volumes are checked again", (_, answer, reason) => {
+    const task = waiting()
+    task.node.obstacle = otherWriter
+    task.node.answer(answer)
+    expect([task.ops(1_000), task.status.Err]).toEqual([[], reason])
+  })
+
+  it("no longer names the checkout once it is not deployed in place any more", () => {
+    const { controller, ops } = waiting()
+    controller.assign({ ...controller.assignment, serviceLabels: project } as never)
+    expect([ops(1_000, "start"), controller.status.Err]).toEqual([["start"], undefined])
   })
 })
 
