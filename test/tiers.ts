@@ -26,8 +26,8 @@ export const quickFiles = [
   "test/client/credentials.test.ts",
   "test/cli/code-cache.test.ts",
   "test/cli/up/existing.test.ts",
-  "test/nodes/daemon/identity-file.test.ts",
-  "test/nodes/daemon/listen.test.ts",
+  "test/nodes/daemon/platform/identity-file.test.ts",
+  "test/nodes/daemon/api/listen.test.ts",
   "test/ensure.process.test.ts",
   "test/sim/chaos/election/output.process.test.ts",
 ]

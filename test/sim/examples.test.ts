@@ -9,7 +9,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   edge: "live/https",
   guestbook: "cli/deploy/example.process",
   https: "live/https",
-  prometheus: "nodes/daemon/cluster-metrics.process",
+  prometheus: "nodes/daemon/metrics/cluster-metrics.process",
   python: "live/real-nodes/test-suite",
   "rehearsal.yml": "rehearsal/expectations",
   testing: "install/testing-example",

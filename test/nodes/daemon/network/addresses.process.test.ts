@@ -1,0 +1,17 @@
+import { afterAll, beforeAll, expect, it } from "vitest"
+import type { Info } from "../../../../client/api/index.ts"
+import { httpEngine } from "../../../../client/http.ts"
+import { LiveWorld } from "../live-world.ts"
+
+const world = new LiveWorld(1)
+beforeAll(() => world.start())
+afterAll(() => world.end())
+
+it("a swarm that is begun at one address of the host is joined there, whatever the daemon advertises by default", async () => {
+  const [machine] = world.machines
+  if (!machine) throw new Error("no machine")
+  const engine = httpEngine(machine.host, "test")
+  const other = machine.address.replace(/\d+$/, "77")
+  await engine.post("/swarm/init", { body: { ListenAddr: `${other}:2377`, Spec: {} } })
+  expect((await engine.get<Info>("/info")).Swarm?.RemoteManagers).toMatchObject([{ Addr: `${other}:2377` }])
+})
