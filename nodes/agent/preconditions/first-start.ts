@@ -57,5 +57,6 @@ const isRival = (spec: ServiceSpec, use: FolderUse, writer: FolderWriter): boole
 function describeRival({ folder }: FolderUse, { name, labels }: FolderWriter): string {
   const service = labels["com.docker.swarm.service.name"]
   const remedy = service ? `stop the service ${service}` : `stop it with 'docker stop ${name}' on that node`
-  return `waiting for ${folder}, on which the database in the container ${name} runs; ${remedy}, or set the label ${shareLabel}=true if both may write`
+  // A change of deploy.labels does not reach a task that is assigned already.
+  return `waiting for ${folder}, on which the database in the container ${name} runs; ${remedy}, or set the label ${shareLabel}=true (under labels, not deploy.labels) if both may write`
 }

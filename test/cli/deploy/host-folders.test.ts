@@ -228,6 +228,22 @@ describe("a database on a host folder", () => {
     shop.settle()
     expect(shop.hosts("db")).toEqual(["manager1"])
   })
+
+  it("starts beside that container once it has the label that its status advises", async () => {
+    const shop = await shopWithFiles()
+    await shop.does(`run -d --name old -e POSTGRES_PASSWORD=x -v /srv/a:${pgData} postgres:16`)
+    shop.settle()
+    const db = { ...server, volumes: [`/srv/a:${pgData}`] }
+    shop.save({ db })
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("1m")
+    expect(shop.started("db")).toEqual([])
+    expect(await shop.does("service ps --no-trunc shop_db")).toContain("drydock.share=true")
+
+    shop.save({ db: { ...db, labels: ["drydock.share=true"] } })
+    await shop.deploys()
+    expect(shop.hosts("db")).toEqual(["manager1"])
+  })
 })
 
 describe("docker restart on a host folder", () => {
