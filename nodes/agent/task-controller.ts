@@ -40,9 +40,9 @@ import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
 import { FileTimes } from "./preconditions/file-times.ts"
-import { Preconditions } from "./preconditions/list.ts"
+import { preconditionsOfStart } from "./preconditions/list.ts"
 import { NeededFolders } from "./preconditions/needed-folders.ts"
-import type { Launch, Verdict } from "./preconditions/precondition.ts"
+import { firstObstacle, firstUnmet, type Launch, type Verdict } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
@@ -118,7 +118,7 @@ export class TaskController implements LocalTask {
   readonly #fileTimes = new FileTimes()
   /** The engine creates missing folders with the container too. A disk may go away later, so the start has its own check. */
   readonly #beforeCreate = new NeededFolders()
-  readonly #beforeStart = new Preconditions(this.#fileTimes)
+  readonly #beforeStart = preconditionsOfStart(this.#fileTimes)
   readonly #health: TaskHealth
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
@@ -592,8 +592,8 @@ export class TaskController implements LocalTask {
       controllers,
       volumes,
     }
-    const verdict = this.#beforeStart.check(launch)
-    this.#progress.showWait(now, this.#beforeStart.obstacle(launch))
+    const verdict = firstUnmet(this.#beforeStart, launch)
+    this.#progress.showWait(now, firstObstacle(this.#beforeStart, launch))
     return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
   }
 

@@ -5,39 +5,18 @@ import { FirstStart } from "./first-start.ts"
 import { MountCheck } from "./mount-check.ts"
 import { NeededFolders } from "./needed-folders.ts"
 import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { Together } from "./together.ts"
 
 /** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
-export class Preconditions implements Precondition {
-  readonly #list: ReadonlyArray<Precondition>
-
-  constructor(fileTimes: FileTimes) {
-    this.#list = [
-      fileTimes,
-      // Nothing else writes to its data.
-      fencedPredecessors,
-      new MountCheck(),
-      new FirstStart(),
-      // Its data is there, and is saved before anything runs on it.
-      new NeededFolders(),
-      new CopiesFirst(),
-      preStartSteps,
-    ]
-  }
-
-  /** The verdict of the first one that is not met. */
-  check(launch: Launch): Verdict {
-    for (const precondition of this.#list) {
-      const verdict = precondition.check(launch)
-      if (verdict.type !== "met") return verdict
-    }
-    return met
-  }
-
-  /** An obstacle is shown also while an earlier precondition is checked again, so that the status does not flicker. */
-  obstacle(launch: Launch): string | undefined {
-    return this.#list.map((precondition) => precondition.obstacle?.(launch)).find(Boolean)
-  }
-}
+export const preconditionsOfStart = (fileTimes: FileTimes): ReadonlyArray<Precondition> => [
+  fileTimes,
+  // Nothing else writes to its data, and that data is there.
+  fencedPredecessors,
+  new Together(() => [new MountCheck(), new FirstStart(), new NeededFolders()]),
+  // Its data is saved before anything runs on it.
+  new CopiesFirst(),
+  preStartSteps,
+]
 
 const fencedPredecessors: Precondition = {
   check(launch: Launch): Verdict {

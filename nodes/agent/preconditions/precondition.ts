@@ -37,3 +37,16 @@ export interface Precondition {
   /** What is known to be in the way, for the task's status. Asking begins no work. */
   obstacle?(launch: Launch): string | undefined
 }
+
+/** The verdict of the first one that is not met. The later ones begin no work. */
+export function firstUnmet(list: ReadonlyArray<Precondition>, launch: Launch): Verdict {
+  for (const precondition of list) {
+    const verdict = precondition.check(launch)
+    if (verdict.type !== "met") return verdict
+  }
+  return met
+}
+
+/** An obstacle is shown also while an earlier precondition is checked again, so that the status does not flicker. */
+export const firstObstacle = (list: ReadonlyArray<Precondition>, launch: Launch): string | undefined =>
+  list.map((precondition) => precondition.obstacle?.(launch)).find(Boolean)

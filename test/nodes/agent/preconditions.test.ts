@@ -41,8 +41,11 @@ it("a task meets its preconditions one after the other, so nothing is copied or 
     [],
   ])
   node.obstacle = undefined
-  const answers = [{ writers: [] }, filled, undefined, undefined]
+  const answers = [{ writers: [] }, filled, { writers: [] }, filled, undefined, undefined]
   expect(answers.flatMap((answer) => [...task.ops(4_000), node.answer(answer)])).toEqual([
+    "/srv/db",
+    "/srv/needed",
+    // It has met an obstacle, so it looks once more.
     "/srv/db",
     "/srv/needed",
     "copy1",
@@ -100,7 +103,9 @@ describe("a database's first start on a folder", () => {
     const task = waiting()
     expect(task.status.Err).toContain("docker stop old-db")
     task.node.answer({ writers: [] })
-    expect([task.ops(1_000), task.status.Err]).toEqual([["start"], undefined])
+    expect([task.ops(1_000), task.status.Err]).toEqual([[], undefined])
+    task.node.answer({ writers: [] })
+    expect(task.ops(1_000)).toEqual(["start"])
   })
 
   it.each([
@@ -174,6 +179,44 @@ describe("a service whose checkout goes away just before its start", () => {
     const { controller, ops } = waiting()
     controller.assign({ ...controller.assignment, serviceLabels: project } as never)
     expect([ops(1_000, "start"), controller.status.Err]).toEqual([["start"], undefined])
+  })
+})
+
+describe("what has changed while something else held a database", () => {
+  /** Each call lets five seconds pass on a node where the checkout and the folder's writers are as given. */
+  function databaseInPlace() {
+    const task = taskWith({ ...database, serviceLabels: { ...database.serviceLabels, ...inPlace } }).runs()
+    task.node.answer(filled)
+    let now = 0
+    function opsWith(checkout: object, writers: object) {
+      return Array.from({ length: 5 }).flatMap(() => {
+        now += 1_000
+        task.node.answer(task.node.asked[0]?.name === "/srv/shop" ? checkout : writers)
+        return task.ops(now)
+      })
+    }
+    return { task, opsWith }
+  }
+  const nobody = { writers: [] }
+
+  it("is noticed: another database has started on its folder", () => {
+    const { task, opsWith } = databaseInPlace()
+    expect([opsWith(absent, nobody), opsWith(filled, rival)]).toEqual([["create"], []])
+    expect(task.status.Err).toContain("docker stop old-db")
+    expect(opsWith(filled, nobody)).toEqual(["start"])
+  })
+
+  it("is noticed: another container has started to write to its volume", () => {
+    const { task, opsWith } = databaseInPlace()
+    // As with a real guard, a start that was permitted stays permitted.
+    const { permits } = task.node.volumes as { permits(now: number, start: object): boolean }
+    const permitted = new Set()
+    Object.assign(task.node.volumes, {
+      permits: (now: number, start: object) => permitted.has(start) || (permits(now, start) && !!permitted.add(start)),
+    })
+    opsWith(absent, nobody)
+    task.node.obstacle = otherWriter
+    expect([opsWith(filled, nobody), task.status.Err]).toEqual([[], otherWriter])
   })
 })
 
