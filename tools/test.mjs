@@ -90,6 +90,14 @@ if (built !== 0) {
   process.exit(built)
 }
 
+// runNode leaves a signal to the current run of vitest. The later ones must not begin.
+let isInterrupted = false
+for (const signal of ["SIGINT", "SIGTERM"])
+  process.on(signal, () => {
+    isInterrupted = true
+    process.exitCode ||= 1
+  })
+
 for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   const env = {
     DRYDOCK_TIERS: tiers.filter((tier) => argumentsOf[tier] === own).join(),
@@ -99,6 +107,7 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   }
   const code = await runNode(["node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...vitestArguments], env)
   if (code !== 0) process.exitCode = code
+  if (isInterrupted) break
 }
 
 if (!isCi && !process.exitCode && process.argv.length === 2)
