@@ -11,9 +11,6 @@ export const shareLabel = "drydock.share"
 
 export const hasShareLabel = (labels: Labels | null | undefined): boolean => labels?.[shareLabel] === "true"
 
-export const sharesOnPurpose = ({ Labels, TaskTemplate }: ServiceSpec): boolean =>
-  hasShareLabel(Labels) || hasShareLabel(TaskTemplate.ContainerSpec?.Labels)
-
 /** The label of a service of which two containers may use its volumes at once, so that an update can start first. */
 export const overlapLabel = "drydock.overlap"
 

@@ -30,7 +30,7 @@ import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { sharesOnPurpose } from "../../core/model/volume-labels.ts"
+import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { copyOn } from "../volumes/records.ts"
@@ -169,7 +169,7 @@ export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string>
 /** The data folders of a database that starts on them for the first time. */
 export function newDataFolders(reader: Reader, task: Task): ReadonlyArray<string> {
   const spec = mountingSpec(reader, task)
-  if (spec === undefined || task.JobIteration !== undefined || sharesOnPurpose(spec)) return []
+  if (spec === undefined || task.JobIteration !== undefined || hasShareLabel(spec.Labels)) return []
   const home = folderHomeOf(reader, task)
   const known = home && !home.WasRemoved && home.Node === task.NodeID ? home.Paths : []
   return foldersOf(spec).flatMap((use) => (isDataFolder(spec, use) && !known.includes(use.folder) ? use.folder : []))

@@ -15,7 +15,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { usesHostNetwork } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { overlapLabel, sharesOnPurpose } from "../../core/model/volume-labels.ts"
+import { hasShareLabel, overlapLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
 import { recordsVolumes } from "../../core/store/cluster-format.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -50,6 +50,9 @@ export function sharingOf(reader: Reader, record: VolumeRecord): Sharing {
   )
   return { rivals, open: open.map(({ user }) => user.Service), ...(record.Sharers && { containers: record.Sharers }) }
 }
+
+const sharesOnPurpose = ({ Labels, TaskTemplate }: ServiceSpec): boolean =>
+  hasShareLabel(Labels) || hasShareLabel(TaskTemplate.ContainerSpec?.Labels)
 
 /** Whether two services look like one program under two names, as after a service or its stack was renamed. */
 function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean {

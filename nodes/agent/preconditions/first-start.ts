@@ -41,7 +41,7 @@ export class FirstStart implements Precondition {
       this.#isLooking = false
       if (found === undefined) return false
       const rival = found.writers?.find((writer) => isRival(spec, use, writer))
-      this.#obstacle = rival && describeRival(use, rival)
+      this.#obstacle = rival && describeRival(spec, use, rival)
       if (rival === undefined) this.#free++
       return rival === undefined
     })
@@ -54,9 +54,10 @@ const isRival = (spec: ServiceSpec, use: FolderUse, writer: FolderWriter): boole
   !hasShareLabel(writer.labels) &&
   isSameDatabase(spec, use, writer)
 
-function describeRival({ folder }: FolderUse, { name, labels }: FolderWriter): string {
+function describeRival({ Name }: ServiceSpec, { folder }: FolderUse, { name, labels }: FolderWriter): string {
   const service = labels["com.docker.swarm.service.name"]
   const remedy = service ? `stop the service ${service}` : `stop it with 'docker stop ${name}' on that node`
-  // A change of deploy.labels does not reach a task that is assigned already.
-  return `waiting for ${folder}, on which the database in the container ${name} runs; ${remedy}, or set the label ${shareLabel}=true (under labels, not deploy.labels) if both may write`
+  // A service's new label does not reach a task that is assigned already.
+  const share = `docker service update --force --label-add ${shareLabel}=true ${Name}`
+  return `waiting for ${folder}, on which the database in the container ${name} runs; ${remedy}, or run '${share}' if both may write`
 }

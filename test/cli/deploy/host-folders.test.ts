@@ -229,19 +229,19 @@ describe("a database on a host folder", () => {
     expect(shop.hosts("db")).toEqual(["manager1"])
   })
 
-  it("starts beside that container once it has the label that its status advises", async () => {
+  it("starts beside that container only after the command that its status names", async () => {
     const shop = await shopWithFiles()
     await shop.does(`run -d --name old -e POSTGRES_PASSWORD=x -v /srv/a:${pgData} postgres:16`)
     shop.settle()
-    const db = { ...server, volumes: [`/srv/a:${pgData}`] }
-    shop.save({ db })
+    // A container's label may be meant for one of its volumes.
+    shop.save({ db: { ...server, volumes: [`/srv/a:${pgData}`], labels: ["drydock.share=true"] } })
     await shop.deploys(0, "--detach")
     shop.cluster.run("1m")
     expect(shop.started("db")).toEqual([])
-    expect(await shop.does("service ps --no-trunc shop_db")).toContain("drydock.share=true")
 
-    shop.save({ db: { ...db, labels: ["drydock.share=true"] } })
-    await shop.deploys()
+    const status = await shop.does("service ps --no-trunc shop_db")
+    await shop.does(/run 'docker (service update .*?)'/.exec(status)?.[1] ?? expect.unreachable(status))
+    shop.cluster.run("10m")
     expect(shop.hosts("db")).toEqual(["manager1"])
   })
 })
