@@ -120,7 +120,10 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   if (Identity && mark === undefined) identity = { ...Identity, Adopts: "any" }
   else if (Identity && verdict === "current") {
     const Revision = Math.max(Identity.Revision ?? 0, ageOf(mark)?.Revision ?? 0) || undefined
-    identity = { ...Identity, Adopts: undefined, Revision }
+    // A query can see the new mark before the guard has listed the other writers. If that ended the adoption, the guard
+    // would take them for containers that have always shared the volume.
+    const awaitsGuard = isAnswer && Identity.Adopts !== undefined && record.Sharers === undefined
+    identity = { ...Identity, Adopts: awaitsGuard ? "own" : undefined, Revision }
   }
 
   // A container that has the volume of a stopped service to itself does not share it.

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { sharingOf } from "../../../scheduler/data/sharing.ts"
 import { guardId } from "../../../scheduler/volumes/orders.ts"
-import { changeVolume } from "../../../scheduler/volumes/records.ts"
+import { changeVolume, expectedCopy } from "../../../scheduler/volumes/records.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
 import type { Cluster } from "../../../sim/index.ts"
 import { database, withTask, withVolume } from "./helper.ts"
@@ -87,6 +87,19 @@ describe("beside a standalone container", () => {
     const record = changeVolume(tx, "data", { Sharers: undefined })
     applyVolumeReport(tx, record.Home ?? "", { name: "data", id: guardId(record), state: "plain", sharers: ["other"] })
     expect(tx.get("volumes", "data")?.Sharers).toEqual(expected)
+  })
+
+  it("a volume counts as newly protected until its guard reports, even if a query sees the new mark first", () => {
+    const tx = database("follow").cluster.world.bestStore()?.begin(0) ?? expect.unreachable()
+    const stored = () => tx.get("volumes", "data") ?? expect.unreachable()
+    const Identity = { ...(stored().Identity ?? expect.unreachable()), Adopts: "any" } as const
+    const record = changeVolume(tx, "data", { Identity, Sharers: undefined, Query: { ID: "query", Of: "home" } })
+    const found = { name: "data", state: "plain", mark: expectedCopy(record)?.mark ?? "none" } as const
+
+    applyVolumeReport(tx, record.Home ?? "", { ...found, id: "query" })
+    expect(expectedCopy(stored())?.adopts).toBe("own")
+    applyVolumeReport(tx, record.Home ?? "", { ...found, id: guardId(record), sharers: [] })
+    expect([expectedCopy(stored())?.adopts, stored().Sharers]).toEqual([undefined, []])
   })
 
   it("a task starts if the two shared the volume before it was guarded", () => {

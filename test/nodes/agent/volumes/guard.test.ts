@@ -49,6 +49,18 @@ it.each<[string, boolean, object, object?]>([
   expect([resumed, mayStart(1)]).toEqual([isPermitted ? ["t1"] : [], isPermitted])
 })
 
+it.each([
+  ["does not start beside a standalone writer of a newly protected volume", "own", false],
+  ["goes on beside one if an earlier release has protected the volume", undefined, true],
+])("a task %s", (_, adopts, isPermitted) => {
+  const { controller, finds, mayStart } = guarding()
+  const order = { ...key, type: "guard", services: ["db"], expected: { mark, adopts } }
+  controller.assign(0, [{ ...order, sharing: { rivals: [], open: [] } }] as never)
+  mayStart(0)
+  finds(0, { containers: [{ name: "manual" }] })
+  expect(mayStart(1)).toBe(isPermitted)
+})
+
 it("a service that the order does not name starts without a check", () => {
   const { controller, start } = guarding()
   expect(controller.permits(0, { ...start, service: "backup" }, ["data"])).toBe(true)
