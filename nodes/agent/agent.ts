@@ -199,7 +199,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly volumeOrders = (name: string): ReadonlyArray<VolumeOrder> => this.#volumes?.ordersFor(name) ?? []
 
   readonly followReplica = (containerId: string): (() => Replica) | undefined =>
-    this.#tasks.followReplica(containerId, () => this.session !== undefined)
+    this.#tasks.followReplica(containerId, () => this.#connection.hasLeader)
 
   /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {

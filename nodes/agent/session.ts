@@ -70,6 +70,8 @@ export class Session {
    */
   readonly #unanswered = new Map<string, string>()
   #failures = 0
+  /** The node has given up a working session, only to send a new description. */
+  #isRenewing = false
   /** When the current registration attempt began. */
   #askedAt: Instant = 0
   /** The timeout for the reply to a heartbeat. */
@@ -108,6 +110,11 @@ export class Session {
     return this.#last
   }
 
+  /** A node that renews its session has not lost its leader, unless that attempt fails. */
+  get hasLeader(): boolean {
+    return this.#phase.kind === "connected" || (this.#isRenewing && this.#failures === 0)
+  }
+
   /** The last known list of managers. */
   get managers(): ReadonlyArray<ManagerAddress> {
     return this.#managers
@@ -120,6 +127,7 @@ export class Session {
 
   /** Sets a new description and list of managers, and registers again so that the leader gets the description. */
   describe(now: Instant, description: NodeDescription, managers: ReadonlyArray<ManagerAddress>): void {
+    this.#isRenewing = this.hasLeader
     this.#description = description
     this.#unanswered.clear()
     this.#managers = managers
@@ -257,6 +265,7 @@ export class Session {
     this.#managers = message.managers
     this.#wanted = message.wanted
     this.#hops = 0
+    this.#isRenewing = false
     this.#shown.clear()
     this.#unanswered.clear()
     this.#failures = 0

@@ -299,3 +299,21 @@ describe("when the leader changes", () => {
     world.runUntil(() => world.state("t1") === "failed", 10_000)
   })
 })
+
+// Without a leader, `docker restart` starts a replica's old container instead of waiting for the next one.
+describe("a node that registers again to send a new description", () => {
+  test("still has its leader, until that fails to answer", () => {
+    const { made } = connected()
+    made.describe(2, describeHost("w1"), managers)
+    expect([made.session, made.hasLeader]).toEqual([undefined, true])
+    made.wake(made.nextWake())
+    expect(made.hasLeader).toBe(false)
+  })
+
+  test("has no leader if it had none before", () => {
+    const { made, manager } = connected()
+    made.linkDown(2, manager)
+    made.describe(3, describeHost("w1"), managers)
+    expect(made.hasLeader).toBe(false)
+  })
+})
