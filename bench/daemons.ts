@@ -1,5 +1,5 @@
 // Real daemons under load, beside Docker's swarm: npm run bench -- daemons [--only api|large], with the options below.
-// "api" needs root and dockerd. See docs/performance.md.
+// "api" needs root and dockerd. See docs/internals/performance.md.
 import { missingDockerd } from "../testbed/dockerd.ts"
 import { besideDocker } from "./daemons/beside-docker.ts"
 import { largeCluster, largeDefaults } from "./daemons/large.ts"

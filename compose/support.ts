@@ -7,7 +7,7 @@ import { asSchema } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
 import { formats, schemaOf } from "./schema/validators.ts"
 
-/* The table of keys in docs/compose.md, made of the attributes that the commands themselves go by. */
+/* The table of keys in docs/reference/compose.md, made of the attributes that the commands themselves go by. */
 
 export interface Support {
   /** `services.*.ports.[].target`: `*` is any name, `[]` any item */
@@ -110,7 +110,7 @@ export function supportTable(): ReadonlyArray<Support> {
 
 const sincePart = / \(since (.*)\)$/
 
-/** The table in docs/compose.md: a row for each combination of statuses. A key that is like the one around it is left out. */
+/** The table in docs/reference/compose.md: a row for each combination of statuses. A key that is like the one around it is left out. */
 export function supportMarkdown(inDeploy: (support: Support) => string): string {
   const statusesOf = (support: Support): string => {
     const stack = support.stack.replace(sincePart, "").replace(": forbidden", "")

@@ -1,4 +1,4 @@
-/** A simulated swarm for tests and rehearsals: see docs/testing.md. */
+/** A simulated swarm for tests and rehearsals: see docs/getting-started/testing.md. */
 export type { Node, Service, ServiceSpec, Task } from "../core/model/index.ts"
 export type { AnswerTo, ControlAnswers } from "../nodes/manager/controlapi/answers.ts"
 export type { ControlRequest } from "../nodes/manager/controlapi/request.ts"

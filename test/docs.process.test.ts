@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process"
-import { existsSync, readdirSync, readFileSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../sim/index.ts"
 import { bundledDependencies } from "./manifests.ts"
+import { manualPages, readPage } from "./support/manual.ts"
 
-const inFolder = readdirSync("docs").filter((name) => name.endsWith(".md"))
 const besideCode = [
   "raft/README.md",
   "test/README.md",
@@ -15,14 +15,7 @@ const besideCode = [
   "sim/programs/README.md",
   "test/releases/README.md",
 ]
-const pages = [
-  ...besideCode,
-  "README.md",
-  "CHANGELOG.md",
-  "CONTRIBUTING.md",
-  "DEPENDENCIES.md",
-  ...inFolder.map((name) => join("docs", name)),
-]
+const pages = [...besideCode, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "DEPENDENCIES.md", ...manualPages]
 
 /** The anchors of a page, as GitHub makes them from its headings. */
 const anchors = (page: string): ReadonlyArray<string> =>
@@ -57,8 +50,8 @@ describe("the documentation", () => {
     ["migrating", "#migrate-a-compose-project"],
     ["chaos", "#steps-and-properties"],
     ["reliability", "#steps-and-properties"],
-  ])("keeps what messages of earlier releases promise in docs/%s.md: %s", (page, text) => {
-    expect(readFileSync(`docs/${page}.md`, "utf8")).toContain(text)
+  ])("keeps what messages of earlier releases promise in %s.md: %s", (page, text) => {
+    expect(readPage(page)).toContain(text)
   })
 
   it("has the library's reference as its types give it", () => {
@@ -70,7 +63,7 @@ describe("the documentation", () => {
 
   it("shows the election property as the example project has it, in at most 15 lines", () => {
     const example = readFileSync("examples/testing/election.test.ts", "utf8")
-    expect(readFileSync("docs/chaos.md", "utf8")).toContain(example)
+    expect(readFileSync("docs/getting-started/chaos.md", "utf8")).toContain(example)
     expect(example.trimEnd().split("\n").length).toBeLessThanOrEqual(15)
   })
 
@@ -79,14 +72,14 @@ describe("the documentation", () => {
     ["testing-tools", 0, "autoscaler.test.ts"],
     ["state-machines", 0, "lock.ts"],
     ["state-machines", 1, "lock.test.ts"],
-  ])("takes an example of docs/%s.md (%i) from %s, which the example project runs", (page, index, file) => {
-    const shown = [...readFileSync(`docs/${page}.md`, "utf8").matchAll(/^```ts\n(.*?)^```/gms)][index]?.[1]
+  ])("takes an example of %s.md (%i) from %s, which the example project runs", (page, index, file) => {
+    const shown = [...readPage(page).matchAll(/^```ts\n(.*?)^```/gms)][index]?.[1]
     expect(readFileSync(`examples/testing/${file}`, "utf8")).toContain(shown ?? expect.unreachable("no such example"))
   })
 
   it("shows the HTTPS example as it is", () => {
     const withoutTitle = readFileSync("examples/https/compose.yaml", "utf8").replace(/^#.*\n/, "")
-    expect(readFileSync("docs/https.md", "utf8")).toContain(withoutTitle)
+    expect(readFileSync("docs/guides/https.md", "utf8")).toContain(withoutTitle)
   })
 
   it("has a line for every dependency, and no line for what is not one", () => {
@@ -101,9 +94,9 @@ describe("the documentation", () => {
   })
 })
 
-// The tests in docs/testing.md, run as they stand there; their `it` is this file's.
-const examples = readFileSync("docs/testing.md", "utf8").match(/^it\(.*?^\}\)$/gms) ?? []
+// The tests in docs/getting-started/testing.md, run as they stand there; their `it` is this file's.
+const examples = readFileSync("docs/getting-started/testing.md", "utf8").match(/^it\(.*?^\}\)$/gms) ?? []
 const body = examples.join("\n")
-describe("the examples in docs/testing.md", () => {
+describe("the examples in docs/getting-started/testing.md", () => {
   new Function("Cluster", "expect", "it", body)(Cluster, expect, it)
 })

@@ -1,23 +1,23 @@
-// Writes docs/library.md from the declarations of the testing library. Runs on the built product.
+// Writes docs/reference/library.md from the declarations of the testing library. Runs on the built product.
 //   node tools/library-reference.mjs [--check]
 import { readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { parseSync } from "rolldown/utils"
 
-const page = "docs/library.md"
+const page = "docs/reference/library.md"
 
 const raftNote =
-  "Only the names for state machines are listed here. [The package's README](../raft/README.md) introduces the others, such as `Raft` and `MemoryLogStorage`."
+  "Only the names for state machines are listed here. [The package's README](../../raft/README.md) introduces the others, such as `Raft` and `MemoryLogStorage`."
 
 /** `from`: only what is declared below this path, where a module also exports what another page describes. */
 const modules = [
-  { name: "./sim", guide: "testing.md" },
-  { name: "./sim/project", guide: "testing.md", from: "cli/library/" },
-  { name: "./chaos", guide: "chaos.md" },
-  { name: "./sim/async", guide: "testing-tools.md", from: "sim/async/" },
-  { name: "./raft", guide: "state-machines.md", from: "raft/machine/", more: raftNote },
-  { name: "./raft/simulate", guide: "state-machines.md", from: "sim/state-machine/" },
-  { name: "./raft/serve", guide: "state-machines.md" },
+  { name: "./sim", guide: "../getting-started/testing.md" },
+  { name: "./sim/project", guide: "../getting-started/testing.md", from: "cli/library/" },
+  { name: "./chaos", guide: "../getting-started/chaos.md" },
+  { name: "./sim/async", guide: "../guides/testing-tools.md", from: "sim/async/" },
+  { name: "./raft", guide: "../guides/state-machines.md", from: "raft/machine/", more: raftNote },
+  { name: "./raft/simulate", guide: "../guides/state-machines.md", from: "sim/state-machine/" },
+  { name: "./raft/serve", guide: "../guides/state-machines.md" },
 ]
 
 /** What the reference leaves out: the simulation's own parts, and the Engine API's objects, which Docker documents. */
@@ -42,10 +42,10 @@ const explainedIn = {
   "faults.md#checks":
     /^(always|eventually|sometimes|invariants|leaderWithin|linearizable|noLost\w+|noSecondCopy|oneLeaderPerTerm|outageAtMost)$/,
   "faults.md#schedules": /^(FaultKind|clusterSchedules|raftSchedules)$/,
-  "chaos.md#when-a-check-fails": /^(assertProperty|assertSchedule|runSchedule)$/,
-  "testing-tools.md#what-cannot-repeat": /^Unrepeatable$/,
-  "state-machines.md#define": /^(Machine|defineMachine)$/,
-  "state-machines.md#run": /^(MachineError|NotAppliedError|OutcomeUnknownError|connect)$/,
+  "../getting-started/chaos.md#when-a-check-fails": /^(assertProperty|assertSchedule|runSchedule)$/,
+  "../guides/testing-tools.md#what-cannot-repeat": /^Unrepeatable$/,
+  "../guides/state-machines.md#define": /^(Machine|defineMachine)$/,
+  "../guides/state-machines.md#run": /^(MachineError|NotAppliedError|OutcomeUnknownError|connect)$/,
 }
 
 const files = new Map()

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Draws the pictures in docs/terminal.md: a simulated cluster with some faults, as drydock watch shows it.
+# Draws the pictures in docs/getting-started/terminal.md: a simulated cluster with some faults, as drydock watch shows it.
 set -e
 cd "$(dirname "$0")/.."
 log=$(mktemp)

@@ -1,5 +1,5 @@
 // Submitting a stack, beside `docker stack deploy` on Docker's swarm: npm run bench -- deploy [--services 50 --rounds 7]
-// Needs root and dockerd. See docs/performance.md.
+// Needs root and dockerd. See docs/internals/performance.md.
 
 import { execFile } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"

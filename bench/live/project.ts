@@ -1,4 +1,4 @@
-// Deploys of a project, beside build, push and `docker stack deploy`. See docs/performance.md.
+// Deploys of a project, beside build, push and `docker stack deploy`. See docs/internals/performance.md.
 // npm run bench -- project [--only large,uplink] [--rounds 5] [--stores classic,containerd] [--managers 3]
 //   [--before OTHER/dist/cli/main.js]    compares with that client instead of Docker
 //   [--daemons before]                   and gives that client the daemons of its own release

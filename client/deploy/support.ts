@@ -5,7 +5,7 @@ import { isHandledKey } from "./convert.ts"
 /** These mean something only on a developer's machine, or are only notes. */
 const withoutEffect = /^(attach|develop|ports\.(name|app_protocol))\b/
 
-/** A key's status in `drydock deploy`, for the table in docs/compose.md. */
+/** A key's status in `drydock deploy`, for the table in docs/reference/compose.md. */
 export function statusInDeploy({ key, spec, compose }: Support): string {
   if (!key.startsWith("services.*.")) return spec
   const name = key.slice("services.*.".length).replaceAll(".[]", "")

@@ -49,7 +49,11 @@ export class Journal implements Progress {
 
   static open(path: string): Journal | undefined {
     const found = orRefuse(() =>
-      readPrivateFile(path, { format, schema, migrations }, "docs/migrating.md explains how to continue without it"),
+      readPrivateFile(
+        path,
+        { format, schema, migrations },
+        "docs/guides/migrating.md explains how to continue without it",
+      ),
     )
     if (found === undefined) return undefined
     const journal = new Journal(path, found.plan, found.choices)

@@ -77,7 +77,7 @@ export function projectMigration(outer: MigrationContext, tools: ProjectTools, p
         await swarm.awaitRunning(services)
       } else if (added.length > 0 || containers.length !== plan.containers.length)
         throw new CliError(
-          "the project's containers have changed since the plan was made: docs/migrating.md explains how to continue by hand",
+          "the project's containers have changed since the plan was made: docs/guides/migrating.md explains how to continue by hand",
         )
       return []
     },

@@ -87,7 +87,7 @@ export async function readFacts(server: Server): Promise<Facts> {
   const output = await server.run("check the host", script, [server.user])
   const field = (name: string): string => fieldOf(output, name)
   const unsupported = (reason: string): CliError =>
-    new CliError(`${server.name} ${reason}. To set it up by hand, see "Install" in the manual's daemon.md`)
+    new CliError(`${server.name} ${reason}. To set it up by hand, see "Install" in the manual's guides/daemon.md`)
 
   if (!field("architecture"))
     throw unsupported(`runs ${field("system")}, and this command needs Debian or Ubuntu with systemd`)

@@ -29,7 +29,7 @@ export async function uploadPackage(server: Server, facts: Facts, content: Buffe
     throw new CliError(`${server.name} needs a package for ${facts.architecture}, not for ${field("architecture")}`)
   if (field("older"))
     throw new CliError(
-      `${server.name} has Drydock ${facts.version}, and the package is ${field("version")}. See "Downgrade" in the manual's upgrading.md`,
+      `${server.name} has Drydock ${facts.version}, and the package is ${field("version")}. See "Downgrade" in the manual's guides/upgrading.md`,
     )
   return field("version")
 }

@@ -1,4 +1,4 @@
-// What a peer of an earlier release cannot do. The table in docs/upgrading.md is generated from this one.
+// What a peer of an earlier release cannot do. The table in docs/guides/upgrading.md is generated from this one.
 
 import { type Offering, offerOf } from "./carried/offer.ts"
 
@@ -41,7 +41,7 @@ export const features = {
     on: "all nodes",
     shownBy: "announcement",
     format: 3,
-    what: "[protected volumes](volumes.md)",
+    what: "[protected volumes](../reference/volumes.md)",
   },
   "container-keys": {
     since: "0.4.0",
@@ -50,7 +50,12 @@ export const features = {
     what: "the compose keys and restrictions that Docker's swarm ignores",
   },
   hooks: { since: "0.4.0", on: "the managers and the task's node", shownBy: "offer", what: "hooks" },
-  "depends-on": { since: "0.4.0", on: "the managers", shownBy: "offer", what: "[start order](compose.md#start-order)" },
+  "depends-on": {
+    since: "0.4.0",
+    on: "the managers",
+    shownBy: "offer",
+    what: "[start order](../reference/compose.md#start-order)",
+  },
   "remote-tasks": {
     since: "0.4.0",
     on: "the managers and the task's node",
@@ -84,7 +89,7 @@ export const features = {
     since: "0.5.0",
     on: "the managers and the task's node",
     shownBy: "offer",
-    what: "[shipped images](shipped-images.md)",
+    what: "[shipped images](../reference/shipped-images.md)",
   },
 
   keep: {
@@ -155,7 +160,7 @@ export const features = {
     since: "0.8.0",
     on: "the managers",
     shownBy: "release",
-    what: "the label [`drydock.rollback`](release-reference.md#jobs-in-a-rollback)",
+    what: "the label [`drydock.rollback`](../reference/release-reference.md#jobs-in-a-rollback)",
   },
   "rollback-copies": {
     since: "0.8.0",
@@ -174,7 +179,7 @@ export const features = {
     on: "all nodes",
     shownBy: "announcement",
     format: 5,
-    what: "[shipping gzip layers as they are](shipped-images.md#how-an-image-travels)",
+    what: "[shipping gzip layers as they are](../reference/shipped-images.md#how-an-image-travels)",
   },
   "cpu-reports": { since: "0.8.0", on: "the managers", shownBy: "release", what: "reports of a lack of CPU" },
 
@@ -182,7 +187,7 @@ export const features = {
     since: "0.9.0",
     on: "the task's node",
     shownBy: "nothing",
-    what: "[one writer after `docker restart`](volumes.md#restart-or-stop-a-container)",
+    what: "[one writer after `docker restart`](../reference/volumes.md#restart-or-stop-a-container)",
   },
   "revived-containers": {
     since: "0.9.0",
@@ -224,25 +229,25 @@ export const features = {
     since: "0.9.0",
     on: "the managers",
     shownBy: "nothing",
-    what: "the label [`drydock.overlap`](volumes.md#update-without-an-outage)",
+    what: "the label [`drydock.overlap`](../reference/volumes.md#update-without-an-outage)",
   },
   "host-ties": {
     since: "0.9.0",
     on: "the managers",
     shownBy: "nothing",
-    what: "keeping a single replica [on its node](project-reference.md#ports-and-sockets-of-one-host)",
+    what: "keeping a single replica [on its node](../reference/project-reference.md#ports-and-sockets-of-one-host)",
   },
   "health-checks": {
     since: "0.9.0",
     on: "the managers and the task's node",
     shownBy: "nothing",
-    what: "[health checks that start early, and wait for a restore](project-reference.md#health-checks)",
+    what: "[health checks that start early, and wait for a restore](../reference/project-reference.md#health-checks)",
   },
   "label-warnings": {
     since: "0.9.0",
     on: "the managers",
     shownBy: "nothing",
-    what: "warnings about mistyped [labels](labels.md)",
+    what: "warnings about mistyped [labels](../reference/labels.md)",
   },
   "skipped-scripts": {
     since: "0.9.0",
@@ -261,7 +266,7 @@ export const features = {
     since: "0.9.0",
     on: "the managers",
     shownBy: "response",
-    what: "[uploading only changed files](shipped-images.md#how-an-image-travels)",
+    what: "[uploading only changed files](../reference/shipped-images.md#how-an-image-travels)",
   },
   forwarding: { since: "0.9.0", on: "the task's node", shownBy: "release", what: "`service forward`" },
   "unhealthy-tasks": {
@@ -293,7 +298,7 @@ export const features = {
     since: "0.10.0",
     on: "the managers and the task's node",
     shownBy: "announcement",
-    what: "[starting a service where its host folder has files](project-reference.md#which-node-gets-a-service-with-a-host-folder)",
+    what: "[starting a service where its host folder has files](../reference/project-reference.md#which-node-gets-a-service-with-a-host-folder)",
   },
   "folder-fences": {
     since: "0.10.0",
@@ -305,50 +310,50 @@ export const features = {
     since: "0.10.0",
     on: "the managers and the task's node",
     shownBy: "nothing",
-    what: "[sparing a database's first import](project-reference.md#health-checks)",
+    what: "[sparing a database's first import](../reference/project-reference.md#health-checks)",
   },
   "full-packets": {
     since: "0.10.0",
     on: "all nodes",
     shownBy: "response",
-    what: "published ports that carry [full packets on any path](networking.md#mtu), and the doctor's test of them",
+    what: "published ports that carry [full packets on any path](../reference/networking.md#mtu), and the doctor's test of them",
   },
   "visitor-streams": {
     since: "0.10.0",
     on: "all nodes",
     shownBy: "release",
-    what: "separate [limits](thresholds.md#connections) for visitors and for the cluster's own connections, and faster ones on long links",
+    what: "separate [limits](../reference/thresholds.md#connections) for visitors and for the cluster's own connections, and faster ones on long links",
   },
   "silent-outages": {
     since: "0.10.0",
     on: "the managers and the task's node",
     shownBy: "nothing",
-    what: "[problems](problems.md) for lasting outages, killed processes and a host's network, and scheduled runs that wait for their dependencies",
+    what: "[problems](../reference/problems.md) for lasting outages, killed processes and a host's network, and scheduled runs that wait for their dependencies",
   },
 
   "assignment-pages": {
     since: "0.11.0",
     on: "the managers and the task's node",
     shownBy: "announcement",
-    what: "sending a config, secret or spec [once for all replicas](thresholds.md#messages-between-nodes) on a node",
+    what: "sending a config, secret or spec [once for all replicas](../reference/thresholds.md#messages-between-nodes) on a node",
   },
   "roll-calls": {
     since: "0.11.0",
     on: "the managers and the task's node",
     shownBy: "announcement",
-    what: "[confirming a task's survival](release-reference.md#when-a-task-has-survived) at once, and not with the next heartbeat",
+    what: "[confirming a task's survival](../reference/release-reference.md#when-a-task-has-survived) at once, and not with the next heartbeat",
   },
   "slow-links": {
     since: "0.11.0",
     on: "all nodes",
     shownBy: "release",
-    what: "heartbeats that pass large messages on a [slow link](thresholds.md#messages-between-nodes)",
+    what: "heartbeats that pass large messages on a [slow link](../reference/thresholds.md#messages-between-nodes)",
   },
   "folder-facts": {
     since: "0.11.0",
     on: "the managers and the task's node",
     shownBy: "release",
-    what: "[telling a database's folder from a copy, and waiting for an emptied one](volumes.md#bind-mounts)",
+    what: "[telling a database's folder from a copy, and waiting for an emptied one](../reference/volumes.md#bind-mounts)",
   },
   "job-sources": {
     since: "0.11.0",

@@ -1,5 +1,5 @@
 // The kinds of services, and the rules that differ between them. A kind is derived from the spec, and is never stored.
-// docs/project-reference.md has this table for users.
+// docs/reference/project-reference.md has this table for users.
 
 import { dependenciesOf, isRunOnce } from "./carried/dependencies.ts"
 import { hasTriggers } from "./carried/triggers.ts"

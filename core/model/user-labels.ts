@@ -1,4 +1,4 @@
-// All labels that users write. Their validation and docs/labels.md come from this table.
+// All labels that users write. Their validation and docs/reference/labels.md come from this table.
 
 import { checkLabel, checkTimeoutLabel, parseCheckTimeout } from "./check.ts"
 import { earlyNamesLabel, rotateLogsLabel } from "./project-labels.ts"
@@ -38,7 +38,7 @@ export const userLabels: ReadonlyArray<UserLabel> = [
     name: checkLabel,
     values: { ...flag, text: '"true" or "false"' },
     places: ofService,
-    meaning: "Makes the service a [check](checks.md)",
+    meaning: "Makes the service a [check](../guides/checks.md)",
   },
   {
     name: checkTimeoutLabel,

@@ -1,4 +1,4 @@
-# HTTPS for all projects of a cluster: see docs/https.md. The sites are listed at the end of conf/Caddyfile.
+# HTTPS for all projects of a cluster: see docs/guides/https.md. The sites are listed at the end of conf/Caddyfile.
 name: edge
 services:
   caddy:

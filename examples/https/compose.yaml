@@ -1,4 +1,4 @@
-# A site behind ../edge: see docs/https.md.
+# A site behind ../edge: see docs/guides/https.md.
 name: site
 services:
   app:

@@ -1,4 +1,4 @@
-/** Runs a machine of `defineMachine` on SQLite and WebSockets. See docs/state-machines.md. */
+/** Runs a machine of `defineMachine` on SQLite and WebSockets. See docs/guides/state-machines.md. */
 export type { SessionLimits } from "../machine/replica.ts"
 export type { Members } from "./addresses.ts"
 export { type CallOptions, type Connection, type ConnectOptions, connect, type MachineCalls } from "./connect.ts"

@@ -51,7 +51,7 @@ export interface Rule<Facts = unknown> {
   ): { readonly text: string; readonly detail?: string | undefined }
 }
 
-/** For `--explain`, SARIF and docs/findings.md. */
+/** For `--explain`, SARIF and docs/reference/findings.md. */
 export interface Page {
   readonly title: string
   /** What happens, and why. */

@@ -1,5 +1,5 @@
 /**
- * Your own Docker tool against a simulated swarm, in virtual time: see docs/testing-tools.md. Importing this module
+ * Your own Docker tool against a simulated swarm, in virtual time: see docs/guides/testing-tools.md. Importing this module
  * wraps Node's timers, clocks, randomness and HTTP client, so import it before the tool.
  */
 import { install } from "./install.ts"

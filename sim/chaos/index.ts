@@ -1,4 +1,4 @@
-/** Chaos as a property: schedules of faults for fast-check, and checks of what must hold. See docs/chaos.md. */
+/** Chaos as a property: schedules of faults for fast-check, and checks of what must hold. See docs/getting-started/chaos.md. */
 export type { Duration } from "../cluster/arguments.ts"
 export type { Election } from "../cluster/journal.ts"
 export type { RaftMemberView, RaftView } from "../cluster/observations.ts"

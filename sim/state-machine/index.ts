@@ -1,4 +1,4 @@
-/** Tests a machine of `defineMachine` under faults, in virtual time. See docs/state-machines.md. */
+/** Tests a machine of `defineMachine` under faults, in virtual time. See docs/guides/state-machines.md. */
 export type { FastCheck } from "../chaos/property/arbitraries.ts"
 export type { PropertyResult } from "../chaos/property/assert.ts"
 export { always, type Check, eventually, sometimes } from "../chaos/property/check.ts"

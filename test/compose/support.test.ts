@@ -11,8 +11,8 @@ import { supportMarkdown, supportTable } from "../../compose/support.ts"
 import { complaint, load, web } from "./helper.ts"
 
 describe("the table of keys", () => {
-  it("in docs/compose.md is the one that the schemas make (npm run build && node tools/compose-table.mjs)", () => {
-    const text = readFileSync(new URL("../../docs/compose.md", import.meta.url), "utf8")
+  it("in docs/reference/compose.md is the one that the schemas make (npm run build && node tools/compose-table.mjs)", () => {
+    const text = readFileSync(new URL("../../docs/reference/compose.md", import.meta.url), "utf8")
     expect(text.split(/<!-- table(?: ends)? -->\n/)[1]).toBe(supportMarkdown(statusInDeploy))
   })
 

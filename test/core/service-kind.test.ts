@@ -1,4 +1,4 @@
-// docs/project-reference.md, "Kinds of services".
+// docs/reference/project-reference.md, "Kinds of services".
 
 import { expect, it } from "vitest"
 import { oneOffSpec } from "../../cli/compose/deployed/one-off.ts"

@@ -4,42 +4,42 @@ import { type CommandEntry, type Group, isGroup } from "../../cli/table.ts"
 
 /** The commands and groups that docker lacks, with the page that explains each. */
 const guides: Readonly<Record<string, string>> = {
-  capacity: "troubleshooting.md#how-many-more-tasks-fit",
-  chaos: "chaos.md#what-drydock-chaos-reports",
-  daemon: "daemon.md",
-  deploy: "projects.md",
-  down: "daemon.md#try-it-on-one-host",
-  explain: "troubleshooting.md#why-is-my-task-pending",
-  history: "troubleshooting.md#what-changed",
-  "install-plugins": "install.md#plugins-of-the-docker-command",
-  machine: "servers.md",
-  migrate: "migrating.md",
-  "network doctor": "connecting.md#troubleshoot-a-network",
-  "node drain": "maintenance.md#drain-a-node",
-  "node activate": "maintenance.md#drain-a-node",
-  "node pause": "maintenance.md#drain-a-node",
-  "service forward": "connecting.md#reach-an-unpublished-port",
-  "stack wait": "terminal.md#in-a-script",
-  "raft play": "raft.md",
-  rebalance: "troubleshooting.md#rebalance-tasks",
-  rehearse: "rehearsal.md",
+  capacity: "../guides/troubleshooting.md#how-many-more-tasks-fit",
+  chaos: "../getting-started/chaos.md#what-drydock-chaos-reports",
+  daemon: "../guides/daemon.md",
+  deploy: "../guides/projects.md",
+  down: "../guides/daemon.md#try-it-on-one-host",
+  explain: "../guides/troubleshooting.md#why-is-my-task-pending",
+  history: "../guides/troubleshooting.md#what-changed",
+  "install-plugins": "../getting-started/install.md#plugins-of-the-docker-command",
+  machine: "../guides/servers.md",
+  migrate: "../guides/migrating.md",
+  "network doctor": "../guides/connecting.md#troubleshoot-a-network",
+  "node drain": "../guides/maintenance.md#drain-a-node",
+  "node activate": "../guides/maintenance.md#drain-a-node",
+  "node pause": "../guides/maintenance.md#drain-a-node",
+  "service forward": "../guides/connecting.md#reach-an-unpublished-port",
+  "stack wait": "../getting-started/terminal.md#in-a-script",
+  "raft play": "../concepts/raft.md",
+  rebalance: "../guides/troubleshooting.md#rebalance-tasks",
+  rehearse: "../guides/rehearsal.md",
   sim: "cli.md#break-a-simulated-cluster",
-  snapshot: "rehearsal.md",
-  "stack diff": "troubleshooting.md#preview-a-change",
-  "stack history": "deploying.md",
-  "stack logs": "deploying.md#read-the-logs",
-  "stack rollback": "deploying.md#roll-back",
-  "swarm backup": "backup.md#back-up-the-clusters-state",
+  snapshot: "../guides/rehearsal.md",
+  "stack diff": "../guides/troubleshooting.md#preview-a-change",
+  "stack history": "../guides/deploying.md",
+  "stack logs": "../guides/deploying.md#read-the-logs",
+  "stack rollback": "../guides/deploying.md#roll-back",
+  "swarm backup": "../guides/backup.md#back-up-the-clusters-state",
   "swarm restore": "recovery.md#restore-a-backup",
   task: "",
-  up: "daemon.md#try-it-on-one-host",
+  up: "../guides/daemon.md#try-it-on-one-host",
   "volume default": "volumes.md#keep-a-service-with-its-data",
-  "volume export": "backup.md#export-and-import-a-volume",
-  "volume import": "backup.md#export-and-import-a-volume",
+  "volume export": "../guides/backup.md#export-and-import-a-volume",
+  "volume import": "../guides/backup.md#export-and-import-a-volume",
   "volume move": "volumes.md#move-a-volume",
   "volume use": "volumes.md#when-a-home-is-lost",
-  watch: "terminal.md#the-live-screen",
-  why: "troubleshooting.md",
+  watch: "../getting-started/terminal.md#the-live-screen",
+  why: "../guides/troubleshooting.md",
 }
 
 const code = (names: ReadonlyArray<string>) => names.map((name) => `\`${name}\``).join(" ")
@@ -52,7 +52,7 @@ async function describeOwn(path: string, entry: CommandEntry | Group) {
   return `- ${name}: ${entry.summary}. ${code(options)}`.trimEnd()
 }
 
-it("docs/commands.md lists every command (vitest --update writes it)", async () => {
+it("docs/reference/commands.md lists every command (vitest --update writes it)", async () => {
   const shared = new Map<string, Array<string>>()
   const own: Array<string> = []
   for (const [name, entry] of Object.entries(root.commands)) {
@@ -79,5 +79,5 @@ See the [differences from docker](cli.md#differences-from-docker).
 
 ${own.sort((a, b) => a.replace("[", "").localeCompare(b.replace("[", ""), "en")).join("\n")}
 `
-  await expect(page).toMatchFileSnapshot("../../docs/commands.md")
+  await expect(page).toMatchFileSnapshot("../../docs/reference/commands.md")
 })

@@ -9,7 +9,7 @@ import { hasRequirement } from "../support/requirement.ts"
 import { parseTranscript, Shell, withoutChance } from "../support/transcript.ts"
 import { main, mustBeBuilt } from "../support/watched-simulation.ts"
 
-const page = fileURLToPath(new URL("../../docs/course.md", import.meta.url))
+const page = fileURLToPath(new URL("../../docs/getting-started/course.md", import.meta.url))
 const records = process.env.DRYDOCK_RECORD === "1"
 const installed = ["docker buildx version", "curl --version"].every((line) =>
   hasRequirement(`"${line}" to work`, spawnSync(line, { shell: true }).status === 0),

@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Checkout } from "../cli/deploy/project.ts"
 import { TwoSwarms } from "../cli/migrate/two-swarms.ts"
 import { screenText, stacksScreen } from "../cli/watch/app/stacks.ts"
+import { pathOfPage, readPage } from "../support/manual.ts"
 
 const blocks = (page: string, language: string): ReadonlyArray<string> =>
   [...page.matchAll(/^```(\w+)\n(.*?)^```/gms)].flatMap(([, name, text = ""]) => (name === language ? text : []))
@@ -52,14 +52,12 @@ function isAlike(shown: string, printed: string): boolean {
   return expected.join("\n") === actual.join("\n")
 }
 
-const readGuide = (name: string): string => readFileSync(`docs/${name}.md`, "utf8")
-
 /** Their output is compared letter by letter. */
 const exactGuides = ["deploying", "projects", "terminal"]
 
 /** Runs a guide's commands. With --update, this writes the output into the guide. */
 async function expectOutput(name: string, run: (command: string, version?: string) => Promise<string>): Promise<void> {
-  const page = readGuide(name)
+  const page = readPage(name)
   expect(blocks(page, "console")).not.toEqual([])
 
   let actual = page
@@ -72,7 +70,7 @@ async function expectOutput(name: string, run: (command: string, version?: strin
     }
     actual = actual.replace(block, () => session)
   }
-  await expect(actual).toMatchFileSnapshot(`../../docs/${name}.md`)
+  await expect(actual).toMatchFileSnapshot(pathOfPage(name))
 }
 
 async function deployOnWorker(shop: Checkout): Promise<void> {
@@ -102,10 +100,10 @@ it.each([
   "operating",
   "rehearsal",
   "troubleshooting",
-])("docs/%s.md shows what its commands print", async (name) => {
+])("%s.md shows what its commands print", async (name) => {
   vi.stubEnv("TZ", "UTC")
   onTestFinished(() => void vi.unstubAllEnvs())
-  const page = readGuide(name)
+  const page = readPage(name)
   const shop = new Checkout()
   shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
   shop.write("site/index.html", "Hello\n")
@@ -122,8 +120,8 @@ it.each([
   })
 })
 
-it("docs/migrating.md shows the plan for its stack", async () => {
-  const site = new TwoSwarms({ shop: blocks(readGuide("migrating"), "yaml")[0] ?? "" })
+it("docs/guides/migrating.md shows the plan for its stack", async () => {
+  const site = new TwoSwarms({ shop: blocks(readPage("migrating"), "yaml")[0] ?? "" })
   await expectOutput("migrating", async (command) => {
     const { exitCode, output } = await site.migrate(...command.split(" ").slice(2))
     expect(exitCode, output).toBe(0)

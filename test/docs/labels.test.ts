@@ -6,7 +6,7 @@ import { spellingOf, userLabels } from "../../core/model/user-labels.ts"
 const warningsOf = (Labels: Labels, ofContainer: Labels = {}): string =>
   labelWarnings({ Name: "web", Labels, TaskTemplate: { ContainerSpec: { Labels: ofContainer } } }).join("\n")
 
-it("docs/labels.md lists every label (vitest --update writes it)", async () => {
+it("docs/reference/labels.md lists every label (vitest --update writes it)", async () => {
   const rows = userLabels.map((label) => {
     const places = label.places.map((place) => `\`${place}\``).join(" or ")
     return `| \`${spellingOf(label)}\` | ${label.values.text.replaceAll('"', "")} | ${places} | ${label.meaning} |`
@@ -18,7 +18,7 @@ This page is generated from the source. A deploy refuses a wrong value, place or
 | label | values | place | meaning |
 |---|---|---|---|
 ${rows.join("\n")}
-`).toMatchFileSnapshot("../../docs/labels.md")
+`).toMatchFileSnapshot("../../docs/reference/labels.md")
 })
 
 it.each(

@@ -8,7 +8,7 @@ import { reservePorts } from "../support/ports.ts"
 import { hasRequirement } from "../support/requirement.ts"
 import { main } from "../support/watched-simulation.ts"
 
-const guide = readFileSync("docs/laboratory.md", "utf8")
+const guide = readFileSync("docs/guides/laboratory.md", "utf8")
 const blocks = (language: string): ReadonlyArray<string> =>
   [...guide.matchAll(/^```(\w+)\n(.*?)^```/gms)].flatMap(([, name, text = ""]) => (name === language ? text : []))
 
@@ -25,7 +25,7 @@ function patternOf(shown: string): RegExp {
 const withAnyWinner = (text: string): string => text.replace(/^(manager[23]) (Leader|Reachable)$/gm, "$1 is up")
 
 it.skipIf(!hasTools)(
-  "docs/laboratory.md shows what its commands print",
+  "docs/guides/laboratory.md shows what its commands print",
   async () => {
     const home = mkdtempSync(join(tmpdir(), "drydock-lab-"))
     const folder = join(home, "lab")

@@ -7,7 +7,7 @@ import { eventually } from "../../testbed/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../support/served-simulation.ts"
 
 const readme = readFileSync("README.md", "utf8")
-const elections = readFileSync("docs/elections.md", "utf8")
+const elections = readFileSync("docs/guides/elections.md", "utf8")
 const blocks = (language: string, page = readme) =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "gms"))].map(([, block = ""]) => block)
 

@@ -21,7 +21,9 @@ const speed = 12
 
 /** What the tutorial says to type: by the heading above it, in order. */
 const chapters = [
-  ...readFileSync(join(root, "docs/tutorial.md"), "utf8").matchAll(/^## (.*)\n([\s\S]*?)(?=^## |$(?![\s\S]))/gm),
+  ...readFileSync(join(root, "docs/getting-started/tutorial.md"), "utf8").matchAll(
+    /^## (.*)\n([\s\S]*?)(?=^## |$(?![\s\S]))/gm,
+  ),
 ]
   .map(([, heading = "", text = ""]) => ({
     heading,

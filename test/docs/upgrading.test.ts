@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { features } from "../../core/model/features.ts"
 
-it("docs/upgrading.md lists each feature with its release and who needs it, the newest first", async () => {
+it("docs/guides/upgrading.md lists each feature with its release and who needs it, the newest first", async () => {
   const head = "| release | on | features |\n|---|---|---|\n"
   const sorted = Object.values(features).toSorted((a, b) => b.since.localeCompare(a.since, "en", { numeric: true }))
   const byNeed = new Map<string, Array<string>>()
@@ -13,7 +13,7 @@ it("docs/upgrading.md lists each feature with its release and who needs it, the 
   }
   const rows = [...byNeed].map(([need, names]) => `| ${need} | ${names.join("; ")} |\n`)
 
-  const [before, rest = ""] = readFileSync("docs/upgrading.md", "utf8").split(head)
+  const [before, rest = ""] = readFileSync("docs/guides/upgrading.md", "utf8").split(head)
   const after = rest.replace(/^(\|.*\n)*/, "")
-  await expect(before + head + rows.join("") + after).toMatchFileSnapshot("../../docs/upgrading.md")
+  await expect(before + head + rows.join("") + after).toMatchFileSnapshot("../../docs/guides/upgrading.md")
 })

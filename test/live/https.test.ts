@@ -15,7 +15,7 @@ import { missingRealImages } from "../../testbed/real-images.ts"
 const hosts = [0, 1, 2]
 const without = (host: number) => hosts.filter((other) => other !== host)
 const report = (line: string) => process.stderr.write(`https: ${line}\n`)
-const guide = readFileSync("docs/https.md", "utf8")
+const guide = readFileSync("docs/guides/https.md", "utf8")
 const isMissing = (missingDockerd() ?? missingRealImages()) !== undefined
 
 describe.skipIf(isMissing)("examples/edge in front of two copies of examples/https, on three real engines", () => {

@@ -40,7 +40,7 @@ it("Docker's answer to every case and probe is recorded", () => {
 it.each(differences)(
   "a known difference is one, and is in the manual: $difference",
   ({ difference, reason, drydock }) => {
-    expect(readFileSync("docs/compatibility.md", "utf8")).toContain(`| ${difference} | ${reason} |`)
+    expect(readFileSync("docs/reference/compatibility.md", "utf8")).toContain(`| ${difference} | ${reason} |`)
     const recorded = readRecording().cases
     for (const [name, answers] of Object.entries(drydock)) {
       expect(recorded).toHaveProperty([name])

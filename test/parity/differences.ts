@@ -1,6 +1,6 @@
 /** Where Drydock is known to differ from Docker's swarm. Drydock's answer is pinned, so that no other difference hides here. */
 export interface Difference {
-  /** This and the reason are a row of a table in docs/compatibility.md. */
+  /** This and the reason are a row of a table in docs/reference/compatibility.md. */
   readonly difference: string
   readonly reason: string
   /** Drydock's answers, by case and observation. */

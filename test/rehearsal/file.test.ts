@@ -88,7 +88,8 @@ tests:
   })
 
   it("is as the documentation shows it", () => {
-    const page = readFileSync("docs/rehearsal.md", "utf8") + readFileSync("docs/rehearsal-reference.md", "utf8")
+    const page =
+      readFileSync("docs/guides/rehearsal.md", "utf8") + readFileSync("docs/reference/rehearsal-reference.md", "utf8")
     // The first is a stack, which test/docs/guides.test.ts rehearses.
     const shown = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].slice(1).map(([, text = ""]) => text)
     expect(shown.length).toBeGreaterThan(0)

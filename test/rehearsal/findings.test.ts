@@ -30,10 +30,10 @@ describe("every rule", () => {
     })
     const head = `# Findings
 
-What [a rehearsal](rehearsal.md) can find, by its usual severity. \`drydock rehearse --explain ID\` describes the cause and the fix,
+What [a rehearsal](../guides/rehearsal.md) can find, by its usual severity. \`drydock rehearse --explain ID\` describes the cause and the fix,
 and prints an example.
 `
-    await expect([head, ...sections].join("\n")).toMatchFileSnapshot("../../docs/findings.md")
+    await expect([head, ...sections].join("\n")).toMatchFileSnapshot("../../docs/reference/findings.md")
   })
 })
 

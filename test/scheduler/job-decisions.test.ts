@@ -1,4 +1,4 @@
-// The rules of docs/jobs.md.
+// The rules of docs/guides/jobs.md.
 
 import { describe, expect, it } from "vitest"
 import { minutes } from "../../core/instant.ts"

@@ -93,7 +93,7 @@ describe("the judge of compose and the cluster", () => {
   })
 
   it("allows exactly the deliberate differences that the manual lists", () => {
-    const sections = readFileSync("docs/project-reference.md", "utf8").split(/^## /m)
+    const sections = readFileSync("docs/reference/project-reference.md", "utf8").split(/^## /m)
     const section = sections.find((text) => text.startsWith("Deliberate differences")) ?? ""
     const listed = [...section.matchAll(/^- (?:\*\*(.*?)\.\*\*)?/gm)].map(([, title]) => title)
     expect(listed).toEqual(Object.keys(deliberateDifferences))

@@ -26,7 +26,7 @@ import { main } from "../support/watched-simulation.ts"
 const cannot = missingBrowser()
 /** What a page may load, compressed, before the voting app runs. */
 const firstBytes_max = 600_000
-/** As docs/page.md has it. */
+/** As docs/guides/page.md has it. */
 const policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'"
 const subfolder = "/course/raft"
 const screens = [

@@ -3,7 +3,7 @@ import type { Needs } from "../stage/layout.ts"
 import type { LogEntry, Picture } from "../stage/picture.ts"
 import { type Frame, Recorder } from "./recorder.ts"
 
-/** A script of docs/raft.md, played by real Raft members. */
+/** A script of docs/concepts/raft.md, played by real Raft members. */
 export interface Story {
   readonly title: string
   readonly steps: ReadonlyArray<StoryStep>
@@ -41,7 +41,7 @@ export const partsOf = (text: string): ReadonlyArray<ReadonlyArray<Block>> =>
       return parsed.script.blocks
     })
 
-/** Plays a script. Its first line is the title, and each block with a comment is a step: see docs/page.md. Throws what is wrong with it. */
+/** Plays a script. Its first line is the title, and each block with a comment is a step: see docs/guides/page.md. Throws what is wrong with it. */
 export function playStory(text: string): Story {
   const title = /^\uFEFF?# (.*)/.exec(text)?.[1] ?? ""
   const steps = partsOf(text).flatMap((blocks) => stepsOf(blocks, title))

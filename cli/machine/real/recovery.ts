@@ -40,14 +40,14 @@ export function adviseOn({ context, servers }: SavedCluster, answers: ReadonlyAr
   if (managers.length > 1)
     return [
       `The managers ${serverNames(managers).join(", ")} answer, but have no quorum. Check that they reach each other.`,
-      `If too many others are gone for good, see "Quorum is lost" in the manual's backup.md.`,
+      `If too many others are gone for good, see "Quorum is lost" in the manual's guides/backup.md.`,
     ].join("\n")
 
   const [survivor] = managers
   if (survivor)
     return [
       `${survivor.server.name} has the cluster's state, but no quorum. If the other managers are gone for good, make it the only one.`,
-      `That discards what they wrote without it: see "Quorum is lost" in the manual's backup.md.`,
+      `That discards what they wrote without it: see "Quorum is lost" in the manual's guides/backup.md.`,
       `${on(survivor)} swarm init --force-new-cluster --advertise-addr ${shellWord(survivor.address)}`,
     ].join("\n")
 

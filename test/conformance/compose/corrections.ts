@@ -1,6 +1,6 @@
 import { quietly, type Scenario, sleeper, until } from "./scenario.ts"
 
-/** Where docker compose 2.40 has a known flaw. docs/compose.md lists them. */
+/** Where docker compose 2.40 has a known flaw. docs/reference/compose.md lists them. */
 export const corrections: ReadonlyArray<Scenario> = [
   {
     title: "the end of a container of run does not abort up",

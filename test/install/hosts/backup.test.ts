@@ -8,7 +8,7 @@ import { DebianHost } from "./debian-host.ts"
 import { Laptop } from "./laptop.ts"
 import { prepare } from "./systemd-cluster.ts"
 
-const page = readFileSync(join(root, "docs/nightly-backup.md"), "utf8")
+const page = readFileSync(join(root, "docs/guides/nightly-backup.md"), "utf8")
 const [repository = "", timer = "", restore = "", imports = ""] = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(
   ([, script]) => script,
 )

@@ -1,17 +1,15 @@
-import { mkdtempSync, readFileSync } from "node:fs"
+import { mkdtempSync } from "node:fs"
 import { join } from "node:path"
 import { expect } from "vitest"
 import type { Dockerd } from "../../../testbed/dockerd.ts"
 import { prepareGuestbook } from "../../../testbed/guestbook.ts"
+import { readPage } from "../../support/manual.ts"
 import { outcomeOf, succeeded } from "../project.ts"
-import { root } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
 import type { Laptop } from "./laptop.ts"
 import type { SystemdCluster } from "./systemd-cluster.ts"
 
-export const readGuide = (name: string): string => readFileSync(join(root, `docs/${name}.md`), "utf8")
-
-export const firstBlock = (guide: string): string => /^```\w+\n(.*?)^```/ms.exec(readGuide(guide))?.[1] ?? ""
+export const firstBlock = (guide: string): string => /^```\w+\n(.*?)^```/ms.exec(readPage(guide))?.[1] ?? ""
 
 /** Runs a command of a guide, counted from 1. It must print the lines that the guide shows. */
 export async function followGuide(laptop: Laptop, number: number, guide = "servers"): Promise<void> {

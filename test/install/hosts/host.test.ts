@@ -131,7 +131,7 @@ describe.skipIf(lacksDebianHosts())("on Debian without Node", () => {
     })
 
     it("gives way to the archive as a service, set up as the manual says", async () => {
-      const manual = readFileSync(join(root, "docs/install.md"), "utf8")
+      const manual = readFileSync(join(root, "docs/getting-started/install.md"), "utf8")
       const steps = /As a service:\n\n(.*?)\n\n/s.exec(manual)?.[1] ?? ""
       await host.run(
         `apt purge --yes drydock\n${steps.replaceAll("sudo ", "").replace(/\S+\.tar\.gz/, "drydock.tar.gz")}`,

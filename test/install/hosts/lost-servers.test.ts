@@ -3,9 +3,10 @@ import { eventually } from "../../../testbed/eventually.ts"
 import { type Pebble, startPebble } from "../../../testbed/https/pebble.ts"
 import { addSiteImages, copyProjects, siteDomain, visitSite } from "../../../testbed/https/site.ts"
 import { missingRealImages } from "../../../testbed/real-images.ts"
+import { readPage } from "../../support/manual.ts"
 import { lacksDebianHosts, released } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
-import { engineOf, readGuide } from "./guide.ts"
+import { engineOf } from "./guide.ts"
 import type { Laptop } from "./laptop.ts"
 import { removeDocker, SystemdCluster } from "./systemd-cluster.ts"
 
@@ -72,7 +73,7 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
       echo 'Log in as "admin", not as "root".' >/etc/advice
       sed '1s|^|command="cat /etc/advice; exit ${code}" |' ~admin/.ssh/authorized_keys >~root/.ssh/authorized_keys`)
       expect(await refusalOf(create(1).replace("admin", "root"))).toContain(
-        /The host says.*/.exec(readGuide("servers"))?.[0],
+        /The host says.*/.exec(readPage("servers"))?.[0],
       )
     },
   )
@@ -105,7 +106,7 @@ describe.skipIf(lacksDebianHosts() || missingRealImages())("an HTTPS site on a c
     await expectSiteOn(2, 3)
 
     const printed = await laptop.agreeTo(create(4))
-    const [, shown = ""] = /host4\n(The manager.*?)\n```/s.exec(readGuide("servers")) ?? expect.unreachable()
+    const [, shown = ""] = /host4\n(The manager.*?)\n```/s.exec(readPage("servers")) ?? expect.unreachable()
     for (const line of shown.split("\n").filter((line) => line !== "...")) expect(printed).toContain(line)
     expect(await host(2).run("drydock node ls")).toContain("host1")
 

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { readPage } from "../../support/manual.ts"
 import { lacksDebianHosts, released, root } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
-import { addBaseImages, firstBlock, followGuide, readGuide } from "./guide.ts"
+import { addBaseImages, firstBlock, followGuide } from "./guide.ts"
 import type { Laptop } from "./laptop.ts"
 import { createService, SystemdCluster, swarm } from "./systemd-cluster.ts"
 
@@ -37,7 +38,7 @@ describe.skipIf(lacksDebianHosts())("three fresh servers with systemd and sshd",
     for (const host of [manager, worker]) await host.run("iptables -D INPUT 1")
     expect(stderr.match(/ufw allow.*/g)).toEqual([
       "ufw allow from 10.77.0.11 to any port 2377 proto tcp",
-      /ufw allow.*/.exec(readGuide("servers"))?.[0],
+      /ufw allow.*/.exec(readPage("servers"))?.[0],
     ])
 
     await worker.run("sed -i s/^ID=debian/ID=fedora/ /etc/os-release")

@@ -8,7 +8,9 @@ it.skipIf(missingLaptop() !== undefined)(
   "the manual's Python test passes on nodes in containers, which are gone afterwards",
   { timeout: 1_800_000 },
   async () => {
-    expect(readFileSync("docs/real-nodes.md", "utf8")).toContain(readFileSync("examples/python/test_shop.py", "utf8"))
+    expect(readFileSync("docs/guides/real-nodes.md", "utf8")).toContain(
+      readFileSync("examples/python/test_shop.py", "utf8"),
+    )
     const laptop = await startLaptop()
     onTestFinished(() => laptop.stop())
     cpSync("examples/python", laptop.folder, { recursive: true })

@@ -1,4 +1,4 @@
-// docs/terminal.md, "Problems": the node is blamed for the errors of its engine, and no offer goes in a circle.
+// docs/getting-started/terminal.md, "Problems": the node is blamed for the errors of its engine, and no offer goes in a circle.
 
 import { describe, expect, it } from "vitest"
 import type { NodeStatus } from "../../../core/model/node.ts"

@@ -1,4 +1,4 @@
-// What docs/terminal.md, "Problems", and docs/troubleshooting.md, "What is wrong?", promise: a cause, and what to change.
+// What docs/getting-started/terminal.md, "Problems", and docs/guides/troubleshooting.md, "What is wrong?", promise: a cause, and what to change.
 
 import { describe, expect, it } from "vitest"
 import { minutes } from "../../../core/instant.ts"

@@ -1,4 +1,4 @@
-// docs/problems.md, "Lasting outages" and "Repeated crashes".
+// docs/reference/problems.md, "Lasting outages" and "Repeated crashes".
 
 import { describe, expect, it } from "vitest"
 import { hours, minutes } from "../../../core/instant.ts"

@@ -1,4 +1,4 @@
-// docs/cli.md, "The list of problems": a problem has a command only if that is safe. test/cli/problems runs such commands.
+// docs/reference/cli.md, "The list of problems": a problem has a command only if that is safe. test/cli/problems runs such commands.
 
 import { describe, expect, it } from "vitest"
 import { on, placed, StackWorld } from "../manager/stacks/stack-world.ts"

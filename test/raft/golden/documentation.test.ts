@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest"
 import { commands, optionNames } from "../../../raft/testing/index.ts"
 
 const folder = fileURLToPath(new URL(".", import.meta.url))
-const page = readFileSync(new URL("../../../docs/raft.md", import.meta.url), "utf8")
+const page = readFileSync(new URL("../../../docs/concepts/raft.md", import.meta.url), "utf8")
 
-describe("docs/raft.md", () => {
+describe("docs/concepts/raft.md", () => {
   it("lists every script, and no other", () => {
     const list = page.slice(page.indexOf("## Example scripts"))
     const listed = [...list.matchAll(/\]\(\.\.\/test\/raft\/golden\/([a-z0-9-]+\.txt)\)/g)].map(([, name]) => name)

@@ -1,4 +1,4 @@
-// Every kind of mount in every operation. The answers are those of docs/volumes.md, projects.md and maintenance.md.
+// Every kind of mount in every operation. The answers are those of docs/reference/volumes.md, projects.md and maintenance.md.
 
 import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
@@ -411,14 +411,14 @@ it.each(Object.entries(rowOf))("the model's kind %s is tried as %s", (kind, row)
   expect(Services.flatMap(usesOf).map((use) => use.kind)).toContain(kind)
 })
 
-it("is the table of docs/volumes.md (vitest --update writes it)", async () => {
+it("is the table of docs/reference/volumes.md (vitest --update writes it)", async () => {
   const words: Readonly<Record<string, string>> = { "names it": "leaves it, and warns", moves: "moves the task" }
   const rows = Object.entries(table).map(([kind, { update, drain, lostNode, deploy }]) => {
     const answers = [update, drain, lostNode, deploy].map((cell) => (typeof cell === "string" ? cell : cell.data))
     return `| ${[kind, ...answers.map((answer) => words[answer] ?? answer)].join(" | ")} |\n`
   })
   const place = /^(\| Mount \|.*\n.*\n)(\|.*\n)*/m
-  const page = readFileSync("docs/volumes.md", "utf8")
+  const page = readFileSync("docs/reference/volumes.md", "utf8")
   expect(page).toMatch(place)
-  await expect(page.replace(place, `$1${rows.join("")}`)).toMatchFileSnapshot("../../../docs/volumes.md")
+  await expect(page.replace(place, `$1${rows.join("")}`)).toMatchFileSnapshot("../../../docs/reference/volumes.md")
 })

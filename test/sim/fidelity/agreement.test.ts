@@ -68,5 +68,5 @@ it.each(samples)("$name ends as on a real engine, or the simulation says that it
 
 it("the manual states the result", () => {
   const agreeing = samples.length - Object.keys({ ...unknowable, ...unjudged }).length
-  expect(readFileSync("docs/reliability.md", "utf8")).toContain(`agrees on ${agreeing} of ${samples.length}`)
+  expect(readFileSync("docs/internals/reliability.md", "utf8")).toContain(`agrees on ${agreeing} of ${samples.length}`)
 })

@@ -22,5 +22,5 @@ it.each(updateScenarios)("an update loses requests if and only if it did on real
   expect(good).toBeGreaterThan(0)
   expect(cluster.service("site_web").UpdateStatus?.State).toBe(real.state)
   expect(failed > 0, `${failed} requests failed, and ${real.failed} on real engines`).toBe(real.failed > 0)
-  expect(readFileSync("docs/reliability.md", "utf8")).toContain(`| ${name} | ${real.failed} |`)
+  expect(readFileSync("docs/internals/reliability.md", "utf8")).toContain(`| ${name} | ${real.failed} |`)
 })

@@ -1,4 +1,4 @@
-// The expected outcomes are those of docs/checks.md. Scripted agents have no health checks, so a story sets their results.
+// The expected outcomes are those of docs/guides/checks.md. Scripted agents have no health checks, so a story sets their results.
 
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../../core/instant.ts"

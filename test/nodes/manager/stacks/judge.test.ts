@@ -1,4 +1,4 @@
-// The expected verdicts are those of docs/release-reference.md, "Releases and exit codes" and "When is a service well?".
+// The expected verdicts are those of docs/reference/release-reference.md, "Releases and exit codes" and "When is a service well?".
 
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../../core/instant.ts"

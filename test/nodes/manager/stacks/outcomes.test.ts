@@ -1,4 +1,4 @@
-// The expected outcomes are those of docs/release-reference.md, "How a release ends" and "When is a service well?".
+// The expected outcomes are those of docs/reference/release-reference.md, "How a release ends" and "When is a service well?".
 
 import { describe, expect, it } from "vitest"
 import { minutes, seconds } from "../../../../core/instant.ts"

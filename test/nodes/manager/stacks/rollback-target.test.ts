@@ -1,4 +1,4 @@
-// What a stack runs after a rollback, by docs/deploying.md, "Roll back" and "How a release ends".
+// What a stack runs after a rollback, by docs/guides/deploying.md, "Roll back" and "How a release ends".
 
 import { describe, expect, it } from "vitest"
 import { replicasOf } from "../../../../core/model/defaults.ts"

@@ -1,4 +1,4 @@
-// What a waiting command is told about each service. docs/release-reference.md has the exit code of each verdict.
+// What a waiting command is told about each service. docs/reference/release-reference.md has the exit code of each verdict.
 
 import { describe, expect, it } from "vitest"
 import type { ReleaseOutcome, ServiceFailure } from "../../../../core/model/stack.ts"
