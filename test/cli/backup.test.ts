@@ -8,7 +8,7 @@ import { httpEngine } from "../../client/http.ts"
 import { LiveWorld } from "../nodes/daemon/live-world.ts"
 import { eventually } from "../support/eventually.ts"
 
-const world = new LiveWorld(10)
+const world = new LiveWorld(11)
 const folder = mkdtempSync(join(tmpdir(), "drydock-backup-"))
 const inFolder = (name: string) => join(folder, name)
 
@@ -125,6 +125,7 @@ describe("drydock swarm restore", () => {
     ["0.8.0", 7],
     ["0.9.0", 8],
     ["0.10.0", 9],
+    ["0.11.0", 10],
   ])(
     "restores the services, the history and the volumes' homes of a five-node cluster of %s",
     async (release, host) => {

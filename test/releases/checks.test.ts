@@ -9,13 +9,14 @@ describe.each([
   ["0.8.0", "98dznr"],
   ["0.9.0", "131fng"],
   ["0.10.0", "5k2z97"],
+  ["0.11.0", "7g3tbo"],
 ])("from %s,", (release, copy) => {
   const kept = (name: string): string => resolve(`test/releases/${release}`, name)
   const history = JSON.parse(readFileSync(kept("releases-cart.json"), "utf8"))
 
   it("a manager keeps what checks said of its releases, and the copy that a rollback made", async () => {
     const folder = join(await unpacked(release, "checks"), "checks")
-    const managers = new StoredManagers([folder], Date.parse("2027-01-03"))
+    const managers = new StoredManagers([folder], Date.parse("2027-01-05"))
     onTestFinished(() => managers.close())
     expect(managers.ask({ op: "stack.history", name: "cart" })).toMatchObject(history)
     expect(managers.ask({ op: "volume.homes", name: `cart_plain.rollback-4-${copy}` })).toMatchObject({

@@ -9,8 +9,11 @@ it("finds the containers of a cluster whose state has format 1", () => {
   expect(labelsOf(clusterOf(state))).toEqual({ "drydock.up": "3f9c0a7be214" })
 })
 
-it.each(["0.8.0", "0.9.0", "0.10.0"])("reads the nodes and the base image of a cluster that %s started", (release) => {
-  const state = readContainerState(new StateFolder(`test/releases/${release}`)) ?? expect.unreachable()
-  expect(state.machines.map(({ name }) => name)).toEqual(["manager1", "manager2", "manager3", "worker1"])
-  expect(state.baseImage).toBe("debian:13-slim")
-})
+it.each(["0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
+  "reads the nodes and the base image of a cluster that %s started",
+  (release) => {
+    const state = readContainerState(new StateFolder(`test/releases/${release}`)) ?? expect.unreachable()
+    expect(state.machines.map(({ name }) => name)).toEqual(["manager1", "manager2", "manager3", "worker1"])
+    expect(state.baseImage).toBe("debian:13-slim")
+  },
+)

@@ -46,6 +46,13 @@ const releases = [
     site: "blog_site-db9ffc_6fea95a4",
     conf: "blog_app-conf-ab898b_3b8cb4c2",
   },
+  {
+    release: "0.11.0",
+    day: "2027-01-05",
+    themes: "themes-3c3e2c_ceb8c732",
+    site: "blog_site-db9ffc_4d8f46d8",
+    conf: "blog_app-conf-ab898b_c7c726f7",
+  },
 ]
 
 describe.each([

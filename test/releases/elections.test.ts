@@ -57,7 +57,7 @@ const election = (saves: boolean): ElectionSpec<Message> => ({
 
 const kept = (name: string) => JSON.parse(readFileSync(`test/releases/${name}`, "utf8"))
 
-it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
+it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
   "an election's schedule of %s still finds the forgotten vote, and passes once the vote is saved",
   async (release) => {
     const { schedule } = kept(`${release}/chaos-election.json`)
@@ -66,7 +66,7 @@ it.each(["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
   },
 )
 
-it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
+it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
   "an election's schedule of %s with slow links, a stop and a rolling restart passes with the same counts",
   async (release) => {
     const { schedule, saving } = kept(`${release}/chaos-election-stop.json`)
@@ -94,7 +94,7 @@ const lease = (isCareful: boolean): ElectionSpec => ({
   },
 })
 
-it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
+it.each(["0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
   "a lease's schedules of %s still find the late reply, and pass with the same counts once it is fixed",
   async (release) => {
     const { schedule, careless, careful, storeFaults, carefulUnderStoreFaults } = kept(
@@ -110,6 +110,8 @@ it.each([
   ["0.9.0", "late"],
   ["0.10.0", "late"],
   ["0.10.0", "vanish"],
+  ["0.11.0", "late"],
+  ["0.11.0", "vanish"],
 ])("an election's schedule of %s with the fault '%s' passes with the same counts", async (release, fault) => {
   const { schedule, saving } = kept(`${release}/chaos-election-${fault}.json`)
   expect(await assertElection(fc, election(true), { schedule })).toMatchObject(saving)

@@ -10,7 +10,7 @@ import { main, mustBeBuilt } from "../support/watched-simulation.ts"
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 
 /** The releases that have `drydock deploy`. */
-const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"]
+const withProjects = ["0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"]
 
 interface Findings {
   readonly findings: ReadonlyArray<{
@@ -44,6 +44,8 @@ it.each([
   ["0.10.0", "voting-app.yml", "baseline.json"],
   ["0.9.0", "compose.yaml", "baseline-project.json"],
   ["0.10.0", "compose.yaml", "baseline-project.json"],
+  ["0.11.0", "voting-app.yml", "baseline.json"],
+  ["0.11.0", "compose.yaml", "baseline-project.json"],
 ])("the problems that %s found in %s do not count as new", (release, file, name) => {
   const folder = keptFolder(release)
   const baseline: Findings = JSON.parse(readFileSync(join(folder, name), "utf8"))

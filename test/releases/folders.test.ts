@@ -1,5 +1,5 @@
 import { join, resolve } from "node:path"
-import { expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import type { Reader } from "../../core/store/reader.ts"
 import { Checkout } from "../cli/deploy/project.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
@@ -17,19 +17,53 @@ function expectFolders(store: Reader): void {
   ])
 }
 
-it("a manager of 0.10.0 knows the host folders of its projects, also of one that is down", async () => {
-  const managers = new StoredManagers([join(await unpacked("0.10.0", "folders"), "folders")], Date.parse("2027-01-03"))
-  onTestFinished(() => managers.close())
-  managers.settle(10_000)
-  expectFolders(managers.managers[0]?.store ?? expect.unreachable())
-})
-
-it("its backup has them too, and a database keeps waiting for the node with its folder", async () => {
+async function restored(backup: string): Promise<Checkout> {
   const other = new Checkout({ seed: "other", workers: 0 })
   other.write("passphrase", "drydock test passphrase")
   await other.run("swarm", "leave", "--force")
-  await other.run("swarm", "restore", "--passphrase-file", "passphrase", resolve("test/releases/0.10.0/folders.backup"))
+  await other.run("swarm", "restore", "--passphrase-file", "passphrase", resolve("test/releases", backup))
   other.cluster.run(90_000)
-  expectFolders(other.cluster.world.bestStore() ?? expect.unreachable())
-  expect(other.cluster.running("attic_db")).toEqual([])
+  return other
+}
+
+async function storeOf(release: string, name: string): Promise<Reader> {
+  const managers = new StoredManagers([join(await unpacked(release, name), name)], Date.parse("2027-01-05"))
+  onTestFinished(() => managers.close())
+  managers.settle(10_000)
+  return managers.managers[0]?.store ?? expect.unreachable()
+}
+
+describe.each(["0.10.0", "0.11.0"])("from %s,", (release) => {
+  it("a manager knows the host folders of its projects, also of one that is down", async () => {
+    expectFolders(await storeOf(release, "folders"))
+  })
+
+  it("a backup has them too, and a database keeps waiting for the node with its folder", async () => {
+    const { cluster } = await restored(`${release}/folders.backup`)
+    expectFolders(cluster.world.bestStore() ?? expect.unreachable())
+    expect(cluster.running("attic_db")).toEqual([])
+  })
+})
+
+function expectFacts(store: Reader): void {
+  const service = (name: string) => [...store.find("services", "name", name)][0] ?? expect.unreachable()
+  const homes = (name: string) => Object.values(service(name).FolderHomes ?? {})
+  expect(homes("disks_emptied")).toMatchObject([{ Filled: { "/srv/emptied": { Storage: "local" } } }])
+  expect(homes("disks_halted")).toMatchObject([{ WasStopped: true }])
+  expect(homes("ledger_db")).toMatchObject([{ Doubts: { "/srv/ledger": { Kind: "twin" } } }])
+  expect(service("heir_db").Spec.TaskTemplate.ContainerSpec?.Image).toContain("postgres:15@sha256:1af5777b")
+  expect(service("copied_db").Spec.Labels?.["drydock.copied"]).toContain("postgres:14@sha256:d31891bb")
+  expect(service("blog_migrate").Spec.Labels?.["drydock.sources"]).toBe("migrations-a5f936=ce116e324915")
+}
+
+describe("from 0.11.0,", () => {
+  it("a manager knows which folders had files or may be clones, and which versions its databases keep", async () => {
+    expectFacts(await storeOf("0.11.0", "facts"))
+  })
+
+  it("a backup has that too, and the database whose folder was emptied does not start", async () => {
+    const { cluster } = await restored("0.11.0/facts.backup")
+    expectFacts(cluster.world.bestStore() ?? expect.unreachable())
+    expect(cluster.running("disks_emptied")).toEqual([])
+  })
 })

@@ -40,9 +40,9 @@ it.each([
   expect(other.shell("web", "cat /page")).toBe("one")
 })
 
-describe.each(["0.8.0", "0.9.0", "0.10.0"])("from %s,", (release) => {
+describe.each(["0.8.0", "0.9.0", "0.10.0", "0.11.0"])("from %s,", (release) => {
   it("a manager with gzip layers keeps its releases, and can roll back", async () => {
-    const managers = new StoredManagers([join(await unpacked(release, "gzip"), "gzip")], Date.parse("2027-01-03"))
+    const managers = new StoredManagers([join(await unpacked(release, "gzip"), "gzip")], Date.parse("2027-01-05"))
     onTestFinished(() => managers.close())
     const shown = JSON.parse(readFileSync(`test/releases/${release}/releases-tiny.json`, "utf8"))
     expect(managers.ask({ op: "stack.history", name: "tiny" })).toMatchObject(shown)

@@ -19,12 +19,18 @@ describe.each([
     pausedAfter: 1798900020000,
     tag: "92a781a23fae4e94365f8d42f209f718fb3ba2934859d0841b536df0f76102e5",
   },
+  {
+    release: "0.11.0",
+    firstRun: 1799027100000,
+    pausedAfter: 1799027100000,
+    tag: "e91f01fdf2f404b02a1f3aa7edc983f61825dbe9a1f993b3cc381a1a815455d8",
+  },
 ])("from $release,", ({ release, firstRun, pausedAfter, tag }) => {
   const kept = (name: string): string => resolve("test/releases", release, name)
   const history = JSON.parse(readFileSync(kept("releases-clock.json"), "utf8"))
 
   it("a manager keeps the runs of its jobs, and a paused schedule stays paused", async () => {
-    const managers = new StoredManagers([join(await unpacked(release, "jobs"), "jobs")], Date.parse("2027-01-03"))
+    const managers = new StoredManagers([join(await unpacked(release, "jobs"), "jobs")], Date.parse("2027-01-05"))
     onTestFinished(() => managers.close())
     expect(managers.ask({ op: "stack.history", name: "clock" })).toMatchObject(history)
     managers.settle()
@@ -33,7 +39,7 @@ describe.each([
     expect(runs.clock_failed?.Last).toMatchObject({ Result: "failed", Failure: { ExitCode: 3 } })
     expect(runs.clock_paused?.Started).toEqual([[firstRun, pausedAfter]])
     expect(runs.clock_tick?.Started?.[0]?.[0]).toBe(firstRun)
-    expect(runs.clock_tick?.Next).toBeGreaterThan(Date.parse("2027-01-03"))
+    expect(runs.clock_tick?.Next).toBeGreaterThan(Date.parse("2027-01-05"))
   })
 
   it("a backup has the image that its manager rebuilt from a patch", async () => {

@@ -23,7 +23,7 @@ interface KeptRun {
   readonly outcome: { readonly steps: ReadonlyArray<string> }
 }
 
-const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"]
+const releases = ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"]
 const schedules = releases.flatMap((release) => [`${release}/chaos-raft.json`, `${release}/chaos-cluster.json`])
 
 it.each(schedules)("a kept schedule runs all its steps and passes: %s", (name) => {
@@ -42,6 +42,9 @@ it.each([
   ["0.10.0", "releases"],
   ["0.9.0", "routines"],
   ["0.10.0", "routines"],
+  ["0.11.0", "releases"],
+  ["0.11.0", "routines"],
+  ["0.11.0", "links"],
 ])("a kept schedule of %s with %s runs all its steps and passes", (release, name) => {
   const { schedule, outcome }: KeptRun = JSON.parse(readFileSync(`test/releases/${release}/chaos-${name}.json`, "utf8"))
   const setup = (cluster: Cluster): void => {
@@ -96,7 +99,7 @@ it.each(releases)(
   },
 )
 
-it.each(["0.9.0", "0.10.0"])(
+it.each(["0.9.0", "0.10.0", "0.11.0"])(
   "a Raft schedule that %s printed without its defaults means the same as the whole one",
   (release) => {
     const { schedule, whole } = JSON.parse(readFileSync(`test/releases/${release}/chaos-raft-short.json`, "utf8"))

@@ -14,6 +14,7 @@ it.each([
   ["0.8.0", "2027-01-02"],
   ["0.9.0", "2027-01-02"],
   ["0.10.0", "2027-01-03"],
+  ["0.11.0", "2027-01-05"],
 ])(
   "a manager of %s with autolock opens with its key, and has its services and its encrypted layers",
   async (release, day) => {

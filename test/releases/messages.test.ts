@@ -70,6 +70,12 @@ const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "x-drydock-release": "0.10.0",
     "x-drydock-format": "5",
   },
+  "0.11.0": {
+    "x-drydock-instance": instanceId,
+    "x-drydock-life": instanceId,
+    "x-drydock-release": "0.11.0",
+    "x-drydock-format": "5",
+  },
 }
 const releases = Object.keys(hellos)
 

@@ -19,6 +19,7 @@ it.each([
   { release: "0.8.0", day: "2027-01-02", Home: "manager1", more: ["themes-3c3e2c_fbae60b7", "app.1_scratch-ad8614"] },
   { release: "0.9.0", day: "2027-01-02", Home: "manager2", more: ["themes-3c3e2c_80136b0e", "app.1_scratch-ad8614"] },
   { release: "0.10.0", day: "2027-01-03", Home: "manager3", more: ["themes-3c3e2c_8cccdf1a", "app.1_scratch-ad8614"] },
+  { release: "0.11.0", day: "2027-01-05", Home: "manager1", more: ["themes-3c3e2c_ceb8c732", "app.1_scratch-ad8614"] },
 ])(
   "a project of $release keeps the names and homes of its volumes, and can be rolled back",
   async ({ release, day, Home, more }) => {
@@ -37,6 +38,7 @@ it.each([
   ["0.8.0", "2027-01-02"],
   ["0.9.0", "2027-01-02"],
   ["0.10.0", "2027-01-03"],
+  ["0.11.0", "2027-01-05"],
 ])("the releases of %s keep their outcomes, commits and users", async (release, day) => {
   const managers = await managersOf(release, day)
   for (const name of ["shop", "notes"]) {
@@ -51,6 +53,7 @@ it.each([
   ["0.7.0", { id: "6rirwh33f3isyxbfthotp4kb1", revision: 2 }],
   ["0.8.0", { id: "aws2joetc6h6cjztn4f6xze8z", revision: 2 }],
   ["0.10.0", { id: "cmoxs025ty9jv50hvambf5neo", revision: 2 }],
+  ["0.11.0", { id: "d75uoiwwj3522gk5hfy2qzbl4", revision: 2 }],
 ])("the marks that %s wrote in a move still show which copy is the newer one", async (release, newer) => {
   const folder = await unpacked(release, "marks")
   const older = { id: newer.id, generation: 1, left: expect.anything() }

@@ -67,6 +67,7 @@ describe("a recording of another release", () => {
     ["0.8.0", "recording.jsonl", "febdd72705a4"],
     ["0.9.0", "recording.jsonl", "82e4304dc4fd"],
     ["0.10.0", "recording.jsonl", "2d9e322ac493"],
+    ["0.11.0", "recording.jsonl", "5d6c42db2010"],
   ])("of %s ends with the deployed project and the rollback that its screen showed", async (release, name, tag) => {
     const { services } = (await replayFile(`test/releases/${release}/${name}`)).end.status
     const images = services.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0]])
@@ -77,7 +78,7 @@ describe("a recording of another release", () => {
     })
   })
 
-  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0"])(
+  it.each(["0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"])(
     "of %s with requests to a published port ends with its rollback",
     async (release) => {
       const { services } = (await replayFile(`test/releases/${release}/recording-ports.jsonl`)).end.status
@@ -86,6 +87,14 @@ describe("a recording of another release", () => {
       ])
     },
   )
+
+  it("of 0.11.0 with generic resources, a bandwidth and a range of ports ends with its update", async () => {
+    const { services } = (await replayFile("test/releases/0.11.0/recording-confirmation.jsonl")).end.status
+    expect(services.find(({ Spec }) => Spec.Name === "site_web")).toMatchObject({
+      Spec: { TaskTemplate: { ContainerSpec: { Image: "nginx:1.27" } } },
+      UpdateStatus: { State: "completed" },
+    })
+  })
 
   it("of 0.4.0 ends with the services, the rollback and the drained node that its screen showed", async () => {
     const { services, nodes } = (await replayFile(keptOf("0.4.0"))).end.status
