@@ -4,12 +4,12 @@
 
 import { spawnSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
+import type { Orchestrator } from "../core/model/differences.ts"
 import type { Task } from "../core/model/index.ts"
 import type { Action } from "../rehearsal/action.ts"
 import { measure, type ServiceOutcome } from "../rehearsal/outcome.ts"
 import { Rehearsal } from "../rehearsal/rehearsal.ts"
 import { nodesOf as rehearsed } from "../rehearsal/shape.ts"
-import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import { readStack } from "../sim/cluster/stack.ts"
 import { call } from "../testbed/api.ts"
 import { missingDockerd, startDockerd } from "../testbed/dockerd.ts"

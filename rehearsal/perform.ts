@@ -4,7 +4,6 @@ import { type Millis, seconds } from "../core/instant.ts"
 import type { ContainerSpec } from "../core/model/container-spec.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
 import { perform as performAction } from "../sim/actions/table.ts"
-import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import type { Simulation } from "../sim/cluster/simulation.ts"
 import type { ImageBehaviour } from "../sim/docker/engine/image-behaviour.ts"
 import {
@@ -24,7 +23,6 @@ export class ActionError extends Error {}
 /** What actions need of a rehearsal. */
 export interface Stage {
   readonly cluster: Simulation
-  readonly as: Orchestrator | undefined
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly images: ReadonlyArray<ImageBehaviour>
   /** By their full names, the services as they were deployed. */
@@ -47,15 +45,8 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
   else if ("crash" in action) each(action.crash, (node) => cluster.act({ do: "crash", host: node }))
   else if ("stop" in action) each(action.stop, (node) => shutDown(stage, node))
   else if ("start" in action) each(action.start, (node) => cluster.act({ do: "start", host: node }))
-  // Docker Swarm is a part of the engine, so its node stops and starts with it.
-  else if ("stop engine" in action)
-    each(action["stop engine"], (node) =>
-      stage.as === "swarm" ? shutDown(stage, node) : cluster.act({ do: "engine-down", host: node }),
-    )
-  else if ("start engine" in action)
-    each(action["start engine"], (node) =>
-      stage.as === "swarm" ? cluster.act({ do: "start", host: node }) : cluster.act({ do: "engine-up", host: node }),
-    )
+  else if ("stop engine" in action) each(action["stop engine"], (host) => cluster.act({ do: "engine-down", host }))
+  else if ("start engine" in action) each(action["start engine"], (host) => cluster.act({ do: "engine-up", host }))
   else if ("drain" in action) each(action.drain, (node) => cluster.act({ do: "drain", host: node }))
   else if ("pause" in action) each(action.pause, (node) => cluster.act({ do: "pause", host: node }))
   else if ("activate" in action) each(action.activate, (node) => cluster.act({ do: "activate", host: node }))
@@ -104,19 +95,20 @@ function selected(stage: Stage, text: string): ReadonlyArray<string> {
 }
 
 /** The node stops first, then its containers exit with 0. The managers learn of that when the node is back. */
-function shutDown({ cluster, as }: Stage, host: string): void {
+function shutDown({ cluster }: Stage, host: string): void {
   // A leader would go on for a moment, and report the exits of its containers.
-  if (as !== "swarm" && cluster.leader() === host) {
+  const { announcesStop } = cluster.world.policy
+  if (announcesStop && cluster.leader() === host) {
     cluster.act({ do: "transfer" })
     cluster.run(100)
   }
-  if (as !== "swarm") cluster.act({ do: "stop", host })
+  if (announcesStop) cluster.act({ do: "stop", host })
   for (const { Id, State } of cluster.world.host(host)?.engine.containers() ?? []) {
     const fault = { kind: "exit", containerId: Id, exitCode: 0 } as const
     if (State.Status === "running") cluster.apply({ type: "engine", host, request: { op: "fault", fault } })
   }
-  // A node of Docker Swarm neither announces its stop nor hands over its leadership.
-  if (as === "swarm") cluster.act({ do: "crash", host })
+  // Such a stop ends the engine at once.
+  if (!announcesStop) cluster.act({ do: "stop", host })
 }
 
 function reboot(

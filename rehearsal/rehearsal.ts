@@ -2,15 +2,16 @@ import { wantedStack } from "../client/wanted-stack.ts"
 import { descope, type StackSpecs } from "../compose/index.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../core/instant.ts"
 import type { Healthcheck } from "../core/model/container-spec.ts"
-import { isJobMode, isToRun, modeOf, type Service, type ServiceSpec } from "../core/model/index.ts"
+import type { Orchestrator } from "../core/model/differences.ts"
+import { isToRun, type Service, type ServiceSpec } from "../core/model/index.ts"
 import type { Release } from "../core/model/stack.ts"
+import { policies } from "../core/store/policy.ts"
 import { complete } from "../core/work.ts"
 import { releasesOf } from "../nodes/manager/stacks/records.ts"
 import type { Refusal } from "../nodes/protocol/release.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
 import { hasLatestVersion } from "../scheduler/current-task.ts"
 import { RequestError } from "../sim/cluster/errors.ts"
-import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import { Simulation } from "../sim/cluster/simulation.ts"
 import { deploySpecs, makeExternals, StackError } from "../sim/cluster/stack.ts"
 import { defaultStart } from "../sim/cluster/world.ts"
@@ -58,7 +59,6 @@ const settling_max: Millis = seconds(300)
 export class Rehearsal implements Stage {
   readonly cluster: Simulation
   readonly monitor: Monitor
-  readonly as: Orchestrator | undefined
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly specs: ReadonlyMap<string, ServiceSpec>
@@ -79,7 +79,6 @@ export class Rehearsal implements Stage {
   constructor(options: RehearsalOptions) {
     const { seed, nodes, stack, running = stack, others, images = [], ports, as, record } = options
     this.isProjectDeploy = options.isProjectDeploy ?? false
-    this.as = as
     this.#stack = stack
     this.#ports = ports
     this.nodes = nodes
@@ -96,7 +95,8 @@ export class Rehearsal implements Stage {
     const lasting = stack.services.filter((spec) => !isJob(spec))
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
-    this.#quietTimeout = (as === "swarm" ? swarmTimeout : drydockTimeout) + this.#undecided + this.#restartDelay
+    this.#quietTimeout =
+      (policies[as ?? "drydock"].electsQuickly ? drydockTimeout : swarmTimeout) + this.#undecided + this.#restartDelay
 
     const world = {
       seed: String(seed),
@@ -168,8 +168,7 @@ export class Rehearsal implements Stage {
 
   #simulated(part: StackSpecs): StackSpecs {
     const names = [...this.specs.keys()].map((name) => this.shortName(name))
-    const services = this.as === "swarm" ? part.services.map(asOnSwarm) : part.services
-    return withStandIns({ ...part, services }, this.images, { names, ports: this.#ports })
+    return withStandIns(part, this.images, { names, ports: this.#ports })
   }
 
   get now(): Instant {
@@ -330,13 +329,6 @@ export class Rehearsal implements Stage {
     const nodes = [...(store?.all("nodes") ?? [])].map(({ Status }) => Status.State)
     return [...lines, ...nodes, this.cluster.leader()].join("\n")
   }
-}
-
-/** Docker Swarm restarts a failed job forever, whatever its `max_attempts`. */
-function asOnSwarm(spec: ServiceSpec): ServiceSpec {
-  const { RestartPolicy } = spec.TaskTemplate
-  if (!isJobMode(modeOf(spec)) || !RestartPolicy?.MaxAttempts) return spec
-  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, RestartPolicy: { ...RestartPolicy, MaxAttempts: 0 } } }
 }
 
 /** How long a health check may leave open whether a container is well. */

@@ -1,3 +1,4 @@
+import { type Difference, differences } from "../core/model/differences.ts"
 import { type Surroundings, surroundingsOf } from "./batch.ts"
 import { examine, type Finding, worstFirst } from "./finding.ts"
 import { withAcceptances, withBaseline } from "./gate.ts"
@@ -80,11 +81,11 @@ async function playStack(
   return [started, ...others]
 }
 
-/** The differences between Drydock and Docker Swarm that the simulation does not model, by target. */
+const caveats = Object.values<Difference>(differences).flatMap(({ caveat }) => caveat ?? [])
+
+/** What the simulation does not model, by target. */
 const notModelled = {
-  swarm: [
-    "Swarm's behaviour in three cases, where Drydock's is simulated (a new leader during an update, a cut-off manager that returns, the rollback of a replica that has used up max_attempts)",
-  ],
+  swarm: [`Swarm's behaviour where Drydock's is simulated (${caveats.join(", ")})`],
   drydock: ["Drydock's connection draining (tasks get a fixed 2 s, as on Docker Swarm)"],
   compose: ["bad releases (docker compose never rolls back)"],
 }

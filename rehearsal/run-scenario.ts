@@ -225,14 +225,15 @@ function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
 
 /** A volume of the same name that the new node has, such as for another service, is no help. */
 function dataLeftBehind(
-  { cluster, namespace, as }: Rehearsal,
+  { cluster, namespace }: Rehearsal,
   { Spec }: Service,
   placed: ScenarioOutcome["placed"],
 ): ServiceOutcome["data"] {
   if (cluster.leader() === undefined) return undefined
   const container = Spec.TaskTemplate.ContainerSpec ?? {}
   // Such a task runs on another node only once its volumes have moved there.
-  if (as !== "swarm" && boundClaims(Spec).length > 0 && boundData(container) === undefined) return undefined
+  if (cluster.world.policy.knowsVolumes && boundClaims(Spec).length > 0 && boundData(container) === undefined)
+    return undefined
   const volume =
     boundData(container) ?? writableMounts(container, "").find(({ kind, isData }) => kind === "local" && isData)?.source
   const homes = Object.keys(placed).filter((node) => placed[node]?.includes(descope(namespace, Spec.Name)))

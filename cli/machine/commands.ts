@@ -215,7 +215,7 @@ export const fail = define({
   examples: [
     ["drydock machine fail worker1 oom web", "Make a container run out of memory"],
     ["drydock machine fail worker1 registry-down", "Make pulls fail until 'recover'"],
-    ["drydock machine fail worker1 engine-down", "Stop the machine's Docker engine, but not its node"],
+    ["drydock machine fail worker1 engine-down", "Stop the machine's Docker engine; a Drydock node keeps running"],
   ],
   run: async (cli, { args: [machine = "", fault = "", container] }) => {
     await testMachines(cli).fail(machine, fault, container)

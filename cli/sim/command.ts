@@ -1,6 +1,8 @@
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
+import { ignoresLabels, offerLabels } from "../../core/model/carried/offer.ts"
+import type { Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as declare, noArgs } from "../command.ts"
@@ -20,6 +22,7 @@ export const command = declare({
     ),
     speed: float("Speed of simulated time (default 1)"),
     seed: text("Seed for all random choices (default: a new one)"),
+    as: text('What to simulate: "drydock", or "swarm" for Docker Swarm', { initial: "drydock" }),
     node: nodeOptions,
     "engine-version": engineVersionOption,
     like: text("Copy a swarm: a docker context, an address, or a file of 'drydock snapshot'"),
@@ -32,6 +35,7 @@ export const command = declare({
   },
   examples: [
     ["drydock sim", "Start three managers and three workers, on ports from 2375"],
+    ["drydock sim --as swarm", "Behave as Docker Swarm does, where Drydock differs"],
     ["drydock sim --demo", "Also deploy an example application"],
     [
       "drydock sim --managers 0 --workers 5",
@@ -48,7 +52,13 @@ export const command = declare({
     ],
   ],
   async run(cli, { flags, changed }) {
+    const orchestrator = flags.as
+    if (orchestrator !== "drydock" && orchestrator !== "swarm") throw new CliError("--as must be drydock or swarm", 125)
     const like = flags.like === "" ? undefined : await snapshotOf(cli, flags.like)
+    if (like && !changed.has("as") && runsDocker(like))
+      cli.err(
+        "Note: this swarm runs Docker Swarm, but its copy behaves like Drydock. To simulate Docker's, pass --as swarm\n",
+      )
     const copied = like?.nodes.filter(({ role }) => role === "manager").length
     const managers = copied ?? flags.managers ?? 3
     if (managers > 7) throw new CliError("--managers must be at most 7", 125)
@@ -75,6 +85,7 @@ export const command = declare({
       managers,
       workers,
       ...setup.success,
+      orchestrator,
       like,
       // A copy of a swarm lacks its passwords and files.
       strict: !flags.lenient && like === undefined,
@@ -95,6 +106,10 @@ export const command = declare({
 /** Loaded only when it is asked for. */
 const snapshotOf = async (cli: Cli, name: string) =>
   (await (await import("../../rehearsal/snapshot/like.ts")).snapshotFrom(cli, name)).like
+
+/** Drydock's nodes name their features in an engine label. */
+const runsDocker = ({ nodes }: Snapshot): boolean =>
+  nodes.every(({ labels }) => (labels?.[offerLabels.features] ?? ignoresLabels) === ignoresLabels)
 
 /** Short enough to be typed again. */
 const newSeed = (now: number): string => (now % 36 ** 5).toString(36)

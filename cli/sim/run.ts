@@ -7,6 +7,7 @@ import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import { buildAhead } from "../../core/platform/clone.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
@@ -34,6 +35,7 @@ export interface SimulationOptions extends NodeSetup {
   readonly mayTakeNextPort: boolean
   readonly speed: number
   readonly seed: string
+  readonly orchestrator: Orchestrator
   /** Tasks fail where real ones would. */
   readonly strict: boolean
   /** The swarm that this is a copy of: its nodes, and what runs on them. */
@@ -69,7 +71,7 @@ export async function runSimulation(cli: Cli, options: SimulationOptions): Promi
 }
 
 const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOptions) {
-  const { managers, workers, seed, speed, like } = options
+  const { managers, workers, seed, speed, like, orchestrator } = options
   const copy = like && worldOf(like.nodes)
   const stack = options.stack && readStackFile(options.stack, cli)
   if (stack?.ignored) cli.err(`${stack.ignored}\n`)
@@ -86,6 +88,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     start: opening - head_ms,
     sizes: options.sizes,
     strict: options.strict,
+    ...(orchestrator !== "drydock" && { orchestrator }),
     ...copy,
     ...(file && { record: file.write }),
     program: drydockVersion,
@@ -136,6 +139,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     isDemo: options.isDemo === true,
     host,
     seed,
+    orchestrator,
     managers,
     workers,
     status: () => (options.screen ? servers.statusWithUsage() : servers.status()),

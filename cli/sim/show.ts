@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import type { Engine } from "../../client/engine-client.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Cli } from "../cli.ts"
 import type { ReadHistory } from "../watch/app/history-reader.ts"
@@ -14,9 +15,15 @@ export interface ShowOptions {
   readonly host: string
   readonly isDemo: boolean
   readonly seed: string
+  readonly orchestrator: Orchestrator
   readonly managers: number
   readonly workers: number
   readonly status: () => ClusterStatus
+}
+
+const behaviours: Readonly<Record<Orchestrator, string>> = {
+  drydock: "It behaves like Drydock. To simulate Docker Swarm, pass --as swarm.",
+  swarm: "It behaves like Docker Swarm.",
 }
 
 /** Shows the cluster until the user quits, on a live screen or as lines. */
@@ -26,6 +33,7 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
     if (!screen) {
       cli.out(`drydock: a simulated cluster of ${managers} managers and ${workers} workers, seed ${seed}\n`)
       cli.out(`\n  export DOCKER_HOST=${host}\n  docker node ls\n\n`)
+      cli.out(`${behaviours[options.orchestrator]}\n\n`)
     }
     const hint = screen ? [`export DOCKER_HOST=${host}`, "? help  : command  q quit"] : []
     const { stdout, stderr, stdin } = process

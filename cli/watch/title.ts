@@ -137,9 +137,11 @@ function timeParts(
       : { rank: 0, line: [span(`${elapsed(age_ms)} old`.padStart(lineWidth(time.line)), { fg: "warn", bold: true })] }
   if (simulation === undefined)
     return via === undefined ? [when] : [{ rank: 5, line: [span(`via ${via}`, faint)] }, when]
-  const { seed, speed, started, recorded } = simulation
+  const { seed, speed, started, recorded, orchestrator } = simulation
   const pace = span(recorded ? "recorded" : speedText(speed, glyphs), speed === 0 ? { fg: "warn", bold: true } : {})
   return [
+    ...(orchestrator === "swarm" ? [{ rank: 1, line: [span("as Swarm", { bold: true })] }] : []),
+    ...(orchestrator === "drydock" ? [{ rank: 8, line: [span("as Drydock", faint)] }] : []),
     { rank: 5, line: [span("seed ", faint), span(seed)] },
     { rank: speed === 1 && !recorded ? 6 : 0, line: [pace] },
     { rank: 7, line: [span(`+${elapsed(now - started)}`, faint)] },

@@ -6,6 +6,7 @@ import type { TaskStatus } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage, ManagerRedirect } from "../protocol/dispatcher.ts"
@@ -47,7 +48,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly nodeId: string
   readonly #timing: AgentTiming
   readonly #confirmsNetworks: boolean
-  readonly #offersTasks: boolean
+  readonly #policy: Policy
   readonly #connection: Session
   readonly #reports: StatusReporter
   readonly #logs: LogPublisher
@@ -66,7 +67,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly #unapplied = new UnappliedChanges()
   #rollCall: RollCallAnswer | undefined
   #leaving: LeaveNotice | undefined
-  readonly records = new NodeNetworks()
+  readonly records: NodeNetworks
   readonly #news: ChangeDetector
   #now: Instant
   #wallOffset: Millis = 0
@@ -76,7 +77,8 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.nodeId = options.nodeId
     this.#now = options.now
     this.#timing = options.timing ? { ...defaultAgentTiming, ...options.timing } : defaultAgentTiming
-    this.#offersTasks = options.offersTasks ?? true
+    this.#policy = options.policy ?? policies.drydock
+    this.records = new NodeNetworks(undefined, this.#policy)
 
     this.#connection = new Session({ ...options, timing: this.#timing }, options.now)
     this.#news = new ChangeDetector(options.managers)
@@ -104,6 +106,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       controller: {
         node: { id: options.nodeId, description: options.description },
         timing: this.#timing,
+        policy: this.#policy,
         asksForDrain: this.#confirmsNetworks,
         volumes: this.#volumes,
       },
@@ -206,6 +209,13 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return this.records.networks
   }
 
+  /** In Docker's swarm, an engine lists the networks of its running tasks, also after the swarm has removed them. */
+  engineNetworks(): ReadonlyArray<Network> {
+    if (this.#policy.forgetsRemovedNetworks) return []
+    const used = [...this.#tasks.controllers.values()].flatMap((task) => (task.mayWrite ? task.networks : []))
+    return [...new Map(used.map((network) => [network.ID, network])).values()]
+  }
+
   /** From the first use on, the node indexes every endpoint of its networks. */
   get view(): NetworkView {
     return this.records.view
@@ -300,7 +310,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       ...message,
       ...this.records.digests(),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
-      ...(this.#offersTasks && this.#tasks.offer()),
+      ...(this.#policy.adoptsTasks && this.#tasks.offer()),
       ...(this.#volumes && { features: announcedFeatures }),
     }
   }

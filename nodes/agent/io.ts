@@ -3,6 +3,7 @@ import type { Instant } from "../../core/instant.ts"
 import type { DiskReport, NodeDescription, NodeProblem } from "../../core/model/node.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { Random } from "../../core/random.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
 import type { MarksListed, VolumeCommand, VolumeEvent } from "../engine/volumes.ts"
 import type { RecordChanges } from "../network/record.ts"
@@ -95,8 +96,8 @@ export interface AgentOptions {
   readonly random: Random
   readonly now: Instant
   readonly timing?: Partial<AgentTiming>
-  /** False: a registration does not name the running tasks, so none is adopted, as in Docker's swarm. */
-  readonly offersTasks?: boolean | undefined
+  /** Default: Drydock's. */
+  readonly policy?: Policy | undefined
   /** The host carries out `volume` commands. Without that, the node takes no orders for volumes. */
   readonly handlesVolumes?: boolean
   /** The host takes time to change its networks, and confirms each change with `applied`. */

@@ -1,5 +1,6 @@
 import { limits } from "../../core/limits.ts"
 import type { Network } from "../../core/model/network.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import { digestOf } from "../network/digest.ts"
 import { type NetworkRecord, noChanges, type RecordChanges, type ServiceRecord } from "../network/record.ts"
 import { byNetwork, RecordLog } from "../network/record-log.ts"
@@ -20,8 +21,10 @@ export class NodeNetworks {
   readonly #logs = new Map<string, RecordLog>()
   #view: NetworkView | undefined
   #unreachable: ReadonlyArray<string> = []
+  readonly #policy: Policy
 
-  constructor(view?: NetworkView) {
+  constructor(view?: NetworkView, policy = policies.drydock) {
+    this.#policy = policy
     this.#view = view
   }
 
@@ -33,7 +36,7 @@ export class NodeNetworks {
   }
 
   #viewOf(logs: Iterable<RecordLog>): NetworkView {
-    const view = new NetworkView()
+    const view = new NetworkView(this.#policy)
     view.setUnreachable(this.#unreachable)
     for (const { records } of logs) view.apply({ ...noChanges, put: records })
     return view

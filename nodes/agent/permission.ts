@@ -1,9 +1,10 @@
 import { containerLabel } from "../../core/model/carried/container-keys.ts"
 import { hooksLabel } from "../../core/model/carried/hooks.ts"
 import { describeNeed, isLasting, isMet, needsOf } from "../../core/model/carried/needs.ts"
-import { ignoresLabels, offerOf } from "../../core/model/carried/offer.ts"
+import { offerOf } from "../../core/model/carried/offer.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
 /**
@@ -16,9 +17,9 @@ export function refusalOf(spec: TaskSpec, own: NodeDescription): string | undefi
 }
 
 /** The assignment without the labels that this node does not act on. */
-export function asUnderstood(assignment: Assignment, own: NodeDescription): Assignment {
+export function asUnderstood(assignment: Assignment, policy: Policy): Assignment {
   const { spec } = assignment
-  if (needsOf(spec).length === 0 || !offerOf(own).features.includes(ignoresLabels)) return assignment
+  if (policy.honoursComposeKeys || needsOf(spec).length === 0) return assignment
   const Labels = hooksLabel.written(containerLabel.written(spec.ContainerSpec?.Labels, {}), {})
   return { ...assignment, spec: { ...spec, ContainerSpec: { ...spec.ContainerSpec, Labels } } }
 }

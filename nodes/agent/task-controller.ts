@@ -7,6 +7,7 @@ import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isOfProject } from "../../core/model/project-labels.ts"
 import { isTerminal, stateRank, type Task, type TaskState, type TaskStatus } from "../../core/model/task.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { dataFoldersIn } from "../../scheduler/data/holdings.ts"
 import { writtenSources } from "../../scheduler/data/sharing.ts"
@@ -58,6 +59,7 @@ import type { VolumeController } from "./volumes/controller.ts"
 export interface ControllerOptions {
   readonly node: TemplateNode
   readonly timing: AgentTiming
+  readonly policy: Policy
   /** Whether stopping a task waits for the leader to confirm that its connections are drained. */
   readonly asksForDrain: boolean
   readonly controllers: ReadonlyMap<string, TaskController>
@@ -297,7 +299,7 @@ export class TaskController implements LocalTask {
   }
 
   assign(assignment: Assignment): void {
-    this.#assignment = asUnderstood(assignment, this.#options.node.description)
+    this.#assignment = asUnderstood(assignment, this.#options.policy)
     // A pull leaves nothing to undo, so a stopping task does not wait for it.
     if (this.#busy === "pull" && this.#shouldStop) this.#busy = undefined
   }
@@ -579,7 +581,7 @@ export class TaskController implements LocalTask {
 
   /** Starts the container once its preconditions are met. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
-    const { node, controllers, volumes } = this.#options
+    const { node, policy, controllers, volumes } = this.#options
     const launch: Launch = {
       now,
       containerId,
@@ -589,6 +591,7 @@ export class TaskController implements LocalTask {
       assignment: this.#needAssignment(),
       hooks: this.#hooks,
       node,
+      policy,
       controllers,
       volumes,
     }

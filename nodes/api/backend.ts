@@ -93,7 +93,9 @@ export interface LocalView {
   readonly networks: ReadonlyArray<LocalNetwork>
   /** The swarm networks that this host is on. They are listed when it cannot query the cluster. */
   readonly joinedNetworks: ReadonlyArray<Network>
-  /** The records of these networks. */
+  /** See `Agent.engineNetworks`. */
+  readonly engineNetworks?: ReadonlyArray<Network>
+  /** The records of the joined networks. */
   readonly networkView?: NetworkView
   /** What the leader has last told this node about a volume. */
   readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined

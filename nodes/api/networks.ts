@@ -26,12 +26,14 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const wrong = networkFilterError(filters)
   if (wrong) return yield* Effect.fail(wrong)
   // A host that cannot query the cluster lists the swarm networks that it is on.
-  const { networks, joinedNetworks } = gateway.local()
+  const { networks, joinedNetworks, engineNetworks = [] } = gateway.local()
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(joinedNetworks, filters)),
   )
   const local = networks.filter((network) => networkMatches(network, filters))
-  return json([...(Array.isArray(swarm) ? swarm : []), ...local.map((network) => renderLocalNetwork(network))])
+  const listed = Array.isArray(swarm) ? swarm : []
+  const removed = swarmNetworks(engineNetworks, filters).filter(({ Id }) => !listed.some((other) => other.Id === Id))
+  return json([...listed, ...removed, ...local.map((network) => renderLocalNetwork(network))])
 })
 
 /** Looks for a local network by ID or name, then for a swarm network, then for a local one by ID prefix. */
@@ -104,6 +106,8 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   if (exactly(gateway.local().networks, spec.Name) && !predefinedNetworks.includes(spec.Name)) {
     return yield* Effect.fail(nameTaken(spec.Name))
   }
+  if (gateway.local().engineNetworks?.some(({ Spec }) => Spec.Name === spec.Name))
+    return yield* Effect.fail(nameTaken(spec.Name))
   const pattern = spec.ConfigFrom?.Network
   if (pattern && exactly(gateway.local().networks, pattern)?.ConfigOnly !== true)
     return yield* Effect.fail(noConfiguration(pattern))

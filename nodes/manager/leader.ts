@@ -6,6 +6,7 @@ import { limits } from "../../core/limits.ts"
 import { chargeFor, Portion } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import type { Work } from "../../core/work.ts"
 import { ControlPlane, type Silences } from "../../scheduler/control-plane.ts"
@@ -145,7 +146,8 @@ export class Leader {
     })
     this.#controlPlane = new ControlPlane({
       random,
-      isOverdue: (now, nodeId) => this.dispatcher.isOverdue(now, nodeId),
+      isOverdue: (now, nodeId) =>
+        this.dispatcher.isOverdue(now, nodeId) && policyOf(options.raft.store).avoidsOverdueNodes,
       isLostLeader: options.isLostLeader,
       confirmations: this.dispatcher.rollCall,
     })

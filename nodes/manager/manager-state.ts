@@ -40,6 +40,7 @@ export class ManagerState {
       stored,
       limits: options.limits,
       timing: options.timing,
+      preVote: options.preVote,
       decode: options.decode,
       encode: options.encode,
       observe: options.observeRaft,

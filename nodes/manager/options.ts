@@ -33,6 +33,8 @@ export interface ManagerOptions {
   readonly storeBytes_max?: number | undefined
   /** Overrides Raft's default timeouts. */
   readonly timing?: Partial<Timing> | undefined
+  /** Default: true. */
+  readonly preVote?: boolean | undefined
   /** The shortest election timeout, in place of the swarm's setting, which only a leader can change. */
   readonly electionTimeout_ms?: Millis | undefined
   /** Reads an entry of the log, by its index. Default: `decodeChangeSet`. */

@@ -1,5 +1,6 @@
 import { isOpenNetwork } from "../../core/model/project-labels.ts"
 import { KeyIndex } from "../../core/store/key-index.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import { byGatewayOrder } from "./gateway-order.ts"
 import type { AttachedNetwork, Endpoint, NetworkRecord, Peer, RecordChanges, ServiceRecord } from "./record.ts"
 import { isSameRecord, keyOf } from "./record.ts"
@@ -50,6 +51,11 @@ export class NetworkView {
   revision = 0
   /** Record keys by name and address (see `placesOf`). Built on first use. */
   #index: KeyIndex<string> | undefined
+  readonly #policy: Policy
+
+  constructor(policy = policies.drydock) {
+    this.#policy = policy
+  }
 
   /** Applies changes, or with `complete` replaces all records. Returns what has changed. */
   apply({ leave, drop, put }: RecordChanges, complete = false): ReadonlyArray<AppliedRecord> {
@@ -174,7 +180,8 @@ export class NetworkView {
     const reachable = active.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
     const staying = reachable.filter(({ isWithdrawn }) => !isWithdrawn)
     // An endpoint that may fail is better than none.
-    const chosen = [staying, reachable].find((some) => some.length > 0) ?? active
+    const lastResort = reachable.length > 0 ? reachable : active
+    const chosen = staying.length === 0 && this.#policy.routesToLastTask ? lastResort : staying
     members?.active.set(serviceId, chosen)
     return chosen
   }
@@ -293,12 +300,21 @@ export class NetworkView {
       ...(isReady && own.serviceId === serviceId ? [own] : []),
       ...this.activeEndpoints(id, serviceId),
     ]
-    const ofServices = services.flatMap(({ serviceId, virtualIp }) =>
-      ofTasks || virtualIp === undefined ? addressesOf(tasksOf(serviceId)) : [virtualIp],
-    )
+    const ofServices = services.flatMap(({ serviceId, virtualIp }) => {
+      if (ofTasks || virtualIp === undefined) return addressesOf(tasksOf(serviceId))
+      return this.#policy.resolvesIdleServices || this.#hasBackend(id, serviceId) ? [virtualIp] : []
+    })
     // As in Docker, a name that is a service's and also a hostname has the addresses of both.
     const addresses = [...new Set([...ofServices, ...addressesOf(containers)])]
     return addresses.length > 0 || services.some(keepsNames) ? { addresses } : { addresses, isMissing: true }
+  }
+
+  /** Docker names a service from when its first task is healthy until its last one has exited, or its node is lost. */
+  #hasBackend(id: string, serviceId: string): boolean {
+    const endpoints = [...(this.#networks.get(id)?.endpoints.get(serviceId)?.values() ?? [])]
+    return endpoints.some(
+      ({ isActive, hasServed, nodeId }) => (isActive || hasServed) && !this.#unreachable.has(nodeId),
+    )
   }
 
   /** Without the task's predecessor or successor. None until it is healthy, or its health check could reach them. */

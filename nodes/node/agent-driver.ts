@@ -62,7 +62,7 @@ export function startAgent(
     managers: identity.managers,
     random: platform.random.fork("agent"),
     now: platform.now(),
-    offersTasks: platform.adoptsTasks,
+    policy: platform.policy,
     handlesVolumes: platform.volumes !== undefined,
     confirmsNetworks: platform.networksApplied !== undefined,
   })

@@ -15,7 +15,7 @@ export interface NewSwarm extends Addresses, Addressing, Pick<InitRequest, "avai
 
 /** A new swarm, of which this host is the only node. Calls back with who that makes it, and the key under which the swarm is locked, if it is. */
 export function bootstrapSwarm(
-  { authority, random }: Platform,
+  { authority, random, policy }: Platform,
   { addr, advertiseAddr, listenAddr, dataPathAddr, natAddr, spec, availability, ownRoot, ...addressing }: NewSwarm,
   done: (identity: Identity, unlockKey: string | undefined) => void,
 ): void {
@@ -31,6 +31,7 @@ export function bootstrapSwarm(
       tokens,
       ...addressing,
       ...(isLocked && { unlockKey }),
+      ...(policy?.orchestrator === "swarm" && { imitates: "swarm" }),
       nodes: [
         {
           nodeId,

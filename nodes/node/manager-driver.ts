@@ -35,6 +35,7 @@ export function startManager(
     stored,
     limits: platform.raftLimits,
     timing: platform.raftTiming,
+    preVote: platform.policy?.usesPreVote,
     electionTimeout_ms: platform.electionTimeout_ms,
     logAssertion: platform.logAssertion,
     observeRaft: member.observeRaft,

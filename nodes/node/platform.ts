@@ -6,6 +6,7 @@ import type { Availability, NodeDescription } from "../../core/model/node.ts"
 import type { RootCa } from "../../core/model/root-ca.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied } from "../../core/store/change.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { Limits, PersistentState, Save, Timing } from "../../raft/index.ts"
 import type { RaftStatus } from "../../raft/status.ts"
 import type { AgentInput, AgentOutput } from "../agent/agent.ts"
@@ -56,8 +57,8 @@ export interface Platform {
   readonly raftTiming?: Partial<Timing>
   readonly electionTimeout_ms?: ManagerOptions["electionTimeout_ms"]
   readonly logAssertion?: ManagerOptions["logAssertion"]
-  /** False: tasks that were given up with their node are always stopped when it returns, as in Docker's swarm. */
-  readonly adoptsTasks?: boolean | undefined
+  /** Default: Drydock's. Only a simulation has another. */
+  readonly policy?: Policy | undefined
   /** A step of the manager has done so much work, as WorkMeter counts it. Absent where work takes its time by itself. */
   readonly charge?: (units: number) => void
   /** Observers for metrics, logs and events. */

@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../../core/instant.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import type { DiskReport, Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Release } from "../../core/model/stack.ts"
@@ -52,6 +53,8 @@ export const hostOutagesOf = (status: ClusterStatus): HostOutages | undefined =>
 /** What only a simulation can tell. */
 export interface SimulationView extends HostOutages {
   readonly seed: string
+  /** What is simulated. Absent before 0.12.0. */
+  readonly orchestrator?: Orchestrator
   /** 0: it is paused. */
   readonly speed: number
   readonly started: Instant

@@ -1,7 +1,8 @@
 // Findings about what the target does differently from what the file says, or from what its author is likely to expect.
 
-import { isJobMode, modeOf } from "../../core/model/index.ts"
+import { jobSizeOf, modeOf } from "../../core/model/index.ts"
 import { rotateLogsLabel } from "../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import { noQuorum } from "../outcome.ts"
 import { settingsOf } from "../stack/known-images.ts"
 import { bindingOf, startsFirst } from "../stack/profile.ts"
@@ -153,7 +154,7 @@ export const drydockOnly = faultRule(
       scenario: "Without `--as`, a rehearsal simulates Drydock. This note says where Docker Swarm would do worse.",
       remedy: "Name your target with `--as swarm` or `--as drydock`.",
       example:
-        "services: { app: { image: shop/job, deploy: { mode: replicated-job, restart_policy: { max_attempts: 2 } } } }",
+        "services: { app: { image: shop/job, deploy: { mode: replicated-job, replicas: 2, restart_policy: { max_attempts: 2 } } } }",
     },
   },
   function* (subject) {
@@ -168,10 +169,11 @@ export const drydockOnly = faultRule(
         detail,
         { level: "note", severity: "loses-data" },
       )
-    if (isJobMode(modeOf(spec)) && spec.TaskTemplate.RestartPolicy?.MaxAttempts)
+    const ignored = ignoredRestartLimit(spec, subject.nodes.length)
+    if (ignored)
       yield fault(
         "deploy.restart_policy",
-        `Docker Swarm ignores max_attempts of jobs, and restarts ${them} forever on failure`,
+        `Docker Swarm ignores ${ignored} of this kind of job, and restarts ${them} forever on failure`,
         detail,
         { level: "note" },
       )
@@ -232,3 +234,12 @@ export const unboundedLogs = faultRule(
       )
   },
 )
+
+/** The setting that should end a failing job, but does not on Docker Swarm: see the difference `givesUpJobs`. */
+function ignoredRestartLimit(spec: ServiceSpec, nodes: number): string | undefined {
+  const { Condition, MaxAttempts } = spec.TaskTemplate.RestartPolicy ?? {}
+  const isGlobal = modeOf(spec) === "global-job"
+  const hasSeveralTasks = isGlobal ? nodes > 1 : modeOf(spec) === "replicated-job" && jobSizeOf(spec).maxConcurrent > 1
+  if (Condition === "none") return hasSeveralTasks ? "the restart condition none" : undefined
+  return MaxAttempts && (hasSeveralTasks || isGlobal) ? "max_attempts" : undefined
+}

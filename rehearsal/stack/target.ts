@@ -1,9 +1,10 @@
 // Decides whether files are a stack for a swarm, or a project for docker compose on one host.
+
 import { mappingOf, type Node, nodeAt } from "../../compose/document.ts"
 import type { SourceFile } from "../../compose/index.ts"
 import type { Runner } from "../../compose/keys/key.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
 
 /** What will run the files: a swarm of Docker or Drydock, or docker compose. */
 export type Target = Orchestrator | "compose"

@@ -4,6 +4,8 @@ import { awaitsClient } from "../../core/model/lifecycle.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import { updatedAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { Work } from "../../core/work.ts"
 import { lossOf } from "../causes.ts"
@@ -55,7 +57,15 @@ export function* reconcileReplicatedJob(context: ReconcileContext, service: Serv
 }
 
 /** Whether the job gives up on the slot: its last task failed, and its restart policy allows no retry. */
-const isGivenUp = (tx: Transaction, task: Task): boolean => isTerminal(task.Status.State) && !mayRestart(tx, task)
+function isGivenUp(tx: Transaction, task: Task): boolean {
+  if (!isTerminal(task.Status.State) || mayRestart(tx, task)) return false
+  if (policyOf(tx).givesUpJobs) return true
+
+  // Swarm takes such a slot for a free one, and fills it when it next looks at the job: when another task ends.
+  const hasEndedSince = (other: Task): boolean =>
+    other.ID !== task.ID && isTerminal(other.Status.State) && updatedAt(other) >= updatedAt(task)
+  return !tx.find("tasks", "service", task.ServiceID).some(hasEndedSince)
+}
 
 /** Removes a task of an earlier iteration, unless it has finished or is left to. */
 function stopOldIteration(tx: Transaction, job: Service, task: Task): void {

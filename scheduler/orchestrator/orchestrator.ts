@@ -5,6 +5,7 @@ import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { each, scan, type Work } from "../../core/work.ts"
@@ -30,7 +31,7 @@ export class Orchestrator implements ControlLoop {
   readonly name = "orchestrate"
   /** IDs of the global services and global jobs, which are reconciled on every change of a node. */
   readonly #global = new Set<string>()
-  /** IDs of the replicated jobs, which may need new tasks when others finish. */
+  /** IDs of the jobs that may need new tasks when others finish. */
   readonly #jobs = new Set<string>()
 
   /** IDs of the services that exceeded the last cycle's task budget. */
@@ -56,13 +57,13 @@ export class Orchestrator implements ControlLoop {
     for (const service of tx.all("services")) {
       yield
       agenda.services.add(service.ID)
-      this.#index(service)
+      this.#index(tx, service)
     }
     yield* scan(tx.all("tasks"), ({ ServiceID }) => agenda.services.has(ServiceID) || agenda.removed.add(ServiceID))
   }
 
   #observe(reader: Reader, change: Applied, agenda: Agenda): void {
-    if (change.table === "services") this.#observeService(change.before, change.after, agenda)
+    if (change.table === "services") this.#observeService(reader, change.before, change.after, agenda)
     else if (change.table === "nodes") {
       for (const service of this.#global) addNode(agenda, service, change.id)
       const isHome = ({ Fixed, Home }: VolumeRecord) => Fixed && Home === change.id
@@ -72,7 +73,7 @@ export class Orchestrator implements ControlLoop {
         reader.find("volumes", "node", change.id).some(isHome)
       )
         this.#addGlobalWithVolumes(reader, agenda)
-    } else if (change.table === "tasks") this.#observeTask(change.before, change.after, agenda)
+    } else if (change.table === "tasks") this.#observeTask(reader, change.before, change.after, agenda)
     else if (change.table === "volumes" && this.#global.size > 0) this.#observeVolume(reader, change, agenda)
   }
 
@@ -86,29 +87,32 @@ export class Orchestrator implements ControlLoop {
       if (hasPlainVolume(reader.get("services", id)?.Spec.TaskTemplate)) agenda.services.add(id)
   }
 
-  #observeTask(before: Task | undefined, after: Task | undefined, agenda: Agenda): void {
+  #observeTask(reader: Reader, before: Task | undefined, after: Task | undefined, agenda: Agenda): void {
     if (!before) return
     const { ServiceID, NodeID } = before
     const isRemoved = !after && isDesiredRunning(before)
     const hasEnded = after !== undefined && isTerminal(after.Status.State) && !isTerminal(before.Status.State)
+    // Swarm also fills the slots of tasks that have failed together.
+    const isGivenUp = after?.DesiredState === "shutdown" && isDesiredRunning(before) && !policyOf(reader).givesUpJobs
     if (isRemoved && this.#global.has(ServiceID) && NodeID) addNode(agenda, ServiceID, NodeID)
-    else if (isRemoved || (hasEnded && this.#jobs.has(ServiceID))) agenda.services.add(ServiceID)
+    else if (isRemoved || ((hasEnded || isGivenUp) && this.#jobs.has(ServiceID))) agenda.services.add(ServiceID)
   }
 
-  #index(service: Service): void {
+  #index(reader: Reader, service: Service): void {
     const mode = modeOf(service.Spec)
     if (mode === "global" || mode === "global-job") this.#global.add(service.ID)
-    if (mode === "replicated-job") this.#jobs.add(service.ID)
+    if (mode === "replicated-job" || (mode === "global-job" && !policyOf(reader).givesUpJobs))
+      this.#jobs.add(service.ID)
   }
 
-  #observeService(before: Service | undefined, after: Service | undefined, agenda: Agenda): void {
+  #observeService(reader: Reader, before: Service | undefined, after: Service | undefined, agenda: Agenda): void {
     if (after === undefined) {
       if (before) agenda.removed.add(before.ID)
       if (before) this.#global.delete(before.ID)
       if (before) this.#jobs.delete(before.ID)
       return
     }
-    this.#index(after)
+    this.#index(reader, after)
     const relevant =
       before === undefined ||
       before.JobStatus?.JobIteration.Index !== after.JobStatus?.JobIteration.Index ||

@@ -2,6 +2,7 @@ import { type Millis, nanosToMillis } from "../../core/instant.ts"
 import { defaultRestartPolicy } from "../../core/model/defaults.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { RestartPolicy, TaskSpec } from "../../core/model/task-spec.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
@@ -20,7 +21,11 @@ export const mayFinishLabel = "drydock.may-finish"
  * manager/orchestrator/restart/restart.go shouldRestart.
  */
 export function mayRestart(reader: Reader, task: Task): boolean {
-  return allowsRestart(specOf(reader, task), task, () => reader.find("tasks", "slot", slotKey(task)))
+  return allowsRestart(specOf(reader, task), task, () => {
+    // Swarm records the restarts of a global job by node, and looks them up without one.
+    const isUncounted = task.JobIteration !== undefined && task.Slot === undefined && !policyOf(reader).givesUpJobs
+    return isUncounted ? [] : reader.find("tasks", "slot", slotKey(task))
+  })
 }
 
 /** The same without a store. `slot` returns the tasks of the task's slot. */

@@ -2,6 +2,7 @@ import { earliest, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { lacksUnpushableImage, specId, type Task } from "../../core/model/task.ts"
+import type { Random } from "../../core/random.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { each, scan, type Work } from "../../core/work.ts"
@@ -15,7 +16,7 @@ import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { destinationOf, mayHaveOwnNode, type NodeFacts, Returning, type Search } from "./own-node.ts"
 import { Pipeline, suits } from "./pipeline.ts"
-import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
+import { AvoidingRanking, ClusterRanking, Failures, inMapOrder, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import { hasGivenUpOn } from "./returning.ts"
 import { RoomKeeper } from "./room-keeper.ts"
@@ -49,6 +50,7 @@ interface Round extends Search {
   readonly placed: Array<Placed>
   readonly unplaced: Array<Unplaced>
   readonly nodeOfVolume: Map<string, string>
+  readonly ties: Random | undefined
 }
 
 /**
@@ -153,9 +155,9 @@ export class Placer implements NodeFacts {
     this.#returning.setUndecided(taskIds)
   }
 
-  /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. */
-  *decide(reader: Reader, now: Instant): Work<Decisions> {
-    const round: Round = { reader, now, placed: [], unplaced: [], nodeOfVolume: new Map() }
+  /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. With `ties`, chance chooses among equal nodes. */
+  *decide(reader: Reader, now: Instant, ties?: Random): Work<Decisions> {
+    const round: Round = { reader, now, ties, placed: [], unplaced: [], nodeOfVolume: new Map() }
 
     const changedNodes = this.#changedNodes
     this.#changedNodes = new Set()
@@ -185,12 +187,14 @@ export class Placer implements NodeFacts {
   }
 
   /** The nodes for tasks of one kind. `passing`: the only nodes that may have room, if that is known. */
-  ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>): Ranking {
+  ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>, ties?: Random): Ranking {
+    const drawn = ties && inMapOrder([...this.nodes.present()], ties)
+    const listed = drawn ?? passing
     const isOverdue = (info: NodeInfo): boolean => this.#isOverdue(now, info.id)
     return withLastResorts(request, isOverdue, (pipeline) => {
       const context = this.context(now, pipeline)
-      if (request.preferences.length > 0) return new SpreadRanking(context, this.nodes.present())
-      return passing ? new AvoidingRanking(context, passing) : new ClusterRanking(context, this.nodes.order)
+      if (request.preferences.length > 0) return new SpreadRanking(context, drawn ?? this.nodes.present())
+      return listed ? new AvoidingRanking(context, listed) : new ClusterRanking(context, this.nodes.order)
     })
   }
 
@@ -273,7 +277,7 @@ export class Placer implements NodeFacts {
 
   /** Places a group of identical tasks, each on the node that ranks best at that moment. */
   *#place(round: Round, group: Group): Work<void> {
-    if (yield* this.#distribute(round, group, this.ranking(round.now, group.request))) return
+    if (yield* this.#distribute(round, group, this.ranking(round.now, group.request, undefined, round.ties))) return
     const verdicts = new Verdicts(new Pipeline(group.request), [], this.nodes.capacity)
     yield* each(this.nodes.present(), (info) => verdicts.check(info))
     group.verdicts = verdicts
@@ -287,7 +291,7 @@ export class Placer implements NodeFacts {
     const passing: Array<NodeInfo> = []
     yield* each(changed, (info) => verdicts.check(info) && passing.push(info))
     if (passing.length > 0) {
-      if (yield* this.#distribute(round, group, this.ranking(round.now, group.request, passing))) return
+      if (yield* this.#distribute(round, group, this.ranking(round.now, group.request, passing, round.ties))) return
       for (const info of passing) verdicts.check(info)
     }
     if (!this.#isProvisional) yield* this.#explainRefusal(round, group, verdicts)

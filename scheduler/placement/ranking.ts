@@ -1,4 +1,5 @@
 import { type Instant, type Millis, minutes } from "../../core/instant.ts"
+import type { Random } from "../../core/random.ts"
 import type { LoadOrder } from "./load-order.ts"
 import type { NodeInfo, Spread } from "./node-info.ts"
 import type { Pipeline } from "./pipeline.ts"
@@ -89,6 +90,15 @@ function merge(a: ReadonlyArray<NodeInfo>, b: ReadonlyArray<NodeInfo>): Readonly
       i++
     }
   }
+}
+
+/**
+ * The order in which swarmkit visits its nodes, where the first of equals wins. Go walks a map from a random one of at
+ * least eight places, and skips the empty ones. So of three nodes, the first wins three ties in four.
+ */
+export function inMapOrder(nodes: ReadonlyArray<NodeInfo>, random: Random): ReadonlyArray<NodeInfo> {
+  const start = random.int(Math.max(8, nodes.length))
+  return [...nodes.slice(start), ...nodes.slice(0, start)]
 }
 
 /** Ranks nodes with many recent failures after all others. */

@@ -1,5 +1,6 @@
 import { earliest, type Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { each, scan, type Work } from "../../core/work.ts"
@@ -37,7 +38,8 @@ export class Scheduler implements ControlLoop {
     for (const change of turn.tx.steps.slice(written)) this.#placer.note(turn.tx, turn.now, change)
     this.#placer.holdUndecided(this.#together.undecided(turn.tx))
 
-    const decisions = yield* this.#placer.decide(turn.tx, turn.now)
+    const ties = policyOf(turn.tx).breaksTiesInTurn ? undefined : turn.random
+    const decisions = yield* this.#placer.decide(turn.tx, turn.now, ties)
     if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)
   }
 

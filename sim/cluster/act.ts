@@ -60,7 +60,11 @@ function complete(cluster: Driven, input: Input): ApiError | undefined {
       break
     case "engine":
       if (input.request.op === "fault")
-        beforeEngineFault(cluster, runningHost(cluster.world, input.host), input.request.fault)
+        beforeEngineFault(
+          cluster,
+          host?.isDownWithEngine ? host : runningHost(cluster.world, input.host),
+          input.request.fault,
+        )
   }
   cluster.apply(input)
   return undefined

@@ -102,8 +102,8 @@ export class Cluster extends Simulation {
   }
 
   /**
-   * Deploys a compose file as `drydock stack deploy --detach` does: whole, or not at all. Give a path or the text
-   * itself. Returns the warnings, such as "Ignoring unsupported options: restart".
+   * Deploys a compose file as `stack deploy --detach` does: on Drydock whole or not at all, on Swarm service by service.
+   * Give a path or the text itself. Returns the warnings, such as "Ignoring unsupported options: restart".
    */
   deploy(file: StackFiles, stack: string, options: DeployOptions = {}): ReadonlyArray<string> {
     if (listOfFiles(file).length === 0) throw new TypeError("deploy takes at least one file")
@@ -212,7 +212,7 @@ export class Cluster extends Simulation {
     this.act({ do: "crash", host: this.host(name).name })
   }
 
-  /** Shuts a host down cleanly. If it is the leader, another manager takes over first. */
+  /** Shuts a host down cleanly. On Drydock, a leader hands over first. */
   stop(name: HostName, ...more: []): void {
     refuseMore("stop takes one host", more)
     this.act({ do: "stop", host: this.host(name).name })
@@ -224,7 +224,7 @@ export class Cluster extends Simulation {
     this.act({ do: "start", host: this.host(name).name })
   }
 
-  /** Stops a host's engine and its containers. The host keeps running. */
+  /** Stops a host's engine and its containers. Drydock's node keeps running, and that of Docker's swarm stops too. */
   stopEngine(name: HostName, ...more: []): void {
     warnOfMore("stopEngine", more)
     this.act({ do: "engine-down", host: this.host(name).name })

@@ -1,15 +1,15 @@
 import type { Millis } from "../../core/instant.ts"
 import { Random } from "../../core/random.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import type { Host } from "./host.ts"
 import type { Packet } from "./packet.ts"
 
-export type Orchestrator = "drydock" | "swarm"
-
 /** The hosts, and what connects them. */
 interface Surroundings {
   readonly seed: string
+  readonly policy: Policy
   readonly queue: EventQueue
   readonly network: Network<Packet>
   readonly hosts: ReadonlyArray<Host>
@@ -18,8 +18,8 @@ interface Surroundings {
 /**
  * How long a node that does not answer goes unnoticed by the others, at least and at most. `answering`: how many of the nodes still hear each other.
  */
-function unnoticed(orchestrator: Orchestrator, nodes: number, answering: number): readonly [Millis, Millis] {
-  if (orchestrator === "drydock") return [2_000, 3_000]
+function unnoticed(policy: Policy, nodes: number, answering: number): readonly [Millis, Millis] {
+  if (policy.probesNodes) return [2_000, 3_000]
   // Docker's nodes ask one of the others a second, and believe what they suspect the sooner the more others confirm it, up to two (memberlist).
   const least = 4_000 * Math.max(1, Math.log10(nodes))
   const confirmed = nodes < 4 ? 2 : Math.min(2, answering - 1)
@@ -33,15 +33,13 @@ type Unreachable = ReadonlyMap<Host, ReadonlyArray<Host>>
 /** Tells the hosts of a world which others do not answer them, as late as real ones find out by asking each other. */
 export class FailureDetector {
   readonly #world: Surroundings
-  readonly #orchestrator: Orchestrator
   readonly #random: Random
   #isLooking = false
   /** Somebody was told of a node that does not answer. */
   #hasTold = false
 
-  constructor(world: Surroundings, orchestrator: Orchestrator) {
+  constructor(world: Surroundings) {
     this.#world = world
-    this.#orchestrator = orchestrator
     this.#random = new Random(`${world.seed}/failure detector`)
   }
 
@@ -55,7 +53,7 @@ export class FailureDetector {
       const since = this.#unreachable()
       if (since.size === 0 && !this.#hasTold) return
       const lost = since.size === 0 ? 0 : Math.min(...Array.from(since.values(), (others) => others.length))
-      const after = this.#random.range(...unnoticed(this.#orchestrator, hosts.length, hosts.length - lost))
+      const after = this.#random.range(...unnoticed(this.#world.policy, hosts.length, hosts.length - lost))
       queue.after(after, () => this.#tell(since))
     })
   }

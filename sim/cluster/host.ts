@@ -4,6 +4,7 @@ import type { Millis } from "../../core/instant.ts"
 import { ignoresLabels, offerLabels } from "../../core/model/carried/offer.ts"
 import type { NodeDescription, Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { NetworkOutline } from "../../nodes/agent/node-networks.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
@@ -55,11 +56,11 @@ export interface HostOptions {
   readonly size: HostSize
   readonly raftLimits?: Partial<Limits> | undefined
   readonly raftTiming?: Partial<Timing> | undefined
-  readonly adoptsTasks?: boolean | undefined
 }
 
 /** What a host shares with the rest of its world. */
 export interface HostEnvironment {
+  readonly policy: Policy
   readonly queue: EventQueue
   readonly network: Network<Packet>
   /** The name of the host with this IP address. */
@@ -114,6 +115,8 @@ export class Host {
   #engine: SimulatedEngine
   #running: Running | undefined
   #stopping: Running | undefined
+  /** The fault of its engine that has also stopped its node. */
+  #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
   #hasAttached = false
 
@@ -192,6 +195,11 @@ export class Host {
     return this.#running?.engine.isAway === false
   }
 
+  /** Whether it is down only because its engine was stopped, as a node of Docker's swarm is. */
+  get isDownWithEngine(): boolean {
+    return this.#engineFault === "stopped"
+  }
+
   /** NanoCPUs: 1e9 is one CPU. */
   get size(): NodeDescription["Resources"] {
     return describeHost(this.name, this.#options.size).Resources
@@ -208,6 +216,7 @@ export class Host {
 
   start(): void {
     if (this.#running) return
+    this.#engineFault = undefined
     const random = this.#options.random.fork(`start ${++this.#starts}`)
     const engine = this.#process()
     const platform = this.#platform(random, engine)
@@ -222,6 +231,8 @@ export class Host {
 
   /** Stops in good order: a manager that leads hands over first, for as long as `timeout` allows. */
   stop(timeout: Millis): void {
+    // Docker's managers notice a stop as they do a crash, and its tasks count as failed whatever their exit codes.
+    if (!this.#world.policy.announcesStop) this.crash()
     // A daemon must run in order to shut down.
     this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
@@ -239,6 +250,7 @@ export class Host {
 
   /** Withdraws its tasks from traffic, as under systemd, and then stops. */
   shutDown(timeout: Millis): void {
+    if (!this.#world.policy.announcesStop) this.crash()
     if (this.isStopping) return
     this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
@@ -255,6 +267,7 @@ export class Host {
     const running = this.#running
     if (!running) return
     this.#running = undefined
+    this.#engineFault = undefined
     this.volumes.copier = undefined
     this.conditions.crash()
     running.platform.end()
@@ -293,16 +306,33 @@ export class Host {
   /** A client's request at this manager's API. `reply` is never called if the host crashes first. */
   request(request: ControlRequest, reply: (answer: Answer<unknown>) => void): void {
     const { node } = this.#running ?? {}
-    if (node) this.conditions.deliver(() => node.control.request(request, reply))
+    if (node) this.conditions.deliver(() => node.control.request(withEngineNetworks(request, node), reply))
     else reply(Result.fail(words.noManager))
   }
 
   /** Makes its engine fail in some way, if the host is up. */
   injectEngineFault(fault: EngineFault): void {
     const engine = this.#running?.engine
-    if (fault.kind === "down") engine?.stop(fault.runs ?? false)
-    else if (fault.kind === "up") engine?.start()
+    if (fault.kind === "down") this.#stopEngine(fault.runs ?? false)
+    else if (fault.kind === "up") this.#startEngine()
     else engine?.input({ type: "fault", fault })
+  }
+
+  #stopEngine(hangs: boolean): void {
+    if (this.#running && !this.#world.policy.outlivesEngine) {
+      if (hangs) this.conditions.freeze(this.#world.queue.now)
+      else this.crash()
+      this.#engineFault = hangs ? "hangs" : "stopped"
+    }
+    this.#running?.engine.stop(hangs)
+  }
+
+  #startEngine(): void {
+    const fault = this.#engineFault
+    this.#engineFault = undefined
+    if (fault === "stopped") this.start()
+    if (fault === "hangs") this.conditions.thaw(this.#world.queue.now)
+    this.#running?.engine.start()
   }
 
   /** Makes another manager the leader, if this one leads. */
@@ -311,10 +341,10 @@ export class Host {
   }
 
   #platform(random: Random, engine: EngineProcess): SimulatedPlatform {
-    const { queue, network, endpointAt, dialling, wire, trace } = this.#world
+    const { policy, queue, network, endpointAt, dialling, wire, trace } = this.#world
     const { name, addr, size, raftLimits, raftTiming } = this.#options
-    // Only the hosts of a cluster that imitates Docker's swarm do not adopt tasks.
-    const ofSwarm = this.#options.adoptsTasks === false && {
+    // Clients and the scheduler learn from a node's description which keys it honours.
+    const ofSwarm = !policy.honoursComposeKeys && {
       labels: { ...size?.labels, [offerLabels.features]: ignoresLabels },
     }
     return new SimulatedPlatform({
@@ -337,7 +367,7 @@ export class Host {
       identity: this.#identity,
       raftLimits,
       raftTiming,
-      adoptsTasks: this.#options.adoptsTasks,
+      policy,
       observeManager: (output) => this.#world.observe(this, output),
       observeAgent: (output) => {
         if (!this.#hasAttached) return
@@ -449,4 +479,11 @@ export class Host {
       observe: trace && ((now, input, outputs) => trace.record(now, `${this.name}/engine`, input, outputs)),
     })
   }
+}
+
+/** A deploy names the networks of the engine that takes it, as a real client's does. */
+function withEngineNetworks(request: ControlRequest, node: SwarmNode): ControlRequest {
+  if (request.op !== "stack.deploy") return request
+  const names = (node.agent?.engineNetworks() ?? []).map(({ Spec }) => Spec.Name)
+  return names.length === 0 ? request : { ...request, localNetworks: [...(request.localNetworks ?? []), ...names] }
 }

@@ -1,11 +1,11 @@
 import { newId } from "../../core/id.ts"
 import type { Instant } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
 import type { BootstrapOptions } from "../../nodes/manager/initial-members.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
-import type { Orchestrator } from "./failure-detector.ts"
 import { testCertificate, testRoot, testTokens } from "./test-ca.ts"
 
 interface Founder {

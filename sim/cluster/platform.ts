@@ -4,6 +4,7 @@ import { refuse } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
+import type { Policy } from "../../core/store/policy.ts"
 import type { AgentOutput } from "../../nodes/agent/agent.ts"
 import type { EngineCommand } from "../../nodes/engine/engine.ts"
 import type { VolumeHost } from "../../nodes/engine/volumes.ts"
@@ -64,7 +65,7 @@ export interface SimulatedPlatformOptions {
   readonly identity: IdentityStorage
   readonly raftLimits?: Partial<Limits> | undefined
   readonly raftTiming?: Partial<Timing> | undefined
-  readonly adoptsTasks?: boolean | undefined
+  readonly policy: Policy
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly trace?: NonNullable<Platform["trace"]> | undefined
@@ -91,7 +92,7 @@ export class SimulatedPlatform implements Platform {
   readonly authority: Authority
   readonly raftLimits?: Partial<Limits>
   readonly raftTiming?: Partial<Timing>
-  readonly adoptsTasks: boolean | undefined
+  readonly policy: Policy
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly trace?: NonNullable<Platform["trace"]>
@@ -123,7 +124,7 @@ export class SimulatedPlatform implements Platform {
     if (options.observeAgent) this.observeAgent = options.observeAgent
     if (options.raftLimits) this.raftLimits = options.raftLimits
     if (options.raftTiming) this.raftTiming = options.raftTiming
-    this.adoptsTasks = options.adoptsTasks
+    this.policy = options.policy
     if (options.trace) this.trace = options.trace
     this.links = {
       open: (identity) => {

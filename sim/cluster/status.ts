@@ -47,6 +47,7 @@ export function statusOf(
     now: world.now,
     simulation: {
       seed: world.seed,
+      orchestrator: world.policy.orchestrator,
       speed,
       started: world.start,
       event: world.queue.processed,

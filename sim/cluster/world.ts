@@ -1,7 +1,9 @@
 import { newId } from "../../core/id.ts"
 import { hours, type Instant } from "../../core/instant.ts"
+import type { Orchestrator } from "../../core/model/differences.ts"
 import type { Role } from "../../core/model/node.ts"
 import { Random } from "../../core/random.ts"
+import { type Policy, policies } from "../../core/store/policy.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -14,7 +16,7 @@ import { Network } from "../network/network.ts"
 import { OutsideClients } from "../ports/outside-clients.ts"
 import { EventQueue } from "../time/event-queue.ts"
 import { Trace } from "../trace.ts"
-import { FailureDetector, type Orchestrator } from "./failure-detector.ts"
+import { FailureDetector } from "./failure-detector.ts"
 import { Host, type HostEnvironment, type HostOptions } from "./host.ts"
 import { initialIdentities } from "./initial-identities.ts"
 import { messageType, type Packet } from "./packet.ts"
@@ -45,7 +47,7 @@ export interface WorldOptions {
   readonly raftTiming?: Partial<Timing> | undefined
   /** For the checkers of `drydock/chaos`: sees each step of each manager's Raft member. */
   readonly observeRaft?: HostEnvironment["observeRaft"]
-  /** Whose timeouts and behaviour the cluster has: "drydock", the default, or "swarm". */
+  /** What to simulate: "drydock", the default, or "swarm" for Docker's. */
   readonly orchestrator?: Orchestrator | undefined
   /** Tasks fail where real ones would. Default: only those of projects do, and others cause a warning. */
   readonly strict?: boolean | undefined
@@ -54,7 +56,7 @@ export interface WorldOptions {
 }
 
 /** Docker's managers elect after 10 to 20 s without a leader. */
-const swarmTiming: Partial<Timing> = { heartbeat_ms: 1_000, election_ms_min: 10_000, election_ms_max: 20_000 }
+export const swarmTiming: Partial<Timing> = { heartbeat_ms: 1_000, election_ms_min: 10_000, election_ms_max: 20_000 }
 
 /** 2026-01-01 09:00 UTC: a Thursday, for runs that name no start. */
 export const defaultStart: Instant = Date.UTC(2026, 0, 1) + hours(9)
@@ -62,6 +64,7 @@ export const defaultStart: Instant = Date.UTC(2026, 0, 1) + hours(9)
 /** Hosts in a network, on one virtual clock. */
 export class World {
   readonly seed: string
+  readonly policy: Policy
   readonly start: Instant
   readonly queue: EventQueue
   readonly quietTime: QuietTime
@@ -85,7 +88,6 @@ export class World {
   readonly #withManager = new Set<Host>()
   readonly #random: Random
   readonly #raft: Pick<HostOptions, "raftLimits" | "raftTiming">
-  readonly #adoptsTasks: boolean
   readonly #environment: HostEnvironment
   #machines = 0
 
@@ -93,16 +95,15 @@ export class World {
     this.seed = String(options.seed)
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
-    const { orchestrator = "drydock" } = options
-    this.#adoptsTasks = orchestrator !== "swarm"
+    this.policy = options.orchestrator === "swarm" ? policies.swarm : policies.drydock
     this.#raft = {
       raftLimits: options.raftLimits,
-      raftTiming: options.raftTiming ?? (orchestrator === "swarm" ? swarmTiming : undefined),
+      raftTiming: options.raftTiming ?? (this.policy.electsQuickly ? undefined : swarmTiming),
     }
 
     this.queue = new EventQueue(this.start)
     this.quietTime = new QuietTime(this.queue, this.#hosts)
-    const detector = new FailureDetector(this, orchestrator)
+    const detector = new FailureDetector(this)
     this.network = new Network(this.queue, this.#random.fork("network"), {}, () => detector.look())
     this.network.messageFaults.typeOf = messageType
     this.clients = new OutsideClients(this)
@@ -116,6 +117,7 @@ export class World {
       initialised: new Set(),
     }
     this.#environment = {
+      policy: this.policy,
       images: options.images ?? [],
       rules: this.rules,
       entries: new SharedEntries(),
@@ -217,7 +219,6 @@ export class World {
         size,
         raftLimits: this.#raft.raftLimits,
         raftTiming: this.#raft.raftTiming,
-        adoptsTasks: this.#adoptsTasks,
       },
       this.#environment,
     )
@@ -240,7 +241,7 @@ export class World {
     this.#byAddr.delete(host.addr)
   }
 
-  #makeHosts({ managers, workers, nodes: named, size, sizes = {}, orchestrator }: WorldOptions): void {
+  #makeHosts({ managers, workers, nodes: named, size, sizes = {} }: WorldOptions): void {
     // Without managers there is no swarm yet: only hosts.
     const planned =
       named ??
@@ -255,7 +256,7 @@ export class World {
       nodes,
       new Random(`${this.seed}/secrets`),
       this.start,
-      orchestrator ?? "drydock",
+      this.policy.orchestrator,
     )
     for (const { host, nodeId } of made) {
       const identity = identities.get(nodeId)

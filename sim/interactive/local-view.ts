@@ -27,6 +27,7 @@ export function localViewOf(world: World, host: Host): LocalView {
     networks: host.engine.networks(),
     ...(host.node?.agent?.view && { networkView: host.node.agent.view }),
     joinedNetworks: host.node?.agent?.networks() ?? [],
+    engineNetworks: host.node?.agent?.engineNetworks() ?? [],
     now: world.now,
   }
 }

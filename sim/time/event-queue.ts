@@ -31,6 +31,8 @@ export class EventLimitError extends Error {
 export class EventQueue {
   /** The most events that may run in one second of virtual time. */
   maxEvents = Number.POSITIVE_INFINITY
+  /** Called between two events, whoever lets the time pass. It may let time pass itself. */
+  afterEvent: (() => void) | undefined
   #second = { end: 0, processedBefore: 0 }
   readonly #heap: Event[] = []
   #now: number
@@ -108,6 +110,7 @@ export class EventQueue {
     this.#running = true
     run()
     this.#running = false
+    this.afterEvent?.()
     return true
   }
 

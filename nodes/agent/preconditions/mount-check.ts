@@ -19,8 +19,8 @@ export class MountCheck implements Precondition {
     return this.#obstacle
   }
 
-  #passes({ now, controllers, volumes, assignment, name, mounts = [], containerId }: Launch): boolean {
-    if (mounts.length === 0) return true
+  #passes({ now, policy, controllers, volumes, assignment, name, mounts = [], containerId }: Launch): boolean {
+    if (mounts.length === 0 || !policy.waitsForOldWriter) return true
     const isTracked = (volume: string): boolean => volumes?.isTracked(volume) ?? false
     for (const { ending } of controllers.values())
       if (ending && waitsForPredecessor({ name, mounts }, ending, isTracked)) return false

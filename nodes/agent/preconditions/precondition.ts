@@ -1,4 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
+import type { Policy } from "../../../core/store/policy.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import type { TaskHooks } from "../hooks/task-hooks.ts"
@@ -15,6 +16,7 @@ export interface Launch extends MountingTask {
   readonly assignment: Assignment
   readonly hooks: TaskHooks | undefined
   readonly node: TemplateNode
+  readonly policy: Policy
   readonly controllers: ReadonlyMap<string, LocalTask & { readonly ending: MountingTask | undefined }>
   readonly volumes: VolumeController | undefined
 }

@@ -4,6 +4,7 @@ import { newLeaderMessage } from "../../../core/model/node.ts"
 import type { WorkMeter } from "../../../core/portion.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied } from "../../../core/store/change.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { scan, type Work } from "../../../core/work.ts"
@@ -97,6 +98,7 @@ export class Dispatcher {
   /** Runs in a leader's first cycle. Every node has to register again; nodes that are down stay down. */
   *begin(tx: Transaction, now: Instant): Work<void> {
     this.#liveness.period = heartbeatPeriodOf(tx)
+    this.#liveness.judgesByCause = policyOf(tx).judgesSilenceByCause
     this.#distributor.announce(this.#options.nodeId)
     for (const node of tx.all("nodes")) {
       const { ID, Status } = node

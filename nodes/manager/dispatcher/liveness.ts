@@ -64,6 +64,8 @@ export class Liveness {
   #slack_ms: Millis = 0
   /** The heartbeat period. */
   period: Millis
+  /** False: as in swarmkit, only missed heartbeats count, and a new leader waits twice as long for the first. */
+  judgesByCause = true
 
   constructor(random: Random, period: Millis) {
     this.#random = random
@@ -74,7 +76,8 @@ export class Liveness {
   expect(now: Instant, nodeId: string): void {
     this.#unheard.add(nodeId)
     this.#heardAt.set(nodeId, now)
-    this.#silence.set(nodeId, now + this.#vary(gracePeriodsUnknown * this.period))
+    const periods = this.judgesByCause ? gracePeriodsUnknown : 2 * gracePeriods
+    this.#silence.set(nodeId, now + this.#vary(periods * this.period))
   }
 
   isExpected(nodeId: string): boolean {
@@ -116,7 +119,7 @@ export class Liveness {
 
   /** Moves a node's deadline to one heartbeat period from now, unless it is earlier or the node has announced its stop. */
   shorten(now: Instant, nodeId: string): void {
-    if (this.#stopped.has(nodeId)) return
+    if (this.#stopped.has(nodeId) || !this.judgesByCause) return
     const due = this.#silence.at(nodeId)
     if (due === undefined) return
     this.#unlinked.add(nodeId)

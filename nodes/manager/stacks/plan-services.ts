@@ -65,7 +65,8 @@ export function* planServices(
       remarks.Warnings.push(
         `Warning: service ${Name}: two copies of a replica can run at once. An update waits one minute for the old task, and its stop_grace_period is longer`,
       )
-    if (step.Action === "keep" && runsInDeploys && !isRunOnce(Spec) && !isCheck(Spec))
+    const isSkipped = step.Action === "keep" && (state.policy?.skipsUnchangedServices ?? true)
+    if (isSkipped && runsInDeploys && !isRunOnce(Spec) && !isCheck(Spec))
       remarks.Warnings.push(
         `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,
       )

@@ -5,6 +5,7 @@ import { pauseOf } from "../../../core/model/job-runs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
 import { shareLabel } from "../../../core/model/volume-labels.ts"
+import { type Policy, policies } from "../../../core/store/policy.ts"
 import type { Work } from "../../../core/work.ts"
 import type { DataConflict } from "../../../scheduler/data/finding.ts"
 import { dataFindings } from "../../../scheduler/data/findings.ts"
@@ -35,7 +36,10 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
     )
   const staying = state.services.filter((service) => !pruned.has(service))
   const own = staying.map(({ Spec }) => Spec).filter((spec) => stackNameOf(spec) === wanted.Name)
-  const Findings = [...checkWriters(wanted, staying, remarks), ...dataFindings(wanted.Services, own, state.data)]
+  const Findings = [
+    ...checkWriters(wanted, staying, remarks, state.policy),
+    ...dataFindings(wanted.Services, own, state.data),
+  ]
 
   refuseWaitsForChecks(wanted, own, remarks)
 
@@ -57,6 +61,7 @@ function checkWriters(
   { Name, Services, Skipped }: WantedStack,
   staying: ReadonlyArray<PresentService>,
   remarks: Remarks,
+  policy: Policy = policies.drydock,
 ): ReadonlyArray<DataConflict> {
   if (!Services.some(({ TaskTemplate }) => hasPlainVolume(TaskTemplate))) return []
   const specs = staying.map(({ Spec }) => Spec).filter((spec) => !Skipped?.includes(spec.Name))
@@ -64,7 +69,7 @@ function checkWriters(
   const writers = secondWriters(Services, specs)
 
   const renamed = writers.filter(({ isRenamed, services: [, earlier] }) => isRenamed && own.includes(earlier))
-  if (renamed.length > 0) {
+  if (renamed.length > 0 && policy.knowsVolumes) {
     const advice = `If you have renamed the service, remove the old one first, as --prune does. If both should run, keep both in the file, or give one the label ${shareLabel}=true`
     remarks.Refusals.push({
       Message: `${renamed.map(({ message }) => message).join("; ")}. Nothing was changed. ${advice}`,

@@ -7,6 +7,7 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, Undo } from "../../../core/model/stack.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { collect, type Work } from "../../../core/work.ts"
@@ -26,6 +27,7 @@ import { renderNetwork } from "../controlapi/render-network.ts"
 import { renderServiceSpec } from "../controlapi/render-service.ts"
 import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
 import { checkoutRefusals } from "./checkouts.ts"
+import { deployAsDocker } from "./docker-deploy.ts"
 import { recordOutsideChanges } from "./manual-changes.ts"
 import { removalRefusals, replacedRuns } from "./migrations.ts"
 import { olderNodeWarnings } from "./older-nodes.ts"
@@ -64,6 +66,12 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   // A client that got no answer asks again, perhaps through another manager.
   const committed = unseen.find(({ Request }) => Request === digest)
   if (committed) return Result.succeed(yield* repeated(tx, request, committed))
+
+  if (!policyOf(tx).deploysAtomically && !isPreview) {
+    const sent = yield* deployAsDocker(context, yield* planFor(context, request), request.localNetworks ?? [])
+    const Services = sent.Refusals.length > 0 ? [] : yield* releasedServices(tx, request, specsOf(tx, stack))
+    return Result.succeed({ ...sent, Steps: sent.Steps.map(shownStep), Services })
+  }
 
   const start = tx.savepoint()
   const groupsBefore = isPreview ? previewGroups(tx, stack) : []
@@ -235,6 +243,7 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
     released: releasesOf(reader, stack).flatMap(({ Services }) => Services),
     data: yield* dataFactsOf(reader, stack),
     isAtomic: true,
+    policy: policyOf(reader),
   }
 }
 

@@ -2,6 +2,7 @@ import type { Endpoint } from "../../../core/model/endpoint.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
 import type { Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { Policy } from "../../../core/store/policy.ts"
 import type { DataFacts } from "../../../scheduler/data/known-data.ts"
 import type { FileKind } from "../../protocol/release.ts"
 
@@ -29,4 +30,6 @@ export interface ClusterState {
   readonly data: DataFacts
   /** Whether all steps are committed together. Otherwise each must be valid at its turn. */
   readonly isAtomic: boolean
+  /** Default: Drydock's. */
+  readonly policy?: Policy
 }

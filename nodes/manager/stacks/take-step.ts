@@ -11,7 +11,6 @@ import { createService, removeService, renewLogin, retryService, updateService }
 import type { FileStep, ServiceStep, Step } from "./steps.ts"
 
 export interface ReleaseContext extends ControlContext {
-  readonly isRelease: true
   readonly stack: string
   readonly by: Actor | undefined
   readonly isPreview: boolean

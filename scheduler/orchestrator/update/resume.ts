@@ -1,7 +1,6 @@
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, stateRank, type Task } from "../../../core/model/task.ts"
-import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import { slotKey } from "../../../core/store/tables.ts"
@@ -23,16 +22,13 @@ export interface InProgressUpdate {
 
 export const noneInProgress: InProgressUpdate = { slots: new Map(), made: new Map() }
 
-/**
- * Reconstructs an update's progress from the tasks alone, so that a new leader respects its parallelism and order.
- * Swarm's new leader starts with the next slots at once.
- */
+/** Reconstructs an update's progress from the tasks alone, so that a new leader respects its parallelism and order. */
 export function* slotsInProgress(
   service: Service,
   slots: ReadonlyArray<Slot>,
   { tx, now }: CycleInput,
 ): Work<InProgressUpdate> {
-  const { delay, lastMonitor } = updateSettingsOf(service)
+  const { delay } = updateSettingsOf(service)
   const found = new Map<string, SlotUpdate>()
   const made = new Map<string, Instant | undefined>()
   for (const slot of slots) {
@@ -50,7 +46,7 @@ export function* slotsInProgress(
     // From the task's age, as `now` is monotonic time. The previous leader's clock may have been ahead of this one's.
     const startedAt = now - Math.max(0, tx.steadyTime - updatedAt(task))
     // What the nodes have confirmed to the last leader is not stored.
-    if (policyOf(tx).asksNodes || now - startedAt < lastMonitor) made.set(task.ID, startedAt)
+    made.set(task.ID, startedAt)
     if (slot.length === 1 && startedAt + delay > now)
       found.set(key, { phase: "delay", slot: key, until: startedAt + delay })
   }

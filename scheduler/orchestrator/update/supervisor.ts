@@ -116,9 +116,9 @@ export class UpdateSupervisor implements ControlLoop {
     if (existing && !existing.stopped && !service.Hold && isEqualSpec(existing.spec, service.Spec)) {
       // Nodes that have returned in the meantime may add outdated slots.
       existing.include(yield* dirtySlotsOf(turn, service, (yield* slotsOf(tx, service)).occupied))
-      // Repeating the update cleared its status. Restore it, so that the next leader resumes the update. Swarm loses
-      // the status.
-      if (existing.status && !isUnderWay(service)) withStatus(tx, service, existing.status)
+      // Repeating the update cleared its status. Restore it, so that the next leader resumes the update.
+      if (existing.status && !isUnderWay(service) && policyOf(tx).keepsUpdateStatus)
+        withStatus(tx, service, existing.status)
       yield* this.#advance(turn, service.ID)
       return
     }
@@ -126,7 +126,8 @@ export class UpdateSupervisor implements ControlLoop {
     const mode = modeOf(service.Spec)
     if (isPaused(service) || service.Hold || mode === "replicated-job" || mode === "global-job") return
     const { occupied } = yield* slotsOf(tx, service)
-    const inProgress = turn.first ? yield* slotsInProgress(service, occupied, turn) : noneInProgress
+    const inProgress =
+      turn.first && policyOf(tx).resumesUpdates ? yield* slotsInProgress(service, occupied, turn) : noneInProgress
     const dirty = (yield* dirtySlotsOf(turn, service, occupied)).filter((key) => !inProgress.slots.has(key))
     const mayBeUntried = turn.first && mode === "global" && occupied.length === 0 && policyOf(tx).asksNodes
     const isWatched = (inProgress.made.size > 0 || mayBeUntried) && isUnderWay(service)
@@ -179,7 +180,7 @@ export class UpdateSupervisor implements ControlLoop {
   *#execute(turn: CycleInput, update: ServiceUpdate, { action, message }: FailureAction, failed: Task): Work<void> {
     update.stop()
     const service = turn.tx.get("services", update.serviceId)
-    if (!service) return
+    if (!service || (!service.UpdateStatus && !policyOf(turn.tx).keepsUpdateStatus)) return
     // A failure of a task that was only moved is no reason to roll back the spec.
     const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message, failed) : undefined
     if (back) yield* this.#consider(turn, back)

@@ -1,21 +1,32 @@
 import type { Arbitrary } from "fast-check"
+import { orchestratorNames } from "../../../core/model/differences.ts"
+import type { Policy } from "../../../core/store/policy.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
 import { savesFailures } from "../../session/save-file.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import type { Failure } from "../suite.ts"
 import type { FastCheck } from "./arbitraries.ts"
-import { type Check, checkList } from "./check.ts"
+import type { Check } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { addCoverage, type Coverage } from "./coverage.ts"
 import { type Effect, reportUntested } from "./effects.ts"
-import { type RunOf, type RunOptions, type RunResult, runSchedule, type Verdict } from "./run-schedule.ts"
+import { leftOutOf } from "./left-out.ts"
+import {
+  type RunOf,
+  type RunOptions,
+  type RunResult,
+  runOptionNames,
+  runSchedule,
+  type Verdict,
+  withAfterRun,
+} from "./run-schedule.ts"
 import type { Schedule, WrittenSchedule } from "./schedule.ts"
 import { inContext } from "./schedule-arbitrary.ts"
 import { askedRuns, ChaosError, describePass, describeShrinking, Search } from "./search.ts"
 import { withoutDefaults } from "./short-schedule.ts"
 import { type ChaosRun, offset } from "./target.ts"
 
-export interface PropertyOptions extends Pick<RunOptions, "setup" | "strict" | "maxEvents"> {
+export interface PropertyOptions extends Pick<RunOptions, (typeof runOptionNames)[number]> {
   /** Default: that of your fast-check, usually 100. If neither is set, clusters stop after 50 once every `sometimes` is reached. */
   readonly numRuns?: number
   /** fast-check's seed. Default: that of your fast-check, usually a new one each time. */
@@ -50,19 +61,23 @@ export function assertProperty<S extends Schedule>(
   checks: ReadonlyArray<Check<NoInfer<RunOf<S>>>>,
   options: PropertyOptions = {},
 ): Required<PropertyResult> {
-  checkOptionNames("assertProperty", options, ["numRuns", "seed", "setup", "maxEvents", "strict"])
-  checkList("assertProperty", checks)
-  const { setup, strict, maxEvents, ...parameters } = options
+  checkOptionNames("assertProperty", options, ["numRuns", "seed", ...runOptionNames])
+  const all = withAfterRun("assertProperty", checks, options)
+  const { numRuns: asked, seed, ...ofRuns } = options
+  const parameters = { ...(asked !== undefined && { numRuns: asked }), ...(seed !== undefined && { seed }) }
   const covered: Array<Coverage> = []
-  const fitsAnyMembers = setup === undefined && checks.every((check) => check.fitsAnyMembers)
+  const fitsAnyMembers = !options.setup && !options.afterRun && checks.every((check) => check.fitsAnyMembers)
   const listed = new Set<string>()
   const effects: Array<Effect> = []
   const drawn = inContext(fc, schedules, { keepsMembers: !fitsAnyMembers, listed })
   const numRuns = askedRuns(fc, options)
   const enoughRuns = ({ target }: S): number | undefined =>
     numRuns === undefined && target === "cluster" ? clusterRuns : undefined
-  const result = searchSchedules(fc, drawn, checks, { ...parameters, enoughRuns, shorten }, (schedule) => {
-    const outcome = runSchedule(schedule, checks, { setup, strict, maxEvents })
+  let policy: Policy | undefined
+  const search = { ...parameters, enoughRuns, shorten }
+  const result = searchSchedules(fc, drawn, all, search, (schedule) => {
+    const outcome = runSchedule(schedule, checks, ofRuns)
+    policy = policyOfRun(outcome.run)
     covered.push(outcome.run.coverage)
     effects.push(...outcome.run.effects)
     return outcome
@@ -75,7 +90,24 @@ export function assertProperty<S extends Schedule>(
     election: coverage.elections,
     "acknowledged write": coverage.acknowledgedWrites,
   }
-  return { summary: reportUntested(describePass(checks, runs, counts), listed, effects), ...result, runs, coverage }
+  const passed = [describePass(all, runs, counts), ...describeOrchestrator(policy, checks)].join(" ")
+  return { summary: reportUntested(passed, listed, effects), ...result, runs, coverage }
+}
+
+const policyOfRun = (run: ChaosRun): Policy | undefined =>
+  run instanceof ClusterTarget ? run.cluster.world.policy : undefined
+
+function describeOrchestrator(policy: Policy | undefined, checks: ReadonlyArray<Pick<Check, "name">>): Array<string> {
+  if (policy === undefined) return []
+  const leftOut = checks.some(({ name }) => name === "invariants") ? leftOutOf(policy) : []
+  const gaps = `It does not promise these invariants, so they were not checked: ${leftOut.join(", ")}.`
+  return [`The orchestrator was ${orchestratorNames[policy.orchestrator]}.`, ...(leftOut.length > 0 ? [gaps] : [])]
+}
+
+/** The schedule of a failure, so that it fails again without the option `orchestrator`. */
+function withOrchestrator<S extends Steps>(schedule: S, run: ChaosRun): S {
+  const { orchestrator = "drydock" } = policyOfRun(run) ?? {}
+  return orchestrator === "drydock" && !("orchestrator" in schedule) ? schedule : { ...schedule, orchestrator }
 }
 
 /** Runs one schedule, such as that of a ChaosError, and throws ChaosError if a check fails. `sometimes` checks need not be reached. */
@@ -88,8 +120,8 @@ export function assertSchedule<S extends WrittenSchedule>(
 }
 
 export function requirePassed<Outcome extends Explainable>(outcome: Outcome, schedule: Steps): Outcome {
-  if (outcome.failure) throw new ChaosError(explain(outcome.failure, outcome, "what happened"), schedule)
-  return outcome
+  if (outcome.failure === undefined) return outcome
+  throw new ChaosError(explain(outcome.failure, outcome, "what happened"), withOrchestrator(schedule, outcome.run))
 }
 
 type Steps = { readonly steps: ReadonlyArray<unknown> }
@@ -129,9 +161,10 @@ export function searchSchedules<S extends Steps>(
   }
   const details = fc.check(fc.property(schedules, passes), parameters)
   search.end()
-  const [schedule] = details.counterexample ?? []
-  if (schedule === undefined || search.failed === undefined)
+  const [shrunk] = details.counterexample ?? []
+  if (shrunk === undefined || search.failed === undefined)
     return { runs: details.numRuns, reached: search.conclude(details) }
+  const schedule = withOrchestrator(shrunk, search.failed.run)
   const again = play(schedule)
   const heading = describeShrinking(schedule.steps.length, details)
   if (again.failure === undefined) {
@@ -151,6 +184,8 @@ function explain(failure: Failure, { steps, run }: Explainable, heading: string)
     `${heading}:`,
     ...[...foldRepeats(steps), `${offset(failure.at_ms)} the check fails`].map((step) => `  ${step}`),
   ]
+  const policy = policyOfRun(run)
+  if (policy) lines.push("", `the orchestrator: ${orchestratorNames[policy.orchestrator]}`)
   if (run instanceof ClusterTarget && savesFailures()) {
     lines.push("", run.cluster.recordingHint())
   } else {

@@ -55,6 +55,7 @@ export function checkSchedule(schedule: WrittenSchedule, operations: Operations 
 function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations): void {
   const known = [
     "target",
+    "orchestrator",
     "seed",
     "managers",
     "workers",

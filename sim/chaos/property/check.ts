@@ -110,7 +110,8 @@ export function eventually<Run extends TimedRun = ChaosRun>(
       // Other checks may let time pass after the healing, so this one looks at every event itself.
       const event = (): undefined => {
         healedAt ??= target.healedAt
-        if (healedAt !== undefined && !isMet && run.now <= healedAt + within) isMet = holds(name, condition, run)
+        const isDue = healedAt !== undefined && !isMet && run.now <= healedAt + within
+        if (isDue && holds(name, condition, run)) isMet = true
       }
       const finish = (runUntil: RunUntil): string | undefined => {
         target.heal(runUntil)

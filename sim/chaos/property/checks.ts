@@ -6,9 +6,11 @@ import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safe
 import { allCheckers as allClusterCheckers, operatorCheckers } from "../cluster/checkers/all.ts"
 import type { LogHistory } from "../cluster/log-history.ts"
 import { Monitor } from "../cluster/monitor.ts"
+import type { Checker } from "../cluster/observation.ts"
 import { checkRecovery } from "../liveness/recovery.ts"
 import { type Check, eventually } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
+import { leftOutOf } from "./left-out.ts"
 
 /** No two members win the election of one term. */
 export const oneLeaderPerTerm = (): Check => ({
@@ -87,7 +89,7 @@ export const leaderWithin = (within: Duration): Check => ({
 /**
  * Drydock's own invariants: Raft's rules, and in a cluster the orchestrator's too. A connected majority makes progress
  * during a partial partition, and every member catches up after the faults. Replicas return while hosts stay dead, and
- * the healed cluster comes to rest.
+ * the healed cluster comes to rest. As Docker's swarm, it leaves out what that does not promise, and a summary lists it.
  */
 export const invariants = (): Check => ({
   name: "invariants",
@@ -95,14 +97,7 @@ export const invariants = (): Check => ({
   fitsAnyMembers: true,
   raftCheckers: () => [...allRaftCheckers(), ...ruleCheckers()],
   watch(_, target) {
-    const monitor =
-      target instanceof ClusterTarget
-        ? new Monitor(target.cluster.world, [
-            ...allClusterCheckers(),
-            ...operatorCheckers(target.cluster.world, target.requests),
-          ])
-        : undefined
-    if (target instanceof ClusterTarget) monitor?.followNewLogs(() => target.logHistory, allClusterCheckers)
+    const monitor = target instanceof ClusterTarget ? monitorOf(target) : undefined
     const early = (): string | undefined => {
       monitor?.check()
       return target.stall
@@ -117,3 +112,18 @@ export const invariants = (): Check => ({
     }
   },
 })
+
+function monitorOf(target: ClusterTarget): Monitor {
+  const { world } = target.cluster
+  const leftOut = leftOutOf(world.policy)
+  const isKept = ({ name }: Checker): boolean => !leftOut.includes(name)
+  const monitor = new Monitor(
+    world,
+    [...allClusterCheckers(), ...operatorCheckers(world, target.requests)].filter(isKept),
+  )
+  monitor.followNewLogs(
+    () => target.logHistory,
+    () => allClusterCheckers().filter(isKept),
+  )
+  return monitor
+}

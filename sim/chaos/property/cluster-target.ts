@@ -1,8 +1,11 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { hours, type Millis } from "../../../core/instant.ts"
+import { orchestratorNames } from "../../../core/model/differences.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { alreadyPart } from "../../../nodes/node/errors.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
+import { oneOf } from "../../actions/fields.ts"
 import type { AnyRows } from "../../actions/row.ts"
 import { clusterEnding, clusterRows, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
@@ -10,6 +13,8 @@ import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Input } from "../../cluster/input.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
+import type { ClusterOptions } from "../../cluster/options.ts"
+import { swarmTiming } from "../../cluster/world.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
 import type { LogHistory } from "../cluster/log-history.ts"
@@ -40,11 +45,23 @@ import { SharedList } from "./shared-list.ts"
 import { StepNames } from "./step-names.ts"
 import { type ClusterRun, lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
 
-export interface ClusterTargetOptions {
+/** The options of `Cluster` that a schedule does not set. */
+export const clusterOptionNames = [
+  "orchestrator",
+  "as",
+  "strict",
+  "images",
+  "size",
+  "sizes",
+  "start",
+  "trace",
+  "observeInput",
+  "observeRaft",
+] as const
+
+export interface ClusterTargetOptions extends Pick<ClusterOptions, (typeof clusterOptionNames)[number]> {
   /** Prepares the cluster before the first step, for example with `deploy` and `converge`. */
   readonly setup?: ((cluster: Cluster) => void) | undefined
-  /** As the option of `Cluster`: tasks fail where real ones would. */
-  readonly strict?: boolean | undefined
   /** Receives each operation and event as a line. */
   readonly log?: ((at_ms: Millis, line: string) => void) | undefined
   /** For Drydock's own suites: more kinds for the step `operation`. */
@@ -65,6 +82,8 @@ export class ClusterTarget implements Target, ClusterRun {
   stall: string | undefined
   readonly #schedule: ClusterSchedule
   readonly #options: ClusterTargetOptions
+  /** The longest election timeout. */
+  readonly #timeout_ms: Millis
   readonly #monitor: ManagerMonitor
   readonly #meter = new CoverageMeter(this)
   readonly #faults = new LastingFaults()
@@ -89,22 +108,33 @@ export class ClusterTarget implements Target, ClusterRun {
     options: ClusterTargetOptions,
     checkers: () => ReadonlyArray<Checker> = () => [],
   ) {
-    const { seed, managers, workers, spares = 0, raftLimits, raftTiming, writeEvery_ms, steps } = schedule
+    const { seed, managers, workers, spares = 0, raftLimits, writeEvery_ms, steps } = schedule
+    const orchestrator = options.orchestrator ?? options.as ?? schedule.orchestrator ?? "drydock"
+    oneOf(Object.keys(orchestratorNames)).check(orchestrator, "orchestrator", {})
+    // A schedule varies Drydock's timeouts. Docker's are what they are.
+    const raftTiming = policies[orchestrator].electsQuickly ? schedule.raftTiming : swarmTiming
+    this.#timeout_ms = raftTiming?.election_ms_max ?? defaultTiming.election_ms_max
     this.#schedule = schedule
     this.#options = options
     this.#monitor = new ManagerMonitor(checkers)
 
+    const given = clusterOptionNames.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]]))
     this.cluster = new Cluster({
+      ...Object.fromEntries(given),
+      ...(orchestrator !== "drydock" && { orchestrator }),
       seed,
       managers,
       workers,
       raftLimits,
       raftTiming,
       cold: true,
-      strict: options.strict,
-      observeRaft: this.#monitor.observe,
+      observeRaft: (...seen) => {
+        this.#monitor.observe(...seen)
+        options.observeRaft?.(...seen)
+      },
       observeInput: (input) => {
         if (input.type === "init" || input.type === "restore") this.#monitor.expectNewLog(input.host)
+        options.observeInput?.(input)
       },
     })
     for (let n = 1; n <= spares; n++) this.cluster.addHost(`spare${n}`)
@@ -162,7 +192,8 @@ export class ClusterTarget implements Target, ClusterRun {
       if (this.#options.setup) throw new CheckMisuse("a setup needs a leader, so it cannot be used with fromStart")
       if (this.#hasClients) this.#list.createLater()
     } else {
-      if (!runUntil(() => this.cluster.hasFormed(), 30_000)) throw new Error("the cluster did not form")
+      if (!runUntil(() => this.cluster.hasFormed(), Math.max(30_000, 10 * this.#timeout_ms)))
+        throw new Error("the cluster did not form")
       if (this.#hasClients) this.#list.create()
       this.#setUp()
     }
@@ -322,7 +353,7 @@ export class ClusterTarget implements Target, ClusterRun {
   get #group(): Group {
     const { cluster } = this
     return {
-      timeout_ms: this.#schedule.raftTiming?.election_ms_max ?? defaultTiming.election_ms_max,
+      timeout_ms: this.#timeout_ms,
       now: () => this.now,
       statuses: () => cluster.world.managers.flatMap(({ manager }) => manager?.status() ?? []),
       write: () => this.#perform({ do: "write", host: "leader" }),
@@ -372,6 +403,11 @@ export class ClusterTarget implements Target, ClusterRun {
     for (const [a, b] of cutLinks(partition, managers, cluster.leader()))
       cluster.apply({ type: "cut", a, b, oneWay: true })
     requireMajority(this.#group, this.#membersOutside(partition.minority))
+    // Without pre-vote, the minority may depose every leader for as long as the partition lasts.
+    if (!cluster.world.policy.usesPreVote) {
+      runUntil(() => false, 3 * this.#timeout_ms)
+      return
+    }
     this.stall ??= awaitSteadyLeader(this.#group, runUntil)
     if (this.stall === undefined) this.#meter.partialPartitions++
   }
@@ -435,6 +471,7 @@ export class ClusterTarget implements Target, ClusterRun {
 /** A request without a definite answer, as during an election, may still take effect. */
 function definiteError(answer: Answer<unknown>): string | undefined {
   if (Result.isSuccess(answer)) return undefined
-  // Docker gives this definite refusal the status 503.
-  return answer.failure.status < 500 || answer.failure === alreadyPart ? answer.failure.message : undefined
+  const { status, message } = answer.failure
+  // Docker gives `alreadyPart` the status 503. 501 is for what a cluster does not have, such as releases in Docker's swarm.
+  return status < 500 || status === 501 || answer.failure === alreadyPart ? message : undefined
 }

@@ -1,14 +1,17 @@
 import type { Millis } from "../../../core/instant.ts"
 import { integer } from "../../actions/fields.ts"
 import { checkOptionNames } from "../../cluster/arguments.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
 import { SafetyViolation } from "../../raft/observation.ts"
 import { EventLimitError } from "../../time/event-queue.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import type { WorldOptions } from "../raft/world.ts"
 import type { Failure } from "../suite.ts"
+import { afterRunCheck } from "./after-run.ts"
 import { type Check, CheckMisuse, checkList } from "./check.ts"
 import { checkSchedule } from "./check-schedule.ts"
-import { ClusterTarget, type ClusterTargetOptions } from "./cluster-target.ts"
+import { ClusterTarget, type ClusterTargetOptions, clusterOptionNames } from "./cluster-target.ts"
+import { CheckFailed, Judge } from "./judge.ts"
 import { RaftTarget } from "./raft-target.ts"
 import type { ClusterSchedule, WrittenSchedule } from "./schedule.ts"
 import { withDefaults } from "./short-schedule.ts"
@@ -18,6 +21,8 @@ import type { ChaosRun, ClusterRun, RunUntil, Target } from "./target.ts"
 export type RunOf<S extends WrittenSchedule> = S extends ClusterSchedule ? ClusterRun : ChaosRun
 
 export interface RunOptions extends ClusterTargetOptions {
+  /** Runs once the faults have ended and the cluster has settled. It may use `exec` and `fetch`. If it throws or returns false, the run fails. */
+  readonly afterRun?: ((cluster: Cluster) => unknown) | undefined
   /** More events in one second of virtual time fail the run. Default: 100,000, and 2,000 for each worker or client. */
   readonly maxEvents?: number | undefined
   /** Replacements for the parts of a Raft group's world, with which tests plant bugs. */
@@ -38,24 +43,29 @@ export interface RunResult<S extends WrittenSchedule> {
 /** A bug that causes a storm of messages must fail its run, not hang it. */
 const defaultMaxEvents = 100_000
 
-/** A check returned a problem. It ends the run wherever time is passing. */
-class CheckFailed extends Error {
-  readonly check: string
-  constructor(check: string, what: string) {
-    super(what)
-    this.check = check
-  }
+/** The options that a property passes on to each of its runs. */
+export const runOptionNames = ["setup", "afterRun", "maxEvents", ...clusterOptionNames] as const
+
+/** All checks of a run. Throws if there is none. */
+export function withAfterRun<Run extends ChaosRun>(
+  method: string,
+  checks: ReadonlyArray<Check<Run>>,
+  { afterRun }: Pick<RunOptions, "afterRun">,
+): ReadonlyArray<Check<Run>> {
+  const all = afterRun === undefined || !Array.isArray(checks) ? checks : [...checks, afterRunCheck(afterRun)]
+  checkList(method, all)
+  return all
 }
 
 /** Runs one schedule with these checks. The same schedule always gives the same result. */
 export function runSchedule<S extends WrittenSchedule>(
   schedule: S,
-  checks: ReadonlyArray<Check<RunOf<S>>>,
+  given: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
 ): RunResult<S> {
   checkSchedule(schedule, options?.operations)
-  checkList("runSchedule", checks)
-  checkOptionNames("runSchedule", options, ["setup", "log", "raft", "operations", "maxEvents", "strict"])
+  checkOptionNames("runSchedule", options, [...runOptionNames, "log", "raft", "operations"])
+  const checks = withAfterRun("runSchedule", given, options)
   const size = schedule.target === "cluster" ? schedule.workers : schedule.clients.length
   const { maxEvents = defaultMaxEvents + 2_000 * size } = options
   integer(1).check(maxEvents, "maxEvents", {})
@@ -82,35 +92,24 @@ export function runChecks<Run extends ChaosRun>(
 ): Verdict {
   target.queue.maxEvents = maxEvents
   const watchers = checks.map((check) => ({ name: check.name, watcher: check.watch(run, target) }))
-  const judge = (name: string, look: () => string | undefined): void => {
-    let what: string | undefined
-    try {
-      what = look()
-    } catch (error) {
-      // An assertion in a user's condition fails that check.
-      throw isOwnKind(error) ? error : new CheckFailed(name, error instanceof Error ? error.message : String(error))
-    }
-    if (what !== undefined) throw new CheckFailed(name, what)
-  }
+  const judge = new Judge(target)
   const hooks = (kind: "early" | "event") =>
     watchers.flatMap(({ name, watcher }) => {
       const look = watcher[kind]?.bind(watcher)
-      return look ? [() => judge(name, look)] : []
+      return look ? [{ name, look, isLooking: false }] : []
     })
-  const afterEvent = hooks("early")
-  const runUntil: RunUntil = (condition, within) => advance(target, afterEvent, condition, within)
+  const earlyHooks = hooks("early")
+  judge.hooks = earlyHooks
+  const runUntil: RunUntil = (condition, within) => judge.runUntil(condition, within)
   const conclude = (kind: "finish" | "last"): void => {
-    for (const { name, watcher } of watchers) {
-      const what = watcher[kind]?.(runUntil)
-      if (what !== undefined) throw new CheckFailed(name, what)
-    }
+    for (const { name, watcher } of watchers) judge.conclude(name, watcher[kind]?.(runUntil))
   }
   const failOver = (): void => {
     const what = target.failOver?.(
       runUntil,
       checks.some(({ failover }) => failover),
     )
-    if (what !== undefined) throw new CheckFailed("failover", what)
+    judge.conclude("failover", what)
   }
 
   // A user's condition may count on hosts coming back when the steps end, so they are lost again only after it.
@@ -119,19 +118,22 @@ export function runChecks<Run extends ChaosRun>(
   try {
     target.prepare(runUntil)
     for (const { watcher } of watchers) watcher.begin?.(runUntil)
-    const earlyHooks = afterEvent.length
-    afterEvent.push(...hooks("event"))
+    judge.hooks = [...earlyHooks, ...hooks("event")]
+    judge.watchAllEvents()
     target.play(runUntil)
     if (!hasOwnConditions) failOver()
     conclude("finish")
 
-    afterEvent.length = earlyHooks
+    judge.hooks = earlyHooks
     target.endCoverage?.()
     if (hasOwnConditions) failOver()
     conclude("last")
-  } catch (error) {
+  } catch (thrown) {
+    const { error, at_ms } = judge.first ?? { error: thrown, at_ms: target.now }
     if (error instanceof CheckMisuse) throw error
-    failure = failureOf(error, target.now)
+    failure = failureOf(error, at_ms)
+  } finally {
+    judge.stopWatching()
   }
   return {
     failure,
@@ -146,37 +148,15 @@ function targetOf(schedule: WrittenSchedule, checks: ReadonlyArray<Pick<Check, "
       .flatMap((check) => check.raftCheckers?.() ?? [])
       .filter((checker, i, all) => all.findIndex(({ name }) => name === checker.name) === i)
   if (schedule.target === "cluster") return new ClusterTarget(schedule, options, createCheckers)
-  if (options.setup) throw new TypeError("setup is for schedules of whole clusters")
+  // `strict` has always been accepted here.
+  const misplaced = runOptionNames.find((name) => name !== "maxEvents" && name !== "strict" && options[name])
+  if (misplaced) throw new TypeError(`${misplaced} is for schedules of whole clusters`)
   return new RaftTarget(withDefaults(schedule), {
     ...options.raft,
     checkers: createCheckers(),
     ...(options.log && { log: options.log }),
   })
 }
-
-function advance(
-  target: Target,
-  afterEvent: ReadonlyArray<() => void>,
-  condition: () => boolean,
-  within: Millis,
-): boolean {
-  const { queue } = target
-  const end = queue.now + within
-  while (!condition()) {
-    const next = queue.nextAt
-    if (next === undefined || next > end) {
-      queue.runUntil(end)
-      return false
-    }
-    queue.runNext()
-    target.afterEvent()
-    for (const check of afterEvent) check()
-  }
-  return true
-}
-
-const isOwnKind = (error: unknown): boolean =>
-  [CheckMisuse, SafetyViolation, OrchestrationViolation].some((kind) => error instanceof kind)
 
 function failureOf(error: unknown, at_ms: Millis): Failure {
   if (error instanceof CheckFailed) return { kind: error.check, at_ms, what: error.message }

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
+import type { Orchestrator } from "../../../core/model/differences.ts"
 import type { Limits, MemberId, Timing } from "../../../raft/index.ts"
 import type { HostReference } from "../../actions/cluster-row.ts"
 import type { Action } from "../../actions/table.ts"
@@ -25,12 +26,15 @@ export type ClusterStep = ClusterAction & StepTiming & { readonly wait_ms: Milli
 /** One run on a whole cluster, as plain JSON. It determines everything that happens. */
 export interface ClusterSchedule {
   readonly target: "cluster"
+  /** For a run whose options name none. A failure as Docker's swarm sets it. Default: "drydock". */
+  readonly orchestrator?: Orchestrator
   readonly seed: number
   readonly managers: number
   readonly workers: number
   /** Hosts that belong to no swarm at first. */
   readonly spares?: number
   readonly raftLimits?: Partial<Limits>
+  /** Only for Drydock. Docker's swarm keeps its own timeouts. */
   readonly raftTiming?: Partial<Timing>
   /** Clients also write at this interval, through each manager in turn, until the faults end. */
   readonly writeEvery_ms?: Millis

@@ -19,7 +19,7 @@ export interface ChaosRun {
 
 /** A run on a whole cluster. */
 export interface ClusterRun extends ChaosRun {
-  /** For reading only: a check must not change the cluster or let time pass. */
+  /** A check should only read it. To use `exec` or `fetch`, which let time pass, prefer the option `afterRun`. */
   readonly cluster: Cluster
 }
 

@@ -4,6 +4,7 @@ import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { allowances, labelsFor } from "../../../core/model/carried/offer.ts"
 import { offeredFeatures } from "../../../core/model/features.ts"
 import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { taskIdLabel, taskNameLabel } from "../../../nodes/agent/container-request.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
@@ -34,6 +35,7 @@ export class DrivenNode {
   readonly controllers = new Map<string, TaskController>()
   readonly node = { id: "node1", description }
   readonly timing = defaultAgentTiming
+  readonly policy = policies.drydock
   asksForDrain = false
   orders: Array<{ readonly name: string; readonly [key: string]: unknown }> = []
   /** Why the guards permit no start. */

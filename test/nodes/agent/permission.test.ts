@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
 import { type Allowance, offerOf } from "../../../core/model/carried/offer.ts"
 import type { TaskState } from "../../../core/model/task.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
 import { withAllowances, withHostOffer } from "../../../nodes/daemon/description/host-offer.ts"
@@ -15,6 +16,7 @@ function assigned(label: string, allowed: ReadonlyArray<Allowance>, State: TaskS
   const options = {
     node: { id: "w1", description },
     timing: defaultAgentTiming,
+    policy: policies.drydock,
     asksForDrain: false,
     controllers: new Map(),
   }

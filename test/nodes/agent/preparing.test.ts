@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import { hooksLabel } from "../../../core/model/carried/hooks.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { InitSteps } from "../../../nodes/agent/hooks/init-steps.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
@@ -16,7 +17,7 @@ const node = { id: "w1", description: describeHost("w1") }
 
 it("a task waits for its subnet while another task is being removed, and is rejected if it stays taken", () => {
   const controllers = new Map<string, TaskController>()
-  const options = { node, timing: defaultAgentTiming, asksForDrain: false, controllers }
+  const options = { node, timing: defaultAgentTiming, policy: policies.drydock, asksForDrain: false, controllers }
   const leaving = TaskController.assigned(options, start, assignment, undefined)
   leaving.remove()
   controllers.set("leaving", leaving)

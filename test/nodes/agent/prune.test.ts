@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
 import type { EngineOp } from "../../../nodes/engine/engine.ts"
@@ -19,7 +20,13 @@ function runRefusing(refusal: (op: EngineOp, count: number) => string | undefine
   const known = readyWorld().task("t1") ?? expect.fail("no task")
   const task = { ...known, DesiredState: "running", Status: { ...known.Status, State: "assigned" } } as const
   const node = { id: "w1", description: describeHost("w1") }
-  const options = { node, timing: defaultAgentTiming, asksForDrain: false, controllers: new Map() }
+  const options = {
+    node,
+    timing: defaultAgentTiming,
+    policy: policies.drydock,
+    asksForDrain: false,
+    controllers: new Map(),
+  }
   const assignment = { task, spec: runs(image), serviceName: "web" }
   const controller = TaskController.assigned(options, start, assignment, undefined)
   const random = new Random(1)

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { policies } from "../../../core/store/policy.ts"
 import { StatusReporter } from "../../../nodes/agent/status-reporter.ts"
 import { Tasks } from "../../../nodes/agent/tasks.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
@@ -20,7 +21,12 @@ function running() {
   const open: Array<[{ op: string }, unknown]> = []
   const timing = defaultAgentTiming
   const tasks = new Tasks({
-    controller: { node: { id: "node1", description: describeHost("node1") }, timing, asksForDrain: false },
+    controller: {
+      node: { id: "node1", description: describeHost("node1") },
+      timing,
+      policy: policies.drydock,
+      asksForDrain: false,
+    },
     reports: new StatusReporter(timing),
     now: () => 0,
     wallOffset: () => 0,
