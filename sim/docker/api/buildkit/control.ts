@@ -72,7 +72,9 @@ export const controlMethods = (builds: Builds): Readonly<Record<string, Method>>
         yield* Effect.callback<void>((resume) => {
           const more = (): void => {
             for (; sent < progress.messages.length; sent++) send(progress.messages[sent] ?? nothing)
-            if (progress.endedAt !== undefined) resume(Effect.void)
+            if (progress.endedAt === undefined) return
+            stop()
+            resume(Effect.void)
           }
           const stop = progress.listen(more)
           more()

@@ -1,4 +1,12 @@
-import type { ClientHttp2Session, IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from "node:http2"
+// No stream is ever reset from this side. If one that has unsent data is destroyed or closed, Node 20's HTTP/2 can write
+// empty frames for ever, and the process freezes. A call ends in the ordinary way, or its whole connection is dropped.
+import type {
+  ClientHttp2Session,
+  Http2Session,
+  IncomingHttpHeaders,
+  OutgoingHttpHeaders,
+  ServerHttp2Stream,
+} from "node:http2"
 import { connect, performServerHandshake } from "node:http2"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
@@ -65,24 +73,34 @@ function unframe(take: (message: Uint8Array) => void): (chunk: Buffer) => boolea
 /** Answers gRPC calls on a connection that has left HTTP/1. Methods by path: "/package.Service/Method". */
 export function serveGrpc(socket: Duplex, methods: Readonly<Record<string, Method>>): void {
   const session = performServerHandshake(socket)
-  session.on("error", () => socket.destroy())
+  dropWhenBroken(session, socket)
   session.on("stream", (stream, headers) => {
-    stream.on("error", () => stream.destroy())
+    stream.on("error", ignore)
+    if (stream.destroyed) return
     const method = methods[String(headers[":path"])]
     stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true })
     if (method === undefined) end(stream, { code: 12, message: `unknown method ${headers[":path"]}` })
-    else answer(stream, headers, method)
+    else answer(stream, headers, method, socket)
   })
 }
 
-function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method: Method): void {
+/** For the errors of a stream, which has closed by then. */
+const ignore = (): void => {}
+
+/** HTTP/2 has no half-closed connections, and nothing else would end the calls of one. */
+function dropWhenBroken(session: Http2Session, socket: Duplex): void {
+  session.on("error", () => socket.destroy())
+  socket.on("end", () => socket.destroy())
+}
+
+function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method: Method, socket: Duplex): void {
   const closed = new AbortController()
   stream.on("close", () => closed.abort())
 
   let isCalled = false
   const send = (message: Uint8Array): void => {
-    if (stream.writableLength > unsent_max) stream.destroy()
-    else if (!stream.destroyed) stream.write(framed(message))
+    if (stream.writableLength > unsent_max) socket.destroy()
+    else if (stream.writable) stream.write(framed(message))
   }
   const take = unframe((request) => {
     if (isCalled) return
@@ -105,7 +123,10 @@ function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method:
     )
   })
   stream.on("data", (chunk: Buffer) => {
-    if (!take(chunk)) stream.destroy()
+    if (!take(chunk)) socket.destroy()
+  })
+  stream.on("end", () => {
+    if (!isCalled) end(stream, { code: 13, message: "the call has no request" })
   })
 }
 
@@ -113,7 +134,7 @@ function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method:
 const details_max = 48 * 1024
 
 function end(stream: ServerHttp2Stream, failure?: GrpcFailure): void {
-  if (stream.destroyed) return
+  if (!stream.writable) return
   const { code = 2, message = "", details = [] } = failure ?? { code: 0 }
   const status = Buffer.from(encode(Status, { code, message, details })).toString("base64")
   stream.once("wantTrailers", () =>
@@ -135,7 +156,8 @@ export interface OpenCall {
   readonly end: () => void
 }
 
-function openCall(stream: Duplex): OpenCall {
+/** `abandon` ends it, and drops what has not been sent yet. */
+function openCall(stream: Duplex): OpenCall & { readonly abandon: () => void } {
   const waiting: Array<Iterator<Uint8Array>> = []
   let ends = false
   const flush = (): void => {
@@ -144,30 +166,37 @@ function openCall(stream: Duplex): OpenCall {
       if (next.done) waiting.shift()
       else stream.write(framed(next.value))
     }
-    if (ends && waiting.length === 0) stream.end()
+    if (ends && waiting.length === 0 && stream.writable) stream.end()
   }
   stream.on("drain", flush)
   const sendAll = (messages: Iterable<Uint8Array>): void => {
     waiting.push(messages[Symbol.iterator]())
     flush()
   }
+  const end = (): void => {
+    ends = true
+    flush()
+  }
   return {
-    send: (message) => (waiting.length > 0 ? sendAll([message]) : void stream.write(framed(message))),
+    send: (message) => sendAll([message]),
     sendAll,
-    end: () => {
-      ends = true
-      flush()
+    end,
+    abandon: () => {
+      waiting.length = 0
+      end()
     },
   }
 }
 
 /** Asks gRPC services at the other end of a connection that has left HTTP/1. */
 export class GrpcClient {
+  readonly #socket: Duplex
   readonly #session: ClientHttp2Session
 
   constructor(socket: Duplex) {
+    this.#socket = socket
     this.#session = connect("http://localhost", { createConnection: () => socket })
-    this.#session.on("error", () => socket.destroy())
+    dropWhenBroken(this.#session, socket)
   }
 
   get isOpen(): boolean {
@@ -195,7 +224,12 @@ export class GrpcClient {
         "content-type": "application/grpc",
         te: "trailers",
       })
-      const call: OpenCall = openCall(stream)
+      const call = openCall(stream)
+      let isAbandoned = false
+      const abandon = (): void => {
+        isAbandoned = true
+        call.abandon()
+      }
       let failure: GrpcFailure | undefined = gone
       const finish = (found: IncomingHttpHeaders): void => {
         const code = found["grpc-status"]
@@ -204,21 +238,21 @@ export class GrpcClient {
       }
       const unpack = unframe((message) => {
         try {
-          take(message, call)
+          if (!isAbandoned) take(message, call)
         } catch (error) {
+          abandon()
           resume(Effect.fail({ code: 13, message: String(error) }))
-          stream.destroy()
         }
       })
       stream.on("response", finish)
       stream.on("trailers", finish)
       stream.on("data", (chunk: Buffer) => {
-        if (!unpack(chunk)) stream.destroy()
+        if (!unpack(chunk)) this.#socket.destroy()
       })
-      stream.on("error", () => stream.destroy())
+      stream.on("error", ignore)
       stream.on("close", () => resume(failure ? Effect.fail(failure) : Effect.void))
       begin?.(call)
-      return Effect.sync(() => stream.destroy())
+      return Effect.sync(abandon)
     })
   }
 
