@@ -192,6 +192,10 @@ export const hostnameOf = ({ Id, Request }: Pick<SimulatedContainer, "Id" | "Req
 export const isRevived = ({ Settings, State }: SimulatedContainer): boolean =>
   Settings === undefined && isUp(State) && State.FinishedAt !== zeroTime
 
+/** It has no network of its own, and so shares its host's ports and loopback address. */
+export const isOnHostNetwork = ({ Request }: SimulatedContainer): boolean =>
+  Request.networks?.some(({ name }) => name === "host") === true
+
 /** Whether it has processes. */
 export const isUp = ({ Status }: ContainerState): boolean => Status === "running" || Status === "paused"
 

@@ -5,8 +5,8 @@ import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import type { NetworkOutline } from "../../../nodes/agent/node-networks.ts"
 import type { NetworkView } from "../../../nodes/network/view.ts"
 import type { Direction, Route } from "../kernel/route.ts"
-import { Socket } from "../kernel/socket.ts"
-import { baseOf, hostnameOf, isUp, type SimulatedContainer } from "./container.ts"
+import { isLoopback, Socket } from "../kernel/socket.ts"
+import { baseOf, hostnameOf, isOnHostNetwork, isUp, type SimulatedContainer } from "./container.ts"
 import { ownerOfPort } from "./node-ports.ts"
 import type { Connection, NetworkSandbox } from "./sandbox.ts"
 import type { SimulatedEngine } from "./simulated-engine.ts"
@@ -45,6 +45,8 @@ interface PortClient {
   readonly turn?: number | undefined
   /** It has named localhost, so the address that a port is bound to does not matter. */
   readonly isLocal?: boolean
+  /** It is on the host's own network, and has connected to this loopback address. */
+  readonly loopback?: string
 }
 
 /** The hosts that a connection passes. */
@@ -100,6 +102,7 @@ export class DataPlane {
   /** Connects from this host to the one with an address, or without a port pings it. Undefined: no host has the address. */
   connectToHost(address: string, port: number | undefined): Connection | undefined {
     const from = this.#host
+    if (port !== undefined && isLoopback(address)) return this.accept(port, { from, loopback: address })
     const to = this.#options.hosts().find(({ addr }) => addr === address)
     if (to === undefined) return undefined
     if (port !== undefined) return to.dataPlane.accept(port, { from })
@@ -107,15 +110,16 @@ export class DataPlane {
   }
 
   /** Takes a connection at a TCP port of this host. */
-  accept(port: number, { from, turn, isLocal }: PortClient = {}): Connection {
+  accept(port: number, { from, turn, isLocal, loopback }: PortClient = {}): Connection {
     const via = this.#host
     const here = { from, via, to: via }
     if (!this.#passes(here)) return { state: "unreachable" }
 
-    const owner = ownerOfPort(via, port, this.#options.now(), isLocal ? undefined : via.addr)
+    const owner = ownerOfPort(via, port, this.#options.now(), isLocal ? undefined : (loopback ?? via.addr))
     if (owner && owner.kind !== "mesh") {
       const published = owner.kind === "task" ? [owner.port] : []
-      return this.#answer(here, owner.container, owner.port, published, from?.addr)
+      const source = loopback && isOnHostNetwork(owner.container) ? loopback : from?.addr
+      return this.#answer(here, owner.container, owner.port, published, source)
     }
 
     const targets = owner?.targets() ?? []
@@ -144,9 +148,11 @@ export class DataPlane {
 
   #connect(container: SimulatedContainer, address: string, port: number | undefined): Connection {
     const from = this.#host
-    // Nobody knows better than the container itself at which port it serves.
-    if (address.startsWith("127."))
-      return this.#answer({ from, to: from }, container, port, port === undefined ? [] : [port], "127.0.0.1")
+    if (isLoopback(address)) {
+      // Nobody knows better than the container itself at which port it serves.
+      const own = this.#answer({ from, to: from }, container, port, port === undefined ? [] : [port], "127.0.0.1")
+      return (own.state === "refused" && isOnHostNetwork(container) && this.connectToHost(address, port)) || own
+    }
 
     const endpoints = from.view?.endpointsAt(networksOf(container), address)
     if (endpoints === undefined) {

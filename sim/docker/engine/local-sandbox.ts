@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import { hostnameOf, isUp, linksOf, type SimulatedContainer } from "./container.ts"
+import { hostnameOf, isOnHostNetwork, isUp, linksOf, type SimulatedContainer } from "./container.ts"
 import type { Containers } from "./containers.ts"
 import type { Connection, ConnectToHost, NetworkSandbox, Server } from "./sandbox.ts"
 
@@ -70,7 +70,11 @@ export function localSandbox(
       return !isCutOff() && /\.[a-z]/i.test(name) ? [outside] : undefined
     },
     connect(address, port) {
-      if (address.startsWith("127.")) return answer(engine, owner, port, now(), "127.0.0.1")
+      if (address.startsWith("127.")) {
+        const inside = answer(engine, owner, port, now(), "127.0.0.1")
+        if (inside.state === "open" || port === undefined || !isOnHostNetwork(owner)) return inside
+        return connectToHost?.(address, port) ?? atHost(engine, port, now())
+      }
       for (const { Network, Gateway, IPAddress: from } of own()) {
         if (address === Gateway) return port === undefined ? { state: "open" } : atHost(engine, port, now())
         const server = neighbours(Network).find(({ State }) =>

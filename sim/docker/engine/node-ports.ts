@@ -1,7 +1,8 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { NetworkOutline } from "../../../nodes/agent/node-networks.ts"
 import { type IngressTarget, ingressRoutes, shifted } from "../../../nodes/network/ingress/routes.ts"
-import { isUp, type SimulatedContainer } from "./container.ts"
+import { isLoopback } from "../kernel/socket.ts"
+import { isOnHostNetwork, isUp, type SimulatedContainer } from "./container.ts"
 import { listedPorts } from "./container-ports.ts"
 import { publisherOf } from "./local-sandbox.ts"
 import type { SimulatedEngine } from "./simulated-engine.ts"
@@ -46,8 +47,10 @@ export function ownerOfPort(
   }
 
   // A placeholder may accept every port, so on the host's network only servers with sockets count.
+  const { servers } = engine
+  const from = address !== undefined && isLoopback(address) ? address : undefined
   const container = containers
-    .filter(({ State, Request }) => isUp(State) && Request.networks?.some(({ name }) => name === "host"))
-    .find((candidate) => engine.servers.listens(now, candidate.Id, port, []) && engine.servers.at(candidate, port).open)
+    .filter((candidate) => isUp(candidate.State) && isOnHostNetwork(candidate))
+    .find((candidate) => servers.listens(now, candidate.Id, port, [], from) && servers.at(candidate, port, from).open)
   return container && { kind: container.Settings ? "standalone" : "task", container, port }
 }

@@ -15,7 +15,7 @@ export interface NetworkSandbox {
   askedPlaceholder?(since: Instant): string | undefined
 }
 
-/** As `connect`, for the addresses of hosts. Undefined: no host has this one. */
+/** As `connect`, for the addresses of hosts. A loopback address is that of the own host. Undefined: no host has this one. */
 export type ConnectToHost = (address: string, port: number | undefined) => Connection | undefined
 
 /** The server behind a port. */
