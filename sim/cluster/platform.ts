@@ -25,6 +25,7 @@ import type { Envelope } from "../../nodes/protocol/envelope.ts"
 import type { Peer } from "../../nodes/protocol/peer.ts"
 import { refusalOf } from "../../nodes/transport/codec/refusal.ts"
 import type { Limits, Timing } from "../../raft/index.ts"
+import { isLoopback } from "../docker/kernel/socket.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
@@ -148,12 +149,18 @@ export class SimulatedPlatform implements Platform {
       issue: (root, _admission, expiry, done) => this.#soon(() => done(testCertificate(root, expiry, this.#wall))),
       secrets: ({ cluster, ...wanted }, done) =>
         this.#soon(() => done(Result.succeed(testSecrets(cluster.RootCA, this.#secrets, wanted, this.#wall)))),
-      obtain: ({ remote, reached: _, ...wanted }, done) => this.#ask(remote, { type: "join", ...wanted }, done),
+      obtain: ({ remote, reached: _, ...wanted }, done) => {
+        if (isLoopback(remote)) this.#soon(() => done(refuse(503, `${connectionRefused(remote)}\n${loopbackHint}`)))
+        else this.#ask(remote, { type: "join", ...wanted }, done)
+      },
       renew: (identity, done) => this.#renew(identity, done),
       renewLocally: (_identity, { root, expiry, previous }, done) =>
         this.#soon(() => done(Result.succeed(testCertificate(root, expiry, this.#wall, previous)))),
     }
   }
+
+  readonly addressOf = (interfaceName: string): string | undefined =>
+    interfaceName === "eth0" ? this.address : interfaceName === "lo" ? "127.0.0.1" : undefined
 
   readonly now = (): Instant => this.#options.queue.now
 
@@ -296,6 +303,10 @@ export class SimulatedPlatform implements Platform {
       done(refuse(500, `remote CA does not match fingerprint. Expected: ${parseToken(ask.token)?.digest}`))
       return
     }
+    if (ask.type === "join" && isLoopback(self.advertiseAddr)) {
+      done(refuse(503, `the manager advertises ${self.advertiseAddr}\n${loopbackHint}`))
+      return
+    }
     const request =
       ask.type === "renew"
         ? ({ op: "node.renew", nodeId: ask.nodeId, lostMember: ask.lostMember } as const)
@@ -325,6 +336,13 @@ export class SimulatedPlatform implements Platform {
     })
   }
 }
+
+/** To a user, all simulated hosts seem to be at 127.0.0.1. */
+const loopbackHint =
+  "On each simulated host, 127.0.0.1 is that host itself. Create the swarm with: docker swarm init --advertise-addr eth0"
+
+const connectionRefused = (remote: string): string =>
+  `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${remote}: connect: connection refused"`
 
 const ipOf = (addr: string): string => addr.slice(0, addr.lastIndexOf(":"))
 const portOf = (addr: string): string => addr.slice(addr.lastIndexOf(":") + 1)
