@@ -107,10 +107,19 @@ export class FileSystem {
 
   /** Names and entries of a folder, by name. */
   list(path: string): ReadonlyArray<readonly [name: string, entry: Entry]> {
-    const { entry } = this.#existing(path, true)
+    const { entry, path: real } = this.#existing(path, true)
     if (entry.type !== "folder") throw new SystemError("ENOTDIR")
     this.#check(entry, 4)
-    return [...entry.entries].sort(([a], [b]) => (a < b ? -1 : 1))
+
+    // What is mounted hides the empty file or folder that is its mount point.
+    const entries = new Map(entry.entries)
+    const before = real === "/" ? real : `${real}/`
+    for (const mount of this.#mounts) {
+      const name = mount.path.slice(before.length)
+      const mounted = mount.path.startsWith(before) && entries.has(name) && this.#at(mount.path).entry
+      if (mounted) entries.set(name, mounted)
+    }
+    return [...entries].sort(([a], [b]) => (a < b ? -1 : 1))
   }
 
   /** Writes a file, a new one where there is none. `append`: after what it has. */

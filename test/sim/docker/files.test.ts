@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { describe, expect, test } from "vitest"
-import { type Entry, type Folder, file, folder } from "../../../core/files/entry.ts"
+import { type Entry, type Folder, file, folder, symlink } from "../../../core/files/entry.ts"
 import { SystemError } from "../../../sim/docker/files/error.ts"
 import { FileSystem, walk } from "../../../sim/docker/files/file-system.ts"
 import { FileTree } from "../../../sim/docker/files/file-tree.ts"
@@ -159,6 +159,22 @@ describe("files as processes see them", () => {
     expect(() => other.remove("/in/file")).toThrow("Read-only file system")
     expect(() => one.remove("/data")).toThrow("Resource busy")
     expect(one.rename("/data/sub/file", "/file")).toBe(false)
+  })
+
+  test("a folder lists what is mounted in it, not the mount points", () => {
+    const secrets = folder({}, new Map([["token", file("")]]))
+    const { tree } = made({ secrets, link: symlink("secrets") })
+    const token = file("twelve bytes", { mode: 0o400, uid: 1000 })
+    const given = new FileTree(folder({}, new Map([["token", token]])))
+    const files = new FileSystem(
+      [
+        { path: "/", tree },
+        { path: "/secrets/token", tree: given, source: "/token" },
+      ],
+      () => 0,
+    )
+    expect(files.list("/secrets")).toEqual([["token", token]])
+    expect(files.list("/link")).toEqual([["token", token]])
   })
 
   test("only root writes where it has not been given leave", () => {
