@@ -48,6 +48,9 @@ function unchunk(data: string): string | undefined {
   }
 }
 
+/** The beginning of a ClientHello. */
+export const isTlsHandshake = (data: string): boolean => data.startsWith("\x16\x03")
+
 /** The first request of what a client has sent. Undefined: it is not whole yet. */
 export function parseRequest(data: string): AppRequest | undefined {
   const message = parseHead(data)

@@ -1,11 +1,19 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { Connection } from "../../docker/engine/sandbox.ts"
-import { formatRequest, formatResponse, message_max, parseRequest, parseResponse } from "../../docker/http/message.ts"
+import {
+  formatRequest,
+  formatResponse,
+  isTlsHandshake,
+  message_max,
+  parseRequest,
+  parseResponse,
+} from "../../docker/http/message.ts"
 import type { AppRequest, AppResponse } from "../../docker/http/request.ts"
 import { respond, serverOf } from "../../docker/http/stream.ts"
 import { callServer } from "../../docker/kernel/connect.ts"
 import type { Process, Run } from "../../docker/kernel/process.ts"
 import type { Listener, Socket } from "../../docker/kernel/socket.ts"
+import { warn } from "../tools/refusal.ts"
 
 /** How long a server waits for a client's request. */
 const request_ms = 60_000
@@ -75,7 +83,13 @@ export function* serveHttp(process: Process, listener: Listener, handle: HttpHan
     else if (!process.kernel.canFork) socket.close()
     else {
       const child = process.fork(function* (worker) {
-        const request = yield* readMessage(worker, socket, parseRequest, worker.kernel.now + request_ms)
+        const parse = (data: string) => (isTlsHandshake(data) ? "TLS" : parseRequest(data))
+        const request = yield* readMessage(worker, socket, parse, worker.kernel.now + request_ms)
+        if (request === "TLS") {
+          warn(worker, "TLS: connect with http://")
+          socket.send(formatResponse({ status: 400, body: "TLS is not simulated\n" }, "GET"))
+          return 0
+        }
         const response = request && (yield* handle(request, worker, socket.remoteAddress))
         if (request && response) socket.send(formatResponse(response, request.method))
         if (response?.upgraded) yield* tunnel(worker, [socket, response.upgraded])

@@ -106,6 +106,11 @@ class Parser {
   *#read() {
     try {
       for (;;) {
+        while (this.#data === "") yield
+        if (this.#data.startsWith("\x16")) {
+          process.stderr.write("node: not simulated: TLS: connect with http://\n")
+          throw parseError("Invalid method encountered")
+        }
         const message = this.#parseHead(yield* this.#until(/\r?\n\r?\n/))
         if (message.statusCode === 100) continue
         this.#message = message

@@ -13,7 +13,9 @@ class BaseHTTPRequestHandler(StreamRequestHandler):
     protocol_version = "HTTP/1.0"
 
     def handle(self):
-        self.requestline = self.rfile.readline().decode().strip()
+        if (first := self.rfile.read(1)) == b"\x16":
+            return self.log_message("TLS is not simulated: connect with http://")
+        self.requestline = (first + self.rfile.readline()).decode().strip()
         if len(words := self.requestline.split()) == 3:
             self.command, self.path, self.request_version = words
             self.headers = Headers.read(self.rfile)
