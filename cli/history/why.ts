@@ -1,7 +1,7 @@
 import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
 import { linesOf } from "../../client/output.ts"
-import type { Why } from "../../nodes/protocol/history.ts"
+import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -45,16 +45,22 @@ async function listProblems(cli: Cli, asJson: boolean): Promise<void> {
   if (Problems.length > 0) throw new CliError("")
 }
 
-/** A schedule that a user has paused is no problem, but it is easily forgotten. */
+/** A schedule that a user has paused is no problem, and neither is a simulation's placeholder, but both are easily forgotten. */
 async function surveyCluster({ engine, host }: Cli): Promise<Required<Why>> {
   const { fetchStatus } = await import("../watch/fetch.ts")
   const { readProblems } = await import("../../client/problems/read.ts")
   const { describePausedSchedules } = await import("../../core/model/job-advice.ts")
   const { pauseOf } = await import("../../core/model/job-runs.ts")
+  const { readPlaceholders } = await import("../../client/release/simulation-notes.ts")
+  const { stackNameOf } = await import("../../core/model/stack.ts")
+  const { quorumOf } = await import("../../nodes/protocol/quorum.ts")
   const status = await fetchStatus(engine, host)
   const paused = describePausedSchedules(status.services.filter((service) => pauseOf(service) === "stopped"))
+  // Without a quorum, each request would wait for a leader.
+  const names = quorumOf(status).problem ? [] : status.services.map(({ ID, Spec }) => stackNameOf(Spec) ?? ID)
+  const placeholders = (await ifAnswered(readPlaceholders({ engine }, names))) ?? []
   return {
-    Statements: paused.map((What) => ({ What, Level: "info", Depth: 0 })),
+    Statements: [...paused.map((What): WhyStatement => ({ What, Level: "info", Depth: 0 })), ...placeholders],
     Problems: await readProblems(engine, status),
   }
 }

@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { CliError } from "../../client/errors.ts"
+import { CliError, ifAnswered } from "../../client/errors.ts"
 import { CauseFeed } from "../../client/release/causes.ts"
 import type { Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -29,13 +29,18 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
       else cli.err(`${shownLine(text)}\n`)
     }
   }
+  const notePlaceholders = async ({ ID }: Service): Promise<void> => {
+    if (quiet) return
+    const { readPlaceholders } = await import("../../client/release/simulation-notes.ts")
+    for (const { What } of (await ifAnswered(readPlaceholders(cli, [ID]))) ?? []) cli.err(`${shownLine(What)}\n`)
+  }
   const interrupt = interruption(cli)
   try {
     for (;;) {
       const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
       const update = convergence.seeService(service, cli.now())
       if (update.outcome) await report(service, [])
-      if (isOver(update)) return
+      if (isOver(update)) return await notePlaceholders(service)
       const tasks = await api.listTasks(cli.engine, {
         filters: [
           ["_up-to-date", "true"],
@@ -44,7 +49,7 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
       })
       await report(service, tasks)
       const nodes = await api.listNodes(cli.engine)
-      if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return
+      if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return await notePlaceholders(service)
       const next = await Promise.race([interrupt.happened, cli.sleep(pollMs)])
       if (next === "interrupted") {
         if (!convergence.converged && !quiet) cli.out(notifyRemoved(name))

@@ -1,4 +1,4 @@
-import type { Why } from "../../nodes/protocol/history.ts"
+import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import * as api from "../api/index.ts"
 import { isSimulated } from "../compose/state.ts"
 import { linesOf } from "../output.ts"
@@ -6,6 +6,16 @@ import type { ReleaseCaller } from "./deadline.ts"
 
 const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why> =>
   (await isSimulated(caller)) ? api.explainState(caller.engine, stack) : { Statements: [] }
+
+/** What a simulated cluster assumes of the stacks or services with these names. Nothing on a real one. */
+export async function readPlaceholders(
+  caller: Pick<ReleaseCaller, "engine">,
+  names: ReadonlyArray<string>,
+): Promise<ReadonlyArray<WhyStatement>> {
+  if (names.length === 0 || !(await isSimulated(caller))) return []
+  const answers = await Promise.all([...new Set(names)].map((name) => api.explainState(caller.engine, name)))
+  return answers.flatMap(({ Statements }) => Statements.filter(({ IsPlaceholder }) => IsPlaceholder))
+}
 
 /** Says which parts of a stack a simulated cluster could not judge, and which ports it could not open. */
 export async function showSimulationNotes(caller: ReleaseCaller, stack: string): Promise<void> {

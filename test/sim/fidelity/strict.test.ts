@@ -121,6 +121,23 @@ it("the deploy and why name a placeholder once, however many replicas it has", a
     ])
 })
 
+it("why without a name, and a service's own commands, say that a placeholder has converged", async () => {
+  const shop = new ProjectCluster({ strict: true }, { servesMachines: true })
+  const note = (name: string) =>
+    `The simulation assumes that ${name} works: ruby: not simulated: it runs until it is stopped`
+  await shop.deploy("services: { api: { image: ruby, command: ruby api.rb }, cache: { image: redis } }")
+  expect((await shop.run("service", "create", "--name", "job", "ruby", "ruby", "job.rb")).text).toContain(note("job"))
+  expect((await shop.run("service", "update", "--args", "ruby broken.rb", "job")).text).toContain(note("job"))
+
+  const { code, text } = await shop.run("why")
+  expect(code, text).toBe(0)
+  expect(text.trim().split("\n").sort()).toEqual([
+    `Note: ${note("job")}`,
+    `Note: ${note("shop_api")}`,
+    "no problems found",
+  ])
+})
+
 it.each([
   ["include fastcgi.conf;", 0],
   ["limit_except GET { proxy_pass http://127.0.0.1:81; access_log off; }", 2],
