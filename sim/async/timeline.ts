@@ -25,6 +25,8 @@ export interface Goal {
   readonly limit?: () => Instant
   /** What time waits for when the limit does not move. */
   readonly waitsFor?: string
+  /** How many events may run before Node polls for real I/O and timers. Default: 1. */
+  readonly turnsPerLoop?: number
 }
 
 /**
@@ -122,27 +124,42 @@ export class Timeline implements ZoneClock {
    * run before the next. The world's events in between run in one go.
    */
   advance(goal: Goal): Promise<void> {
+    const { turnsPerLoop = 1 } = goal
     return new Promise((resolve, reject) => {
       let isOver = false
+      let turnsLeft = 0
       let moved = { at: this.now, wall: real.now() }
       const turn = (): void => {
-        if (this.#isStopped) return
+        if (this.#isStopped || turnsLeft === 0) return
+        // Only a poll can end a job.
+        if (turnsLeft < turnsPerLoop && this.jobs.size > 0) {
+          turnsLeft = 0
+          schedule()
+          return
+        }
         this.#isAtRest = false
         try {
           const outcome = this.#turn(goal)
           if (outcome === "ran" || this.now !== moved.at) moved = { at: this.now, wall: real.now() }
           isOver = outcome === "done"
+          turnsLeft = outcome === "ran" ? turnsLeft - 1 : 0
+          if (turnsLeft > 0) return
           if (isOver) resolve()
           else if (outcome === "ran") schedule()
           else if (real.now() - moved.wall < standstill_ms) real.setTimeout(schedule, 1)
           else throw this.#standstillError(goal)
         } catch (error) {
           isOver = true
+          turnsLeft = 0
           reject(error)
         }
       }
       const schedule = (): void => {
-        real.setImmediate(turn)
+        real.setImmediate(() => {
+          turnsLeft = turnsPerLoop
+          turn()
+        })
+        for (let i = 1; i < turnsPerLoop; i++) real.setImmediate(turn)
         // Only microtasks and ticks run between two immediates that are set together.
         real.setImmediate(() => {
           this.#isAtRest = !isOver && this.jobs.size === 0 && !this.isLoading

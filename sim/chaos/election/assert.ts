@@ -210,7 +210,8 @@ async function assertMany(
   // A path in fast-check's global settings replays one run, and a time limit there ends the search.
   const isReplay = Boolean(details.runConfiguration.path)
   const mayDrawOn = (): boolean => !isReplay && !details.failed && !details.interrupted && !search.isAborted
-  while (hasMissedLeaders(counts) && details.numRuns < shortSearch_runs_max && mayDrawOn()) {
+  const hasTestedNothing = (): boolean => counts.elections === 0 || hasMissedLeaders(counts)
+  while (hasTestedNothing() && details.numRuns < shortSearch_runs_max && mayDrawOn()) {
     // The path skips the runs so far, so this is the run that a longer search with the same seed would make next.
     const { seed, numRuns } = details
     const next = await fc.check(property, { seed, path: String(numRuns), numRuns: 1, ignoreEqualValues: true })
@@ -220,9 +221,7 @@ async function assertMany(
   const [schedule] = details.counterexample ?? []
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
-    const heading = mayShrink
-      ? describeShrinking(schedule.steps.length, details)
-      : `not shrunk (run ${details.numRuns} of fast-check's seed ${details.seed})`
+    const heading = describeSearch(schedule, failed, details, mayShrink)
     const report = explainElection(failed.failure, failed, schedule, heading, trace)
     const repeats = mayShrink && (await failsAgain(spec, schedule, failed.failure))
     throw createError(
@@ -242,6 +241,18 @@ async function assertMany(
     )
   }
   return resultOf(spec, details.numRuns, reached, counts, effects)
+}
+
+function describeSearch(
+  { steps }: ElectionSchedule,
+  { hasHadFault }: ElectionOutcome,
+  details: Parameters<typeof describeShrinking>[1],
+  isShrunk: boolean,
+): string {
+  const run = `(run ${details.numRuns} of fast-check's seed ${details.seed})`
+  if (!isShrunk) return `not shrunk ${run}`
+  if (steps.length === 0 && hasHadFault) return `shrunk to 0 steps, so the faults of the checks are enough ${run}`
+  return describeShrinking(steps.length, details)
 }
 
 async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, run: Run, trace: boolean): Promise<Passed> {

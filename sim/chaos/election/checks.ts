@@ -42,6 +42,13 @@ export class EventChecks {
     }
   }
 
+  /** The check "minority" judges the changes of the leader that its own partition causes. */
+  async excuseChanges(partition: () => Promise<void>): Promise<void> {
+    this.#calmFrom = Number.POSITIVE_INFINITY
+    await partition()
+    this.#calmFrom = this.#run.now
+  }
+
   check(): void {
     for (const check of this.#spec.checks) {
       if (check === "term") this.#checkTerms()

@@ -1,3 +1,4 @@
+import { inspect } from "node:util"
 import type { Millis } from "../../../core/instant.ts"
 import { foldRepeats } from "../fold-repeats.ts"
 import { offset } from "../property/target.ts"
@@ -86,6 +87,22 @@ function listRequests(shown: ReadonlyArray<Exchange>, total: number): ReadonlyAr
   return ["requests that stalled or were lost:", ...lines, ...more, ""]
 }
 
+const livenessChecks = ["recovery", "failover", "minority", "stability"]
+
+/** Nothing in the story shows why no node leads. What the nodes believe, and keep sending, does. */
+function listNodes({ kind }: Failure, { nodes }: ElectionOutcome): ReadonlyArray<string> {
+  if (!livenessChecks.includes(kind)) return []
+  const lines = nodes.flatMap(({ id, state, status, sent, got }) => {
+    if (state === "down") return [`  ${id} is down`]
+    const belief = status
+      ? inspect(status, { breakLength: Number.POSITIVE_INFINITY, depth: 1 })
+      : "start() has not returned"
+    const messages = [...sent.describe("sent"), ...got.describe("got")]
+    return [`  ${id} is ${state}: ${belief}`, ...messages.map((line) => `      ${line}`)]
+  })
+  return ["the nodes at the end, and their last messages:", ...lines, ""]
+}
+
 /** Causes that no step shows. */
 function listHints(
   { kind }: Failure,
@@ -130,6 +147,7 @@ export function explainElection(
     ...requests.slice(0, requests_max).map((exchange, i) => `  [${i + 1}] ${drawRequest(exchange, failure.at_ms)}`),
     "",
     ...listRequests(requests, stalled.length),
+    ...listNodes(failure, outcome),
     ...listHints(failure, outcome, schedule),
     regressionHeading,
     `  await assertElection(fc, election, { schedule: ${JSON.stringify(schedule)} })`,

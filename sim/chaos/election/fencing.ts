@@ -5,7 +5,7 @@ export interface Grant {
   readonly leader: string
   readonly token: number
   readonly at_ms: Millis
-  /** The token existed by then. That may be long before `at_ms`, if a reply or a vote was late. */
+  /** The lead was granted by then. That may be long before `at_ms`, if a reply or a vote was late. */
   readonly issuedBy_ms: Millis
 }
 
@@ -27,10 +27,11 @@ export interface StoreNews {
 }
 
 /**
- * When the store first told the node this token, or else anything last. A node may make more requests between getting
- * its token and leading. Numbers after `$` and `*` are lengths in Redis's protocol.
+ * When the store sent the reply that made a node the leader. That is the last one that the node has read: its token may
+ * be much older than its lock. But a store grants no lock while a successor has it. Then the grant was the first reply
+ * with this token, and the node has made other requests since. Numbers after `$` and `*` are lengths in Redis's protocol.
  */
-export function toldAt(token: number, news: ReadonlyArray<StoreNews>): Millis | undefined {
-  const first = news.find(({ text }) => text.match(/[$*-]?\d+(\.\d+)?/g)?.includes(String(token)))
-  return (first ?? news.at(-1))?.sentAt
+export function grantedAt(token: number, news: ReadonlyArray<StoreNews>, hasSuccessor: boolean): Millis | undefined {
+  const hasToken = ({ text }: StoreNews): unknown => text.match(/[$*-]?\d+(\.\d+)?/g)?.includes(String(token))
+  return ((hasSuccessor && news.find(hasToken)) || news.at(-1))?.sentAt
 }

@@ -36,16 +36,22 @@ function campaignEvents(win: Win): ReadonlyArray<Event> {
   return [...events, winEvent(win)]
 }
 
+const isOld = ({ sentAt }: Received, { candidacy_ms = 0 }: Win): boolean => sentAt < candidacy_ms
+
 /** By node. A candidate backs itself. */
 function backersOf(win: Win): ReadonlyMap<string, Pick<Received, "pid" | "sentAt">> {
   const own = { from: win.leader, pid: win.pid, sentAt: win.candidacy_ms ?? win.at_ms }
-  return new Map([...votesFor(win), own].filter(({ from }) => from !== "store").map((vote) => [vote.from, vote]))
+  const votes = votesFor(win).filter((vote) => !isOld(vote, win))
+  return new Map([...votes, own].filter(({ from }) => from !== "store").map((vote) => [vote.from, vote]))
 }
 
 /** Two majorities share a node, and that is where to look. */
 function explainRivals(first: Win, second: Win, { phases }: History): ReadonlyArray<string> {
   const events = [first, second].flatMap(campaignEvents)
-  const findings: Array<string> = []
+  const findings = [first, second].flatMap((win) => {
+    const senders = new Set(votesFor(win).flatMap((vote) => (isOld(vote, win) ? [vote.from] : [])))
+    return [...senders].map((id) => `${id} sent its message before ${win.leader} entered term ${win.term}.`)
+  })
   for (const [id, one] of backersOf(first)) {
     const other = backersOf(second).get(id)
     if (other === undefined) continue
@@ -108,6 +114,7 @@ export function keyEvents({ kind, at_ms }: Failure, history: History): ReadonlyA
       return lastChanges(history, 2, (own) => own.at(-2)?.state === "leading" && own.at(-1)?.at_ms === at_ms)
     case "recovery":
     case "failover":
+    case "minority":
       return lastChanges(history, 2, (own) => own.slice(-2).some(({ state }) => state !== "running"))
     default:
       return []

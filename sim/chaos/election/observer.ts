@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { CheckMisuse } from "../property/check.ts"
-import { type Grant, toldAt } from "./fencing.ts"
+import { type Grant, grantedAt } from "./fencing.ts"
 import type { NodeProcess } from "./process.ts"
 import type { ElectionRun, NodeStatus, NodeView } from "./spec.ts"
 import type { Win } from "./votes.ts"
@@ -28,8 +28,8 @@ export class Observer implements ElectionRun {
   /** Since when a node has reported its present term without leading, as a candidate does. */
   readonly #candidacies = new WeakMap<NodeProcess, Millis>()
   readonly phases = new Map<string, Array<Phase>>()
-  /** When a node last took or gave up the lead. */
-  changedAt: Millis = 0
+  /** When each node last took or gave up the lead. */
+  readonly changedAt = new Map<string, Millis>()
   readonly #world: ElectionWorld
   readonly #notify: (event: NodeEvent, id: string) => void
 
@@ -79,13 +79,17 @@ export class Observer implements ElectionRun {
     if (isNewTerm && !leads) process.inbox.length = 0
 
     if (leads && (!before?.leads || term !== before.term)) {
-      this.changedAt = this.now
+      this.changedAt.set(id, this.now)
       this.elections.push({ at_ms: this.now, leader: id, term })
       const candidacy_ms = isNewTerm ? undefined : this.#candidacies.get(process)
       const inbox = process.inbox.splice(0)
       this.wins.push({ at_ms: this.now, leader: id, term, pid: process.pid, candidacy_ms, inbox })
       if (term !== undefined) {
-        const issuedBy_ms = toldAt(term, process.storeNews) ?? this.#candidacies.get(process) ?? this.now
+        const hasSuccessor = this.#world.nodes.some(({ process: other }) => {
+          return other?.status?.leads && !other.isFrozen && (other.status.term ?? 0) > term
+        })
+        const issuedBy_ms =
+          grantedAt(term, process.storeNews, hasSuccessor) ?? this.#candidacies.get(process) ?? this.now
         this.grants.push({ leader: id, token: term, at_ms: this.now, issuedBy_ms })
       }
       process.storeNews.splice(0, process.storeNews.length - 1)
@@ -93,7 +97,7 @@ export class Observer implements ElectionRun {
       this.#world.note(term === undefined ? `${id} leads` : `${id} leads in term ${term}`)
       this.#notify("elected", id)
     } else if (!leads && before?.leads) {
-      this.changedAt = this.now
+      this.changedAt.set(id, this.now)
       this.#world.note(`${id} no longer leads`)
     }
   }
@@ -102,6 +106,7 @@ export class Observer implements ElectionRun {
 /** Returns a copy, because a node may return the same object every time. */
 function checkedStatus(status: NodeStatus): NodeStatus {
   const isValid = typeof status?.leads === "boolean" && (status.term === undefined || Number.isFinite(status.term))
-  if (isValid) return { ...status, leads: status.leads, term: status.term }
+  // This runs for every node after every event, and a spread with further fields is several times slower.
+  if (isValid) return Object.assign({ leads: status.leads, term: status.term }, status)
   throw new CheckMisuse(`a node's status must be { leads: boolean, term?: number }, not ${shown(status)}`)
 }

@@ -12,6 +12,7 @@ import type { Failure } from "../suite.ts"
 import { restoreExitCode, saveExitCode } from "./exit-code.ts"
 import type { StoreNews } from "./fencing.ts"
 import { type Folders, ProcessFiles } from "./folders.ts"
+import type { LastMessages } from "./last-messages.ts"
 import { noteTimerUse } from "./sharing.ts"
 import type { Segment, Transmit } from "./sockets/socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
@@ -29,6 +30,8 @@ export interface Host {
   readonly durable: Map<string, string>
   /** Performs each write when it becomes durable. */
   readonly disk: Disk<() => void>
+  readonly sent: LastMessages
+  readonly got: LastMessages
   /** Counted across boots, so that a late reply never answers a newer request. */
   requests: number
   clockStep_ms: Millis
@@ -321,6 +324,7 @@ export class NodeProcess implements ZoneClock {
   noteRead(exchange: Exchange): void {
     this.world.traffic.noteRead(exchange, "request")
     this.#unanswered.add(exchange.from)
+    if (exchange.from === "store") this.storeNews.push({ sentAt: exchange.request.sentAt, text: exchange.describe() })
   }
 
   #wallClock(at: Instant): Instant {

@@ -9,8 +9,8 @@ import { watchExitCode } from "./exit-code.ts"
 import { isolateNodes } from "./globals.ts"
 import { watchNativeCode } from "./native-code.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
-import { currentNode } from "./process.ts"
-import type { ElectionSpec } from "./spec.ts"
+import { currentNode, type Host } from "./process.ts"
+import type { ElectionSpec, NodeView } from "./spec.ts"
 import { type ElectionSchedule, type ElectionStep, needsMessage } from "./steps.ts"
 import type { Exchange } from "./traffic.ts"
 import { catchNodeErrors } from "./uncaught.ts"
@@ -30,7 +30,12 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections" |
   readonly hasHadFault: boolean
   /** The requests that stalled or were lost, if the run has failed. */
   readonly stalled: ReadonlyArray<Exchange>
+  /** As they were last seen. */
+  readonly nodes: ReadonlyArray<NodeView & Pick<Host, "sent" | "got">>
 }
+
+/** The seed of a run chooses one for the check "minority", and whether the leader is in the minority. */
+const partitions = ["isolate", "deafen", "mute"] as const
 
 const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
 
@@ -88,7 +93,7 @@ class Runner {
     this.#checks = new EventChecks(spec, world, this.#observer)
   }
 
-  async run({ steps, origin }: ElectionSchedule, start_ms_max: Millis): Promise<ElectionOutcome> {
+  async run({ steps, origin, seed }: ElectionSchedule, start_ms_max: Millis): Promise<ElectionOutcome> {
     const world = this.#world
     let hasMetLeader: boolean
     watchResources(world.timeline)
@@ -107,10 +112,13 @@ class Runner {
       await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && world.active.size === 0)
       if (hasOrigin && steps.length > 0) world.note("all faults have ended")
 
-      // The crashes of the check "failover" do not count.
+      // The faults of the checks "minority" and "failover" do not count.
       hasMetLeader = this.#hasMetLeader
       await this.#recover()
       const { checks } = this.#spec
+      if (checks.includes("minority") && world.failure === undefined) {
+        await this.#checks.excuseChanges(() => this.#cutOffMinority(seed))
+      }
       const needsSuccessor = checks.includes("failover") || checks.includes("stability")
       if (needsSuccessor && world.failure === undefined) await this.#failOver()
     } finally {
@@ -135,6 +143,10 @@ class Runner {
       hasMetLeader,
       hasHadFault: world.hasHadFault,
       stalled: failure ? world.traffic.stalled : [],
+      nodes: world.nodes.flatMap(({ sent, got }, i) => {
+        const view = this.#observer.nodes[i]
+        return view ? [{ ...view, sent, got }] : []
+      }),
     }
   }
 
@@ -162,7 +174,9 @@ class Runner {
       if (host === "elected" || host === "new-term" || host === "sender") this.#armed.push(aimed)
       else this.#begin(aimed)
     }
-    await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#armed.length === 0)
+    // These two wait for an election that is already under way.
+    const isNear = this.#armed.every((step) => step.do === "hide" || step.do === "postpone")
+    await this.#pass((isNear ? 2 : steady_timeouts) * this.#spec.timeout_ms, () => this.#armed.length === 0)
     for (const step of this.#armed.splice(0)) this.#skip(step, `no "${step.host}" event came`)
   }
 
@@ -174,18 +188,45 @@ class Runner {
   }
 
   async #failOver(): Promise<void> {
-    const { leaders, nodes, now } = this.#observer
-    const minority = Math.max(1, Math.floor((nodes.length - 1) / 2))
-    const fault = this.#spec.faults?.includes("vanish") ? "vanish" : "crash"
-    this.#observer.isHealed = false
-    for (const host of [...new Set([...leaders, ...nodes.map(({ id }) => id)])].slice(0, minority)) {
-      this.#world.begin({ do: fault, host, at_ms: now, for_ms: Number.POSITIVE_INFINITY })
-    }
+    this.#hitMinority(this.#spec.faults?.includes("vanish") ? "vanish" : "crash", true)
     await this.#settle("failover")
   }
 
-  /** Waits until one node leads alone, and stays. */
-  async #settle(check: "recovery" | "failover"): Promise<void> {
+  /** Gives as many nodes as a majority can spare a fault that lasts, and returns them. */
+  #hitMinority(fault: ElectionStep["do"], hasLeader: boolean): ReadonlyArray<string> {
+    const { leaders, nodes, now } = this.#observer
+    const followers = nodes.map(({ id }) => id).filter((id) => !leaders.includes(id))
+    const size = Math.max(1, Math.floor((nodes.length - 1) / 2))
+    const minority = [...(hasLeader ? leaders : []), ...followers].slice(0, size)
+    this.#observer.isHealed = false
+    for (const host of minority) this.#world.begin({ do: fault, host, at_ms: now, for_ms: Number.POSITIVE_INFINITY })
+    return minority
+  }
+
+  /** The majority must have a leader while the partition lasts, and keep it when the minority returns. */
+  async #cutOffMinority(seed: number): Promise<void> {
+    const world = this.#world
+    const observer = this.#observer
+    const fault = partitions[seed % partitions.length] ?? "isolate"
+    const minority = this.#hitMinority(fault, seed % 2 === 0)
+    await this.#settle("minority", minority)
+    const leader = observer.leaders.find((id) => !minority.includes(id))
+    if (leader === undefined || world.failure) return
+
+    world.note("the partition has ended")
+    world.heal()
+    observer.isHealed = true
+    const isDeposed = (): boolean => !observer.leaders.includes(leader)
+    await this.#settle("minority", [], isDeposed)
+    if (isDeposed()) world.fail("minority", `${leader} lost the lead when ${minority.join(" and ")} came back`)
+  }
+
+  /** Waits until one node leads alone, and stays. What the nodes that are `cutOff` believe does not count. */
+  async #settle(
+    check: "recovery" | "failover" | "minority",
+    cutOff: ReadonlyArray<string> = [],
+    givesUp = (): boolean => false,
+  ): Promise<void> {
     const { timeout_ms, checks } = this.#spec
     const recover_ms = recoveryLimit(this.#spec)
     const observer = this.#observer
@@ -194,12 +235,19 @@ class Runner {
     const end = start + recover_ms + steady_ms
     const electionsBefore = observer.elections.length
     while (this.#world.failure === undefined && observer.now < end) {
-      await this.#pass(Math.min(timeout_ms, end - observer.now))
-      if (observer.leaders.length === 1 && observer.now - Math.max(start, observer.changedAt) >= steady_ms) return
+      await this.#pass(Math.min(timeout_ms, end - observer.now), givesUp)
+      if (givesUp()) return
+      const changes = [...observer.changedAt].flatMap(([id, at_ms]) => (cutOff.includes(id) ? [] : [at_ms]))
+      const leaders = observer.leaders.filter((id) => !cutOff.includes(id))
+      if (leaders.length === 1 && observer.now - Math.max(start, ...changes) >= steady_ms) return
     }
     if (!checks.includes(check)) return
     const state = `leading now: ${observer.leaders.join(", ") || "none"}; elections: ${observer.elections.length - electionsBefore}`
-    this.#world.fail(check, `no single leader came within ${recover_ms} ms and stayed for ${steady_ms} ms (${state})`)
+    const among = cutOff.length > 0 ? ` of the nodes other than ${cutOff.join(" and ")}` : ""
+    this.#world.fail(
+      check,
+      `no single leader${among} came within ${recover_ms} ms and stayed for ${steady_ms} ms (${state})`,
+    )
   }
 
   #trigger(event: NodeEvent, host: string): void {
@@ -234,7 +282,10 @@ class Runner {
       }
       return world.failure !== undefined
     }
-    await world.timeline.advance({ end: Math.ceil(world.timeline.now + span), isMet: () => hasFailed() || isDone() })
+    // Real sockets need the event loop after each turn.
+    const turnsPerLoop = world.timeline.allows("outside") ? 1 : 16
+    const end = Math.ceil(world.timeline.now + span)
+    await world.timeline.advance({ end, isMet: () => hasFailed() || isDone(), turnsPerLoop })
     world.isDirty = true
     hasFailed()
   }

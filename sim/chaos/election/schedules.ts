@@ -10,6 +10,18 @@ import {
   stepNames,
   stepTable,
 } from "./steps.ts"
+import { storms } from "./storms.ts"
+
+/** They need their moment, so only schedules of their own draw them. */
+const aimedSteps: ReadonlyArray<ElectionStep["do"]> = [
+  "lapse",
+  "slow",
+  "late-replies",
+  "duel",
+  "flap",
+  "hide",
+  "postpone",
+]
 
 /** The steps that an election's `faults` ask for. */
 function wantedSteps(spec: ElectionSpec): ReadonlyArray<ElectionStep["do"]> {
@@ -17,9 +29,12 @@ function wantedSteps(spec: ElectionSpec): ReadonlyArray<ElectionStep["do"]> {
   const setup = setupOf(spec)
   // A store of the user's own may keep its data in memory, and no lease survives a store that forgets it.
   const isOnlyIfListed = (name: ElectionStep["do"]): boolean => name === "outage" && !setup.hasServer
-  return stepNames(setup).filter((name) =>
-    isOnlyIfListed(name) ? faults.includes(name) : faultNamesOf(name).some((fault) => faults.includes(fault)),
-  )
+  const isWanted = (name: ElectionStep["do"]): boolean => {
+    if (isOnlyIfListed(name)) return faults.includes(name)
+    if (name === "duel" && isWanted("crash") && isWanted("freeze")) return true
+    return faultNamesOf(name).some((fault) => faults.includes(fault))
+  }
+  return stepNames(setup).filter(isWanted)
 }
 
 const spansOf =
@@ -60,7 +75,7 @@ function leaderStops(fc: FastCheck, spec: ElectionSpec): Arbitrary<ReadonlyArray
 export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<ElectionSchedule> {
   const { timeout_ms, sizes = [3, 4, 5], drift = 0.01 } = spec
   const wanted = wantedSteps(spec)
-  const names = wanted.filter((name) => name !== "lapse" && name !== "slow" && name !== "late-replies")
+  const names = wanted.filter((name) => !aimedSteps.includes(name))
   const timeouts = spansOf(fc, spec)
   const healthy_ms = Math.min(healthyLatency_ms, Math.ceil(0.005 * timeout_ms))
   const index = fc.integer({ min: 0, max: Math.max(...sizes) })
@@ -159,6 +174,9 @@ export function electionSchedules(fc: FastCheck, spec: ElectionSpec): Arbitrary<
     ...(wanted.includes("stop") ? [stops] : []),
     ...(wanted.includes("late-replies") ? [lateReplies] : []),
   ]
-  if (aimed.length === 0) return mixed
-  return fc.oneof({ arbitrary: mixed, weight: 5 }, ...aimed.map((arbitrary) => ({ arbitrary, weight: 1 })))
+  const others = aimed.map((arbitrary) => ({ arbitrary, weight: 1 }))
+  // A store decides each election alone, so a contested one shows little, and its runs are expensive.
+  const storm = storms(fc, spec, wanted)
+  if (storm) others.push({ arbitrary: storm, weight: spec.store ? 2 : 5 })
+  return others.length === 0 ? mixed : fc.oneof({ arbitrary: mixed, weight: 5 }, ...others)
 }

@@ -65,7 +65,7 @@ export interface NodeView {
 export interface ElectionRun {
   /** Virtual milliseconds since the run began. */
   readonly now: Millis
-  /** Whether the schedule's faults have ended. False again while the check "failover" keeps nodes down. */
+  /** Whether the schedule's faults have ended. False again while the check "failover" keeps nodes down, or "minority" cuts them off. */
   readonly isHealed: boolean
   readonly nodes: ReadonlyArray<NodeView>
   /** The running nodes that believe that they lead. */
@@ -78,7 +78,7 @@ export interface ElectionRun {
   }>
 }
 
-const readyMade = ["term", "fencing", "overlap", "recovery", "failover", "stability"] as const
+const readyMade = ["term", "fencing", "overlap", "recovery", "failover", "stability", "minority"] as const
 
 export type ElectionCheck = (typeof readyMade)[number] | Check<ElectionRun>
 
@@ -157,6 +157,8 @@ export function checkSpec(spec: ElectionSpec): void {
   if (spec.checks.length === 0 || spec.sizes?.length === 0) throw new TypeError("checks and sizes must not be empty")
   if (spec.sizes?.includes(1) && spec.checks.includes("failover"))
     throw new TypeError('the check "failover" needs at least two nodes')
+  if (spec.checks.includes("minority") && spec.sizes?.some((size) => size < (setup.hasStore ? 2 : 3)))
+    throw new TypeError('the check "minority" needs at least three nodes, or two and a store')
   if (spec.overlap_ms !== undefined && !spec.checks.includes("overlap")) {
     throw new TypeError('overlap_ms needs the check "overlap"')
   }

@@ -45,6 +45,10 @@ type StepName =
   | "roll"
   | "late-replies"
   | "vanish"
+  | "duel"
+  | "flap"
+  | "hide"
+  | "postpone"
 
 /** A kind of fault, as for clusters, or the name of one step. "default" is every kind but "stop", "late-replies" and "vanish". */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName | "default"
@@ -182,11 +186,33 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
     describe: ({ host }) => `replies to ${host} wait for its next term, and its later messages are held`,
   },
   vanish: { kind: "vanish", fields: ["host"], describe: ({ host }) => `${host} has no power`, cuts: cutsBothWays },
+  // The timers of the two run out together, and those of the others start anew. So two campaign, and the others vote.
+  duel: {
+    kind: "duel",
+    fields: ["host", "other"],
+    describe: ({ host, other }) => `${host} and ${other} are frozen, and the other nodes are down`,
+  },
+  // "bounce" spends most of its restarts on answers to heartbeats, and on the candidates.
+  flap: {
+    kind: "crash",
+    fields: ["host"],
+    describe: ({ host }) => `${host} restarts after each new kind of answer`,
+  },
+  // Unlike "mute", it also holds what is on its way, such as the first heartbeat. So a rival can still win the same term.
+  hide: { kind: "link", fields: ["host"], describe: ({ host }) => `the messages of ${host} are held` },
+  // "late-replies" holds every link, so a node that needs pre-votes never gets to its next term.
+  postpone: {
+    kind: "link",
+    fields: ["host", "other"],
+    describe: ({ host, other }) => `messages from ${other} to ${host} wait for its next term, at most`,
+  },
 }
+
+const kindsOfMessages = new Set<ElectionFault>(["partition", "link", "late-replies"])
 
 /** Whether the step does nothing unless a message is sent. */
 export const needsMessage = ({ do: name }: ElectionStep): boolean =>
-  name !== "slow" && ["partition", "link", "late-replies"].includes(stepTable[name].kind)
+  name === "flap" || (name !== "slow" && kindsOfMessages.has(stepTable[name].kind))
 
 /** Whether an active fault of links applies to a message. TCP discards duplicates. */
 export function meetsMessage(step: ElectionStep, from: string, to: string, isReliable: boolean): boolean {

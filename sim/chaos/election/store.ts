@@ -77,7 +77,7 @@ export class StoreHost {
       const describe = (): string => this.#data.describeRequest(stream, from, from + data.length)
       const exchange = data ? client.track("store", describe) : undefined
       const arrive = (): void => this.#take(connection, data, exchange)
-      client.send("store", { json: data ? JSON.stringify(data) : "end", arrive })
+      client.send("store", { json: data ? JSON.stringify(data) : "end", arrive, exchange })
     }
   }
 
@@ -148,7 +148,7 @@ export class StoreHost {
       receive(segment)
     }
 
-    const news = { sentAt: this.#world.now, text: typeof segment === "string" ? "" : segment.data }
+    const news = typeof segment === "string" ? undefined : { sentAt: this.#world.now, text: segment.data }
     const arrive = (): void => {
       // The host that has come back knows no such connection, and resets it.
       if (client.hasVanished) this.clientDied(client, connection)

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
+import { shapeOf } from "./news.ts"
 
 /** A message that a node has read. */
 export interface Received {
@@ -24,9 +25,6 @@ export interface Win {
 /** Enough for a few messages from every node. */
 export const inbox_max = 64
 
-/** A message without its terms, names of nodes and IDs of requests. */
-const shapeOf = ({ json }: Received): string => json.replace(/[\w-]+/g, (word) => (/\d/.test(word) ? "#" : word))
-
 /**
  * The message after which the node led, and each sender's last one of the same shape, with its copies. The protocol is
  * unknown, so a report quotes these messages, and no verdict depends on them.
@@ -34,7 +32,7 @@ const shapeOf = ({ json }: Received): string => json.replace(/[\w-]+/g, (word) =
 export function votesFor({ inbox }: Pick<Win, "inbox">): ReadonlyArray<Received> {
   const deciding = inbox.at(-1)
   if (deciding === undefined) return []
-  const alike = inbox.filter((message) => shapeOf(message) === shapeOf(deciding))
+  const alike = inbox.filter((message) => shapeOf(message.json) === shapeOf(deciding.json))
   const lastOf = new Map(alike.map((message) => [message.from, message]))
   return alike.filter(({ from, json }) => lastOf.get(from)?.json === json)
 }

@@ -60,6 +60,8 @@ class Scripting implements RedisExtension {
   }
 
   #load(script: string): Reply {
+    // EVAL sends its script each time.
+    for (const [hash, known] of this.#scripts) if (known === script) return hash
     if (script.startsWith("#!")) return { error: "ERR not simulated: the flags of a script" }
     const error = compileError(script)
     // The interpreter has the syntax of Lua 5.3, and Redis that of 5.1.

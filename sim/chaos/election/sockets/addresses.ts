@@ -1,5 +1,5 @@
 // Hosts share one IPv4 subnet, from a range that is reserved for documentation.
-import { type AddressInfo, isIPv6 } from "node:net"
+import type { AddressInfo } from "node:net"
 import type { NodeProcess } from "../process.ts"
 
 export const storeAddress = "192.0.2.1"
@@ -17,7 +17,7 @@ export const canBind = ({ id }: NodeProcess, address: string): boolean =>
 
 export const endpoint = (address: string, port: number): AddressInfo => ({
   address,
-  family: isIPv6(address) ? "IPv6" : "IPv4",
+  family: address.includes(":") ? "IPv6" : "IPv4",
   port,
 })
 

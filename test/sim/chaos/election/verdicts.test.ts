@@ -1,3 +1,4 @@
+import http from "node:http"
 import net from "node:net"
 import os from "node:os"
 import fc from "fast-check"
@@ -12,6 +13,8 @@ import {
 
 const play = (spec: ElectionSpec, ...steps: Array<ElectionStep>) =>
   assertElection(fc, spec, { schedule: { seed: 1, size: 2, latency_ms: 5, drift: 0, steps } })
+
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** n1 leads from `delay_ms` after its boot, and every node also runs `main`. */
 const lateLeader = (delay_ms: number, main: (node: ElectionNode) => unknown = () => {}): ElectionSpec => ({
@@ -133,6 +136,34 @@ describe("the check of fencing tokens", () => {
 
   it("accepts an old token whose reply is late", async () => {
     await play(granting({ n1: 5, n2: 6 }), { do: "deafen", host: "n1", at_ms: 0, for_ms: 200 })
+  })
+
+  it("fails if a node draws its token early, and takes the lock after a later leader, however briefly", async () => {
+    const start: ElectionSpec["start"] = ({ id, request }) => {
+      let held = { leads: false, term: 0 }
+      void request<number>("store", "token").then(async (term) => {
+        await sleep(id === "n1" ? 80 : 0)
+        await request("store", "lock")
+        held = { leads: true, term }
+        await sleep(10)
+        held = { leads: false, term }
+      })
+      return () => held
+    }
+    await expect(play({ ...granting({ n1: 5, n2: 6 }), start })).rejects.toThrow("n1 got the token 5 after n2 had led")
+  })
+
+  it("accepts an old token whose reply is late over HTTP", async () => {
+    let token = 0
+    const store = () =>
+      http.createServer((_, response) => setTimeout(() => response.end(String(++token)), 50)).listen(80)
+    const start: ElectionSpec["start"] = async ({ id }) => {
+      await sleep(id === "n1" ? 0 : 50)
+      const term = Number(await (await fetch("http://store")).text())
+      return () => ({ leads: true, term })
+    }
+    const deafen = { do: "deafen", host: "n1", at_ms: 40, for_ms: 200 } as const
+    expect((await play({ ...granting({}), store, start }, deafen)).elections).toBe(2)
   })
 })
 

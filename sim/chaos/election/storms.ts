@@ -1,0 +1,178 @@
+// Runs with many contested elections. Each has only a few kinds of faults, as in swarm testing, because
+// faults of all kinds together mostly keep elections from happening.
+import type { Arbitrary } from "fast-check"
+import type { Millis } from "../../../core/instant.ts"
+import { type FastCheck, seeds } from "../property/arbitraries.ts"
+import type { ElectionSpec } from "./spec.ts"
+import { type ElectionSchedule, type ElectionStep, healthyLatency_ms, nodeIds } from "./steps.ts"
+
+type Name = ElectionStep["do"]
+
+/** An opening causes an election. Faults then meet it, until the next opening. Times are in timeouts. */
+interface Round {
+  readonly opening: Name
+  readonly calm: number
+  /** One for each kind of fault that the run has. It chooses among the variants of that fault, and 0 is none. */
+  readonly variants: ReadonlyArray<number>
+}
+
+/** Two rivals compete for the votes of the other nodes. */
+interface Cast {
+  readonly first: string
+  readonly second: string
+  readonly voters: ReadonlyArray<string>
+}
+
+/** A step that lasts `for` timeouts. It begins at the end of the opening, or with the opening if it `isEarly`. */
+type Draft = Omit<ElectionStep, "at_ms" | "for_ms"> & { readonly isEarly?: boolean; readonly for: number }
+
+/** Long enough for every timer and lease to run out. */
+const opening_timeouts = 1.05
+const rounds_max = 40
+const roundsWithStore_max = 8
+const kinds_max = 4
+/** A multiple of the number of variants that any fault has. */
+const variants_max = 6
+
+type Weights = ReadonlyArray<readonly [Name, number]>
+
+/** A kind is drawn more often if its bugs need more luck. */
+const kindsOfPeers: Weights = [
+  ["flap", 2],
+  ["hide", 1],
+  ["cut", 2],
+  ["disk", 2],
+  ["postpone", 3],
+  ["delay", 1],
+  ["duplicate", 2],
+]
+const kindsWithStore: Weights = [
+  ["deafen", 2],
+  ["crash", 1],
+  ["clock", 1],
+]
+
+function open(name: Name, { first, second, voters }: Cast): ReadonlyArray<Draft> {
+  const whole = { isEarly: true, for: opening_timeouts }
+  if (name === "duel") return [{ ...whole, do: name, host: first, other: second }]
+  if (name !== "cut") return [{ ...whole, do: name, host: "leader" }]
+
+  // One rival challenges a leader that is well, just when the voters have forgotten that leader.
+  return [
+    { ...whole, do: "freeze", host: second },
+    { ...whole, do: "cut", host: "leader", other: second, for: opening_timeouts + 0.2 },
+    ...voters.map((host): Draft => ({ do: "crash", host, for: 0 })),
+  ]
+}
+
+/** The ways in which a kind of fault can meet a round. */
+function variantsOf(
+  name: Name,
+  { first, second, voters }: Cast,
+  calm: number,
+  timeout_ms: Millis,
+): ReadonlyArray<ReadonlyArray<Draft>> {
+  const one = (host: string, timeouts: number, other?: string): Array<Draft> => [
+    { do: name, host, ...(other && { other }), for: timeouts },
+  ]
+  const [voter = second] = voters
+  const untilNextElection = calm + opening_timeouts
+  switch (name) {
+    case "flap":
+      return [voters.flatMap((host) => one(host, calm))]
+    case "hide":
+      return [one("elected", 1), one("elected", 1), one("new-term", 0.05)]
+    case "cut":
+      return [one(first, calm, second), one(first, calm, voter), one(first, calm, voter)]
+    case "disk":
+      // Only the first save is slow, so that later ones end right after it.
+      return [one(second, 0.1), one(second, 0.1), one("new-term", calm)]
+    case "postpone":
+      // The next election must be free of it.
+      return [one("new-term", untilNextElection + 0.3, voter), []]
+    case "delay":
+      return [[{ do: name, share: 0.2, for: calm }]]
+    case "duplicate":
+      return [[{ do: name, share: 0.5, for: calm }]]
+    case "crash":
+      // Between the first request of a rival and its second.
+      return [[{ do: name, host: second, after_ms: 2, for: 0 }], []]
+    case "clock": {
+      const step_ms = Math.floor(-2 * timeout_ms)
+      return [[{ do: name, host: "leader", step_ms, isEarly: true, for: untilNextElection }]]
+    }
+    default:
+      // What a rival is sent arrives in the next election.
+      return [one(first, untilNextElection), []]
+  }
+}
+
+function stepsOf(
+  rounds: ReadonlyArray<Round>,
+  kinds: ReadonlyArray<Name | undefined>,
+  cast: Cast,
+  timeout_ms: Millis,
+): ReadonlyArray<ElectionStep> {
+  const span = (timeouts: number): Millis => Math.round(timeouts * timeout_ms)
+  const steps: Array<ElectionStep> = []
+  let start_ms = 0
+  for (const { opening, calm, variants } of rounds) {
+    const faults = kinds.flatMap((name, i) => {
+      const variant = variants[i] ?? 0
+      if (name === undefined || variant === 0 || kinds.indexOf(name) < i) return []
+      const all = variantsOf(name, cast, calm, timeout_ms)
+      return all[(variant - 1) % all.length] ?? []
+    })
+    const election_ms = start_ms + span(opening_timeouts)
+    for (const { isEarly, for: timeouts, ...step } of [...open(opening, cast), ...faults]) {
+      // A fault is in place just before the rivals wake up.
+      steps.push({ at_ms: isEarly ? start_ms : election_ms - 1, ...step, for_ms: span(timeouts) })
+    }
+    start_ms = election_ms + span(calm)
+  }
+  return steps
+}
+
+/** Undefined if none of the `wanted` steps can cause an election. */
+export function storms(
+  fc: FastCheck,
+  { timeout_ms, store, sizes = [3, 4, 5], drift = 0.01 }: ElectionSpec,
+  wanted: ReadonlyArray<Name>,
+): Arbitrary<ElectionSchedule> | undefined {
+  const ifWanted = (...names: Array<Name>): Array<Name> => names.filter((name) => wanted.includes(name))
+  const [opening] = ifWanted("duel", "crash", "isolate")
+  if (opening === undefined) return undefined
+  const challenge = ifWanted("crash", "freeze").length === 2 ? ifWanted("cut") : []
+  const rareOpenings = store ? ifWanted("mute", "mute") : challenge
+  const kinds = (store ? kindsWithStore : kindsOfPeers).flatMap(([name, weight]) =>
+    wanted.includes(name) ? Array.from({ length: weight }, () => name) : [],
+  )
+
+  const variant = fc.constantFrom(...Array.from({ length: variants_max + 1 }, (_, i) => i))
+  const round = fc.record({
+    opening: fc.constantFrom(opening, opening, opening, opening, opening, ...rareOpenings),
+    calm: fc.constantFrom(0.2, 0.2, 1, 1.3),
+    variants: fc.array(variant, { minLength: kinds_max, maxLength: kinds_max }),
+  })
+  // In a small cluster, one vote decides.
+  const smallest = Math.min(...sizes)
+  return fc
+    .record({
+      rounds: fc.array(round, { maxLength: store ? roundsWithStore_max : rounds_max, size: "max" }),
+      kinds: fc.array(fc.constantFrom(undefined, ...kinds), { minLength: kinds_max, maxLength: kinds_max }),
+      size: fc.constantFrom(smallest, smallest, ...sizes),
+      rotation: fc.constantFrom(0, 1, 2, 3, 4),
+      drift: fc.constantFrom(0, drift),
+      seed: seeds(fc),
+    })
+    .map(({ rounds, kinds, size, rotation, drift, seed }): ElectionSchedule => {
+      const ids = nodeIds(size)
+      const [first = "n1", second = first, ...voters] = [
+        ...ids.slice(rotation % size),
+        ...ids.slice(0, rotation % size),
+      ]
+      const steps = stepsOf(rounds, kinds, { first, second, voters }, timeout_ms)
+      const latency_ms = Math.min(healthyLatency_ms, Math.ceil(0.005 * timeout_ms))
+      return { seed, size, latency_ms, drift, origin: "leader", steps }
+    })
+}
