@@ -7,6 +7,6 @@ import { type Message, startRaft } from "./sqlite-raft.js"
 const start = (node: ElectionNode<Message>) => startRaft(node, { flushes: false })
 
 it("a Raft that saves to SQLite has one leader in each term, and survives the loss of a minority", async () => {
-  // Some of Raft's bugs need several hundred runs.
+  // A hundred runs miss the rarer bugs of a Raft.
   await assertElection(fc, { timeout_ms: 300, checks: ["term", "recovery", "failover"], start }, { numRuns: 1_000 })
 })
