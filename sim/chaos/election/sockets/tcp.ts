@@ -92,7 +92,9 @@ export class ConnectionEnd {
     const arrive = (): void => {
       // A power cut has taken along whatever was not delivered, so the next boot's reset waits for none of that.
       if (isOfNextBoot) peer.#take({ segment })
-      else if (!node.hasVanished) peer.arrive(number, { segment, exchange })
+      // A client that is still connecting would try again. Its next segment gets it the reset instead.
+      else if (!node.hasVanished || (segment === "accept" && peer.#sent === 0))
+        peer.arrive(number, { segment, exchange })
     }
     const packet = { json, protocol: "tcp", arrive } as const
     if (hasData(segment)) node.send(to, packet)
