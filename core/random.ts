@@ -53,6 +53,12 @@ export class Random {
     return items[this.int(items.length)]
   }
 
+  /** The same items in a random order. */
+  shuffled<T>(items: Iterable<T>): Array<T> {
+    const keyed = Array.from(items, (item) => ({ item, key: this.uint32() }))
+    return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item)
+  }
+
   /** A new generator that depends on this one's state and on the label. */
   fork(label: string): Random {
     return new Random(`${this.uint32()}/${label}`)

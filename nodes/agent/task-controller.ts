@@ -294,7 +294,8 @@ export class TaskController implements LocalTask {
   nextWake(): Instant | undefined {
     if (this.#busy !== undefined) return undefined
     if (this.#hooks?.isIdle === false) return this.#hooks.nextWake()
-    if (this.#container?.state !== "running") return this.#retryAt
+    const isLingering = this.#container?.state === "created" && !isTerminal(this.status.State)
+    if (this.#container?.state !== "running") return this.#retryAt ?? (isLingering ? this.#stopDelay.end : undefined)
     return this.#retryAt ?? this.#stopDelay.end ?? this.#health.nextWake()
   }
 
@@ -498,6 +499,7 @@ export class TaskController implements LocalTask {
     if (hasEnded || this.#shouldStop) {
       if (this.#hooks?.steps.isRunning) return this.#hooks.abortSteps(false)
       if (this.#container?.state === "running") return this.#stop(now)
+      if (!hasEnded && this.#lingers(now)) return undefined
       return hasEnded ? this.#afterEnd(now) : this.#move(now, "shutdown", "shutdown", this.#hooks?.stopFailure)
     }
     // Also for a container that runs: the daemon may have been restarted without its flag.
@@ -676,6 +678,14 @@ export class TaskController implements LocalTask {
     if (container === undefined) return undefined
     this.#stopDelay.begin(now, this.#options.timing, this.#isOnOverlay, this.#options.asksForDrain)
     return now < (this.#stopDelay.end ?? now) ? undefined : this.#stopCommand(now, container)
+  }
+
+  /** Docker's swarm lets connections drain even from a container that has never started. */
+  #lingers(now: Instant): boolean {
+    const { policy, timing } = this.#options
+    if (policy.dropsUnstartedTasks || this.#container?.state !== "created") return false
+    this.#stopDelay.begin(now, timing, this.#isOnOverlay, false)
+    return now < (this.#stopDelay.end ?? now)
   }
 
   #stopCommand(now: Instant, { id }: Container): EngineCommand {

@@ -7,6 +7,7 @@ import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
@@ -102,7 +103,7 @@ export class RestartSupervisor implements ControlLoop {
     if (verdict === "restart" && this.#starts.has(task.ID)) return
     const cause = isKept ? { ...endOf(task, node), Detail: overdueDetail } : endOf(task, node)
     stopTask(turn.tx, task.ID, "shutdown", cause)
-    if (isTakenByAnother(turn.tx, service, task)) return
+    if (policyOf(turn.tx).sharesReplacements && isTakenByAnother(turn.tx, service, task)) return
     if (verdict === "restart" && mayRestart(turn.tx, task)) this.#restart(turn, service, task, node, cause)
   }
 
@@ -114,7 +115,7 @@ export class RestartSupervisor implements ControlLoop {
     const replacement = Inherited || isRetry ? turn.tx.update("tasks", { ...fresh, ...legacy }) : fresh
     const drained = node?.Spec.Availability === "drain"
     const delay = drained ? 0 : restartDelayOf(specOf(turn.tx, old))
-    this.#starts.add(turn.tx, turn.now, replacement, delay)
+    this.#starts.add(turn.tx, turn.now, replacement, delay, old)
   }
 
   /** Resumes a restart delay that an earlier leader began. */

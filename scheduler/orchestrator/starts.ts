@@ -4,6 +4,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { hasReplicas } from "../../core/model/service-kind.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
+import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -31,6 +32,8 @@ interface Start {
   readonly slot: string
   readonly notBefore: Instant
   readonly timeoutAt: Instant
+  /** The only old task that it waits for, if not all. */
+  readonly awaited: string | undefined
 }
 
 /**
@@ -46,13 +49,14 @@ export class DelayedStarts {
   #started: Array<string> = []
 
   /** Starts the task after the delay, once its slot is free. That may be at once. */
-  add(tx: Transaction, now: Instant, task: Task, delay: Millis): void {
+  add(tx: Transaction, now: Instant, task: Task, delay: Millis, replaced?: Task): void {
     const notBefore = now + delay
     const start = {
       taskId: task.ID,
       slot: slotKey(task),
       notBefore,
       timeoutAt: Math.max(notBefore, now + oldTaskTimeout),
+      awaited: policyOf(tx).waitsForAllOldTasks ? undefined : replaced?.ID,
     }
     this.#starts.set(task.ID, start)
     const waiting = this.#bySlot.get(start.slot)
@@ -102,7 +106,7 @@ export class DelayedStarts {
   }
 
   #check(tx: Transaction, now: Instant, start: Start): void {
-    const slotFreeAt = (): Instant => (isOccupied(tx, start.slot) ? start.timeoutAt : now)
+    const slotFreeAt = (): Instant => (isOccupied(tx, start) ? start.timeoutAt : now)
     const until = now < start.notBefore ? start.notBefore : slotFreeAt()
     if (now < until) {
       this.#timers.set(start.taskId, until)
@@ -127,9 +131,9 @@ export class DelayedStarts {
 }
 
 /** Whether a stopping task of the slot may still run on a node that is not down. */
-function isOccupied(reader: Reader, slot: string): boolean {
+function isOccupied(reader: Reader, { slot, awaited }: Start): boolean {
   return reader.find("tasks", "slot", slot).some((task) => {
-    if (isDesiredRunning(task) || !mayBeAlive(task)) return false
+    if (isDesiredRunning(task) || !mayBeAlive(task) || task.ID !== (awaited ?? task.ID)) return false
     const node = reader.get("nodes", task.NodeID ?? "")
     return node !== undefined && node.Status.State !== "down" && !isStranded(task, node)
   })

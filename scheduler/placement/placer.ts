@@ -300,7 +300,7 @@ export class Placer implements NodeFacts {
   /** Whether all tasks of the group have a node now. */
   *#distribute(round: Round, group: Group, ranking: Ranking): Work<boolean> {
     const given: Array<string> = []
-    for (const id of group.ids) {
+    for (const id of round.ties?.shuffled(group.ids) ?? group.ids) {
       const info = ranking.next()
       if (!info) {
         for (const placed of given) this.#waiting.remove(placed)

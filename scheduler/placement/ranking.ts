@@ -94,9 +94,11 @@ function merge(a: ReadonlyArray<NodeInfo>, b: ReadonlyArray<NodeInfo>): Readonly
 
 /**
  * The order in which swarmkit visits its nodes, where the first of equals wins. Go walks a map from a random one of at
- * least eight places, and skips the empty ones. So of three nodes, the first wins three ties in four.
+ * least eight places, and skips the empty ones. So of three nodes, the first wins three ties in four. Which one is
+ * first differs between swarms.
  */
-export function inMapOrder(nodes: ReadonlyArray<NodeInfo>, random: Random): ReadonlyArray<NodeInfo> {
+export function inMapOrder(present: ReadonlyArray<NodeInfo>, random: Random): ReadonlyArray<NodeInfo> {
+  const nodes = present.toSorted((a, b) => (a.id < b.id ? -1 : 1))
   const start = random.int(Math.max(8, nodes.length))
   return [...nodes.slice(start), ...nodes.slice(0, start)]
 }

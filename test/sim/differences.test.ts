@@ -62,10 +62,34 @@ describe("two containers on one volume", () => {
     return shop.most(40)
   })
 
-  differs("only Swarm runs them after stack rm and a deploy", [1, 2], (as) => {
+  differs("only Swarm runs them after stack rm and a deploy, on a network that stays", [1, 2], (as) => {
+    const shop = new Shop(as)
+    const text = JSON.stringify({
+      services: db({ networks: ["host"] }),
+      volumes: { data: {} },
+      networks: { host: { external: true } },
+    })
+    shop.deploy({ text }, "shop")
+    shop.converge()
+    shop.removeStack("shop")
+    shop.deploy({ text }, "shop")
+    return shop.most(20)
+  })
+
+  differs("neither runs them after stack rm and a deploy, on the stack's own network", [1, 1], (as) => {
     const shop = new Shop(as).settle(db())
     shop.removeStack("shop")
     shop.send(db())
+    const most = shop.most(20)
+    expect(shop.running("shop_db")).toHaveLength(1)
+    return most
+  })
+
+  differs("only Swarm runs them when a second deploy follows at once", [1, 2], (as) => {
+    const shop = new Shop(as).settle(db())
+    shop.send(db({ environment: { V: "2" } }))
+    shop.run("1s")
+    shop.send(db({ environment: { V: "3" } }))
     return shop.most(20)
   })
 
@@ -87,6 +111,58 @@ describe("two containers on one volume", () => {
     shop.send(db({ environment: { V: "2" } }))
     return shop.most(30)
   })
+})
+
+describe("a start-first update", () => {
+  const healthcheck = { test: "sleep 3", interval: "1s" }
+  const web = (script: string, failure_action: string, V = "1") => ({
+    web: service(
+      script,
+      { update_config: { order: "start-first", failure_action }, placement: { constraints: ["node.role==worker"] } },
+      { healthcheck, environment: { V } },
+    ),
+  })
+  /** Begins an update, and returns the nodes of the old task and of the new one, which is not healthy yet. */
+  function begin(shop: Shop): ReadonlyArray<string | undefined> {
+    shop.settle(web(obedient, "pause")).send(web(obedient, "pause", "2"))
+    const [old] = shop.containers()
+    shop.runUntil(() => shop.containers().length === 2)
+    return [old?.host, shop.containers().find(({ id }) => id !== old?.id)?.host]
+  }
+
+  differs("that continues after failures stops the good task only on Swarm", [1, 0], (as) => {
+    const shop = new Shop(as).settle(web(obedient, "continue"))
+    const [good] = shop.containers()
+    shop.send(web("exit 1", "continue"))
+    shop.run("60s")
+    return shop.containers().filter(({ id }) => id === good?.id).length
+  })
+
+  differs("waits for a lost node only on Swarm", ["completed", "updating"], (as) => {
+    const shop = new Shop(as)
+    shop.isolate(begin(shop)[1])
+    shop.run("3m")
+    return shop.service("shop_web").UpdateStatus?.State
+  })
+
+  differs("gets a second new task for a drained old one only on Swarm", [2, 3], (as) => {
+    const shop = new Shop(as)
+    shop.drain(begin(shop)[0])
+    const started = new Set(shop.watch(40).flat()).size
+    expect(shop.containers()).toHaveLength(1)
+    return started
+  })
+})
+
+differs("only Swarm may begin an update with any slot", [[1], [1, 2, 3]], (as) => {
+  const firstSlots = Array.from({ length: 12 }, (_, seed) => {
+    const web = (V: string) => ({ web: service(obedient, { replicas: 3 }, { environment: { V } }) })
+    const shop = new Shop(as, { seed }).settle(web("1"))
+    shop.send(web("2"))
+    shop.runUntil(() => shop.containers().length === 2)
+    return [1, 2, 3].find((slot) => !shop.containers().some((container) => container.slot === slot))
+  })
+  return [...new Set(firstSlots)].sort()
 })
 
 describe("a repeated deploy", () => {

@@ -4,12 +4,14 @@ import type { FileTimes } from "./file-times.ts"
 import { FirstStart } from "./first-start.ts"
 import { MountCheck } from "./mount-check.ts"
 import { NeededFolders } from "./needed-folders.ts"
+import { freeNetworkNames } from "./network-names.ts"
 import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
 import { Together } from "./together.ts"
 
 /** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
 export const preconditionsOfStart = (fileTimes: FileTimes): ReadonlyArray<Precondition> => [
   fileTimes,
+  freeNetworkNames,
   // Nothing else writes to its data, and that data is there.
   fencedPredecessors,
   new Together(() => [new MountCheck(), new FirstStart(), new NeededFolders()]),

@@ -1,4 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
+import type { Network } from "../../../core/model/network.ts"
 import type { Policy } from "../../../core/store/policy.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
@@ -7,6 +8,12 @@ import type { MountingTask } from "../predecessor.ts"
 import type { LocalTask } from "../succession.ts"
 import type { TemplateNode } from "../template/context.ts"
 import type { VolumeController } from "../volumes/controller.ts"
+
+/** A task on the same node. */
+export interface Neighbour extends LocalTask {
+  readonly ending: MountingTask | undefined
+  readonly networks: ReadonlyArray<Network>
+}
 
 /** A container that is created and not started yet, with its task and its node. */
 export interface Launch extends MountingTask {
@@ -17,7 +24,7 @@ export interface Launch extends MountingTask {
   readonly hooks: TaskHooks | undefined
   readonly node: TemplateNode
   readonly policy: Policy
-  readonly controllers: ReadonlyMap<string, LocalTask & { readonly ending: MountingTask | undefined }>
+  readonly controllers: ReadonlyMap<string, Neighbour>
   readonly volumes: VolumeController | undefined
 }
 

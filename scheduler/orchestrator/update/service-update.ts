@@ -25,7 +25,7 @@ import { advanceSlot, type SlotContext, type SlotUpdate, startSlot } from "./slo
 /** Effect of a task's failure on the whole update. `message` is Swarm's. */
 export type FailureAction = { readonly action: "pause" | "rollback"; readonly message: string }
 
-/** An update has failed because the image of this task could not be pulled. */
+/** An update has failed because of this task. Mostly, its image could not be pulled. */
 export type Rejection = FailureAction & { readonly task: Task }
 
 /** The slots of an update. */
@@ -64,6 +64,8 @@ export class ServiceUpdate {
   /** The last replacement whose image could not be pulled. */
   #rejected: Task | undefined
   #rejection: Rejection | undefined
+  /** Swarm looks for failures while it waits to begin a slot, and then not until the last slots are done. */
+  #unnoticed: Rejection | undefined
 
   /** Whether the update changes the tasks' spec, as opposed to only moving them. */
   readonly isOfSpec: boolean
@@ -133,6 +135,7 @@ export class ServiceUpdate {
     this.#isOvertime = false
     if (this.#active.length > 0) return "going-on"
     if (this.#stopped) return "stopped"
+    if (this.#unnoticed) return this.#unnoticed
     this.#monitorUntil ??= turn.now + this.#rollout.lastMonitor
     if (turn.now < this.#monitorUntil) return "going-on"
     this.#isOvertime = needsProof && (!this.#monitor.isEmpty || (yield* this.#isUntried(turn, service, hasConfirmed)))
@@ -157,7 +160,7 @@ export class ServiceUpdate {
 
   /** Counts a task of this update that failed before it was known to have survived. Returns an action if too many have failed. */
   observe({ tx, now }: Pick<CycleInput, "tx" | "now">, task: Task): FailureAction | undefined {
-    const { failureAction, maxFailureRatio, rollback } = this.#rollout
+    const { failureAction, maxFailureRatio } = this.#rollout
     if (this.#stopped || failureAction === "continue") return undefined
     if (!this.#monitor.has(task.ID)) return undefined
     // A rollback to fewer replicas may remove a slot that it has just updated.
@@ -179,9 +182,17 @@ export class ServiceUpdate {
     if (!(isTerminal(task.Status.State) || isLost) || this.#awaitRestart(tx, task)) return undefined
     this.#monitor.conclude(task.ID)
     if (++this.#failures / this.#dirty <= maxFailureRatio) return undefined
-    const reason = dueTo(task)
-    if (failureAction === "pause") return { action: "pause", message: `update paused ${reason}` }
-    if (rollback) return { action: "pause", message: `rollback paused ${reason}` }
+
+    const action = this.#actionFor(task)
+    if (policyOf(tx).reactsToFailuresAtOnce || this.#queue.length > 0 || this.#active.length === 0) return action
+    this.#unnoticed ??= { ...action, task }
+    return undefined
+  }
+
+  #actionFor(failed: Task): FailureAction {
+    const reason = dueTo(failed)
+    if (this.#rollout.failureAction === "pause") return { action: "pause", message: `update paused ${reason}` }
+    if (this.#rollout.rollback) return { action: "pause", message: `rollback paused ${reason}` }
     return { action: "rollback", message: `update rolled back ${reason}` }
   }
 

@@ -2,6 +2,7 @@ import type { Instant } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stateRank, type Task } from "../../../core/model/task.ts"
+import { policyOf } from "../../../core/store/policy.ts"
 import { updateCause } from "../../causes.ts"
 import { mustStopFirst } from "../../data/sharing.ts"
 import type { CycleInput } from "../../loop.ts"
@@ -103,7 +104,8 @@ export function advanceSlot(context: SlotContext, update: SlotUpdate): SlotUpdat
 
 function settleOn(context: SlotContext, slot: string, updatable: Slot, existing: Task): SlotUpdate {
   const { tx, now } = context.turn
-  if (context.startFirst && !runs(existing) && updatable.some((task) => task.ID !== existing.ID && runs(task))) {
+  const isServed = updatable.some((task) => task.ID !== existing.ID && runs(task))
+  if (context.startFirst && !runs(existing) && isServed && policyOf(tx).keepsOneServingTask) {
     // Start-first: the running task stays until the up-to-date one runs.
     if (existing.DesiredState === "ready" && !context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
     return { phase: "coming-up", slot, taskId: existing.ID, startFirst: true }
@@ -129,24 +131,27 @@ function replace(context: SlotContext, slot: string, updatable: Slot): SlotUpdat
     startFirst ? "running" : "ready",
   )
   context.onTaskCreated(task.ID)
-  if (startFirst) stopOthers(context, updatable, (updatable.find(runs) ?? updatable[0]).ID)
-  else {
+  if (!startFirst) {
     stopOthers(context, updatable, task.ID)
-    context.starts.add(turn.tx, turn.now, task, 0)
-  }
+    context.starts.add(turn.tx, turn.now, task, 0, old)
+  } else if (policyOf(turn.tx).keepsOneServingTask) stopOthers(context, updatable, (updatable.find(runs) ?? old).ID)
   return { phase: "coming-up", slot, taskId: task.ID, startFirst }
 }
 
 function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "coming-up" }): SlotUpdate {
   const { tx } = context.turn
   const task = tx.get("tasks", update.taskId)
+  if (task && context.starts.has(task.ID) && !policyOf(tx).reactsToFailuresAtOnce) return update
   if (task && stateRank(task.Status.State) >= stateRank("running")) {
     context.onTaskStarted(task.ID)
+    const isReplaced = (other: Task): boolean =>
+      policyOf(tx).sharesReplacements || isTaskDirty(tx, context.service, other)
     if (update.startFirst && task.Status.State === "running")
-      stopOthers(context, tx.find("tasks", "slot", update.slot), task.ID)
+      stopOthers(context, tx.find("tasks", "slot", update.slot).filter(isReplaced), task.ID)
     return finish(context, update.slot)
   }
   if (task && isDesiredRunning(task)) return update.startFirst ? makeRoom(context, update, task) : update
+  if (task?.NodeID !== undefined && !policyOf(tx).followsReplacements) return update
   // The task was given up before it ran, because its node was lost or its slot removed: wait for its replacement instead.
   const successor = tx
     .find("tasks", "slot", update.slot)

@@ -252,7 +252,7 @@ const replacedSpecs = (tx: Transaction, service: Service, { made }: InProgressUp
 
 /** The slots to update, by slot number. For a global service, only those on nodes that may get a new task. */
 function* dirtySlotsOf(
-  { tx }: CycleInput,
+  { tx, random }: CycleInput,
   service: Service,
   occupied: ReadonlyArray<Slot>,
 ): Work<ReadonlyArray<string>> {
@@ -263,6 +263,7 @@ function* dirtySlotsOf(
     if (!isSlotDirty(tx, service, slot)) continue
     if (!global || mayGetTask(service, tx.get("nodes", slot[0].NodeID ?? ""))) dirty.push(slot)
   }
+  if (!policyOf(tx).updatesSlotsInOrder) return random.shuffled(dirty).map(([task]) => slotKey(task))
   // Slots in the middle of an update come first, whichever leader began it.
   return dirty.sort((a, b) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0)).map(([task]) => slotKey(task))
 }

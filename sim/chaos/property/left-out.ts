@@ -5,6 +5,8 @@ import type { Policy } from "../../../core/store/policy.ts"
 const needs: Readonly<Record<string, SimulatedDifference>> = {
   "progress in a partial partition": "usesPreVote",
   "update pace": "resumesUpdates",
+  "stop first": "waitsForAllOldTasks",
+  "one per slot": "sharesReplacements",
 }
 
 export const leftOutOf = (policy: Policy): ReadonlyArray<string> =>

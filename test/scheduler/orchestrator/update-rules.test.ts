@@ -239,7 +239,7 @@ describe("a new task", () => {
     ],
     [
       "that crashes after its monitor period has not failed in Swarm",
-      "updating with new ready, old running",
+      "updating with old running, new ready",
       () => web(delayed).imitateSwarm().to("new").after(10).crash("new").after(1),
     ],
   ])("%s: %s", expectUpdate)
