@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import type { TaskVolume } from "../../../core/model/kept-volumes.ts"
+import { policies } from "../../../core/store/policy.ts"
 import { type ControllerOptions, TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
@@ -8,6 +9,7 @@ function found(volumes: TaskVolume[], tracked: string[]) {
   const options = {
     node: { id: "n1", description: { Engine: {} } },
     timing: defaultAgentTiming,
+    policy: policies.drydock,
     controllers: new Map(),
     volumes: { isTracked: (name: string) => tracked.includes(name) },
   } as unknown as ControllerOptions
