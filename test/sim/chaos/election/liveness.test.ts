@@ -1,7 +1,8 @@
 import fc from "fast-check"
+import { Redis } from "ioredis"
 import { describe, expect, it } from "vitest"
 import { type RaftBug, raft } from "../../../../bench/elections/raft.ts"
-import { overSend } from "../../../../bench/elections/transports.ts"
+import { overSend, overTcp } from "../../../../bench/elections/transports.ts"
 import { assertElection, type ElectionSpec } from "../../../../sim/chaos/index.ts"
 import { advisoryLock, ioredisLease } from "../../../../testbed/elections.ts"
 
@@ -37,6 +38,24 @@ describe("the check minority", () => {
   it("passes a lease, but not a lock that a node keeps while it is cut off", async () => {
     expect(await report({ ...ioredisLease(), checks: ["minority", "stability"] }, 0, 2)).toBe("passed")
     expect(await report({ ...advisoryLock(), checks: ["minority"] })).toMatch(/^minority: no single leader/)
+  })
+
+  it("passes a deaf leader that keeps writing to a stream, which would stall without acknowledgements", async () => {
+    const start: ElectionSpec["start"] = ({ id }) => {
+      const redis = new Redis().on("error", () => {})
+      const acquire = `if (redis.call("get", "leader") or ARGV[1]) == ARGV[1] then
+        return redis.call("set", "leader", ARGV[1], "PX", 300) end`
+      let until = 0
+      setInterval(async () => {
+        const asked = performance.now()
+        if (await redis.eval(acquire, 0, id).catch(() => null)) until = asked + 280
+      }, 100)
+      return () => ({ leads: performance.now() < until })
+    }
+    const lease: ElectionSpec = { store: "redis", timeout_ms: 300, checks: ["overlap", "minority"], start }
+    const deafLeader = 4
+    expect(await report(lease, deafLeader)).toBe("passed")
+    expect(await report(raft(overTcp, "has no check-quorum"), deafLeader)).toBe("passed")
   })
 
   it("needs a majority that can do without a node", async () => {
