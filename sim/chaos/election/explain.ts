@@ -106,7 +106,7 @@ function listNodes({ kind }: Failure, { nodes }: ElectionOutcome): ReadonlyArray
 /** Causes that no step shows. */
 function listHints(
   { kind }: Failure,
-  { hasHadFault }: ElectionOutcome,
+  { hasHadFault, wins }: ElectionOutcome,
   { latency_ms }: ElectionSchedule,
 ): ReadonlyArray<string> {
   const hints: Array<string> = []
@@ -117,6 +117,13 @@ function listHints(
     hints.push(
       "No fault came before this overlap. All nodes run in one process, so a module's variables are shared between them.",
       "If one holds an ID, a client or the lock's state, create that in start.",
+      "",
+    )
+  }
+  if (kind === "fencing" && wins.at(-1)?.candidacy_ms === undefined) {
+    hints.push(
+      "If this token was granted in order, and the node only began to lead late, the check could not see that.",
+      "Without a store, report the term of candidates too. With one, check the lease after the last request before leading.",
       "",
     )
   }

@@ -153,6 +153,23 @@ describe("the check of fencing tokens", () => {
     await expect(play({ ...granting({ n1: 5, n2: 6 }), start })).rejects.toThrow("n1 got the token 5 after n2 had led")
   })
 
+  it("accepts a late win of a candidate that reports its term, and tells one that does not to do so", async () => {
+    const winning = (showsCandidacy: boolean): ElectionSpec => ({
+      timeout_ms: 100,
+      checks: ["fencing"],
+      start: ({ id }) => {
+        const [term, winsAt_ms] = id === "n1" ? [1, 50] : [2, 30]
+        setInterval(() => {}, 10)
+        return () => {
+          const leads = performance.now() >= winsAt_ms
+          return { leads, term: leads || (showsCandidacy && performance.now() > 0) ? term : 0 }
+        }
+      },
+    })
+    await play(winning(true))
+    await expect(play(winning(false))).rejects.toThrow("report the term of candidates too")
+  })
+
   it("accepts an old token whose reply is late over HTTP", async () => {
     let token = 0
     const store = () =>
