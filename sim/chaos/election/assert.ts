@@ -114,7 +114,9 @@ export async function assertElection<Message>(
     const disk = `A slow disk delays only node.disk and asynchronous calls in node.folder, and no synchronous save${synchronousSave}. The fault "freeze" stalls a whole process, as such a save does.`
     return {
       ...result,
-      summary: [reportUntested(result.summary, listed, effects, { disk }), ...warnings.lines].join("\n"),
+      summary: [reportUntested(result.summary, listed, effects, { disk, ...onlyInStorms }), ...warnings.lines].join(
+        "\n",
+      ),
     }
   } catch (error) {
     if (!(error instanceof Error)) throw error
@@ -126,6 +128,13 @@ export async function assertElection<Message>(
     closeDatabases()
   }
 }
+
+const onlyInStorms = Object.fromEntries(
+  ["flap", "hide", "postpone"].map((name) => [
+    name,
+    `Only storms without a store draw "${name}", and they need "duel", "crash" or "isolate" in faults.`,
+  ]),
+)
 
 const notStarted =
   "no node's start() has returned, so the election was not tested. It may wait for something outside virtual time, " +

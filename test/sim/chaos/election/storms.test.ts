@@ -1,5 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { protocol as epochs } from "../../../../bench/elections/protocols/epochs.ts"
 import { protocol as redisLock } from "../../../../bench/elections/protocols/redis-lock.ts"
 import { raft } from "../../../../bench/elections/raft.ts"
 import { overSend, overTcp, overUdp } from "../../../../bench/elections/transports.ts"
@@ -48,6 +49,54 @@ describe("the default faults", () => {
   it("find a lock whose token is drawn before it is taken", async () => {
     const election = redisLock.election("draws its token before it has the lock")
     await expect(assertElection(withoutShrinking, election, { seed: 1, numRuns: 300 })).rejects.toThrow(/^fencing: /)
+  })
+})
+
+describe("a planted bug that the search seldom or never finds", () => {
+  const schedule = { size: 3, latency_ms: 1, drift: 0 }
+
+  it("gives a term two leaders, if a voter forgets its vote when it steps down", async () => {
+    const steps: Array<ElectionStep> = [
+      { at_ms: 0, do: "duel", host: "n1", other: "n2", for_ms: 315 },
+      { at_ms: 314, do: "cut", host: "n1", other: "n2", for_ms: 400 },
+      { at_ms: 318, do: "hide", host: "n2", for_ms: 230 },
+      { at_ms: 318, do: "hide", host: "elected", for_ms: 220 },
+    ]
+    const options = { schedule: { ...schedule, seed: 4, steps } }
+    const planted = raft(overSend, "forgets its vote when it steps down")
+    await expect(assertElection(fc, planted, options)).rejects.toThrow("n3 backed both n1 and n2")
+    await assertElection(fc, raft(overSend), options)
+  })
+
+  it("gives an epoch two leaders, if a candidate asks in a newer one", async () => {
+    const steps: Array<ElectionStep> = [
+      { at_ms: 0, do: "cut", host: "n1", other: "n2", for_ms: 800 },
+      { at_ms: 0, do: "cut", host: "n5", other: "n3", for_ms: 800 },
+      { at_ms: 0, do: "cut", host: "n5", other: "n4", for_ms: 800 },
+      { at_ms: 0, do: "hide", host: "elected", for_ms: 400 },
+    ]
+    const options = { schedule: { ...schedule, seed: 30, size: 5, steps } }
+    const planted = epochs.election("asks in the newest epoch, and wins in its own")
+    await expect(assertElection(fc, planted, options)).rejects.toThrow("n1 and n3 both won term 1")
+    await assertElection(fc, epochs.election(), options)
+  })
+
+  it("gives a lock two holders, if it is renewed in two commands", async () => {
+    const steps: Array<ElectionStep> = [
+      { at_ms: 10, do: "freeze", host: "leader", for_ms: 1350 },
+      { at_ms: 1361, do: "isolate", host: "n3", for_ms: 1300 },
+    ]
+    const options = { schedule: { ...schedule, seed: 0, origin: "leader", steps } } as const
+    const planted = { ...redisLock.election("renews in two commands"), checks: ["overlap"] as const }
+    await expect(assertElection(fc, planted, options)).rejects.toThrow("n2 and n3 lead at the same time")
+    await assertElection(fc, redisLock.election(), options)
+  })
+})
+
+describe("a step that only storms draw", () => {
+  it("is reported as not tested, with the reason, if no listed fault can begin a storm", async () => {
+    const { summary } = await assertElection(fc, { ...fixedLeader(), faults: ["hide"] }, { seed: 1, numRuns: 2 })
+    expect(summary).toContain('Only storms without a store draw "hide"')
   })
 })
 
