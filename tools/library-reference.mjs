@@ -1,24 +1,50 @@
-// Writes docs/reference/library.md from the declarations of the testing library. Runs on the built product.
+// Writes the library's reference, a page for each use, from its declarations. Runs on the built product.
 //   node tools/library-reference.mjs [--check]
 import { readFileSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { parseSync } from "rolldown/utils"
 
-const page = "docs/reference/library.md"
-
 const raftNote =
   "Only the names for state machines are listed here. [The package's README](../../raft/README.md) introduces the others, such as `Raft` and `MemoryLogStorage`."
 
-/** `from`: only what is declared below this path, where a module also exports what another page describes. */
-const modules = [
-  { name: "./sim", guide: "../getting-started/testing.md" },
-  { name: "./sim/project", guide: "../getting-started/testing.md", from: "cli/library/" },
-  { name: "./chaos", guide: "../getting-started/chaos.md" },
-  { name: "./sim/async", guide: "../guides/testing-tools.md", from: "sim/async/" },
-  { name: "./raft", guide: "../guides/state-machines.md", from: "raft/machine/", more: raftNote },
-  { name: "./raft/simulate", guide: "../guides/state-machines.md", from: "sim/state-machine/" },
-  { name: "./raft/serve", guide: "../guides/state-machines.md" },
+/** `from` and `except` select by the path of a declaration, where a module also exports what another page describes. */
+const pages = [
+  {
+    file: "library.md",
+    title: "Library reference: clusters",
+    modules: [
+      { name: "./sim", guide: "../getting-started/testing.md" },
+      { name: "./sim/project", guide: "../getting-started/testing.md", from: "cli/library/" },
+    ],
+  },
+  {
+    file: "library-chaos.md",
+    title: "Library reference: generated faults",
+    modules: [{ name: "./chaos", guide: "../getting-started/chaos.md", except: "sim/chaos/election/" }],
+  },
+  {
+    file: "library-elections.md",
+    title: "Library reference: elections",
+    modules: [{ name: "./chaos", guide: "../guides/elections.md", from: "sim/chaos/election/" }],
+  },
+  {
+    file: "library-tools.md",
+    title: "Library reference: Docker tools",
+    modules: [{ name: "./sim/async", guide: "../guides/testing-tools.md", from: "sim/async/" }],
+  },
+  {
+    file: "library-state-machines.md",
+    title: "Library reference: state machines",
+    modules: [
+      { name: "./raft", guide: "../guides/state-machines.md", from: "raft/machine/", more: raftNote },
+      { name: "./raft/simulate", guide: "../guides/state-machines.md", from: "sim/state-machine/" },
+      { name: "./raft/serve", guide: "../guides/state-machines.md" },
+    ],
+  },
 ]
+
+/** Types that a page has whenever a signature names them, even if their module does not export them. */
+const followed = /\b\w+(Options|Output)\b/g
 
 /** What the reference leaves out: the simulation's own parts, and the Engine API's objects, which Docker documents. */
 const hidden = /^(World|Host|WorldOptions|Node|Service|ServiceSpec|Task)$/
@@ -208,31 +234,47 @@ function blocksOf(declarations) {
   return [fenced(codesOf(undefined).join("\n\n")), ...linked]
 }
 
+/** The declaration of a name, followed by those of the option types that it names. Each is listed only once. */
+function declarationsOf(name, found) {
+  if (found === undefined || hidden.test(name) || plumbing.test(name) || seen.has(found.node)) return []
+  seen.add(found.node)
+  const code = codeOf(name, found)
+  if (code.includes("@deprecated")) return []
+
+  // A class has the members of its parent, whose file has other imports.
+  const parent = found.node.superClass && declarationOf(found.file, found.node.superClass.name)
+  const find = (type) => declarationOf(found.file, type) ?? (parent && declarationOf(parent.file, type)) ?? undefined
+  const types = new Set(code.replace(/\/\*.*?\*\//gs, "").match(followed))
+  return [{ name, code: shortened(name, code) }, ...[...types].flatMap((type) => declarationsOf(type, find(type)))]
+}
+
 const { exports } = JSON.parse(readFileSync("package.json", "utf8"))
-const sections = modules.map(({ name, guide, more = "", from = "" }) => {
+
+function sectionOf({ name, guide, more = "", from = "", except }) {
   const file = exports[name].types
   const exported = parsed(file).body.flatMap((statement) => [
     ...(statement.specifiers ?? []).flatMap((one) => one.exported?.name ?? []),
     ...(statement.declaration ? namesOf(statement.declaration) : []),
   ])
   const declarations = exported.sort().flatMap((one) => {
-    const found = hidden.test(one) || plumbing.test(one) ? undefined : declarationOf(file, one)
-    if (found === undefined || !found.file.includes(from) || seen.has(found.node)) return []
-    seen.add(found.node)
-    const code = codeOf(one, found)
-    return code.includes("@deprecated") ? [] : [{ name: one, code: shortened(one, code) }]
+    const found = declarationOf(file, one)
+    const isHere = found?.file.includes(from) && !(except && found.file.includes(except))
+    return isHere ? declarationsOf(one, found) : []
   })
-  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}). ${more}`.trim(), ...blocksOf(declarations)].join(
-    "\n\n",
-  )
-})
-const head = `# Library reference
+  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}). ${more}`.trim(), ...blocksOf(declarations)]
+}
 
-This page summarizes the main names, and leaves out deprecated ones. Your editor shows the full comments. It is generated by \`node tools/library-reference.mjs\`.
+const head = `This page summarizes the main names, and leaves out deprecated ones. Your editor shows the full comments. It is generated by \`node tools/library-reference.mjs\`.
 \`Node\`, \`Service\`, \`ServiceSpec\` and \`Task\` have the fields of the Docker Engine API. \`Millis\` is a number of milliseconds, and \`Instant\` is milliseconds since 1970 in virtual time.`
-const text = `${[head, ...sections].join("\n\n")}\n`
-if (!process.argv.includes("--check")) writeFileSync(page, text)
-else if (readFileSync(page, "utf8") !== text) {
-  console.error(`${page} is out of date: npm run build && node tools/library-reference.mjs`)
-  process.exitCode = 1
+
+for (const page of pages) {
+  const others = pages.filter((other) => other !== page).map(({ file, title }) => `[${title.split(": ")[1]}](${file})`)
+  const parts = [`# ${page.title}`, `${head}\nOther pages cover ${new Intl.ListFormat("en-GB").format(others)}.`]
+  const text = `${[...parts, ...page.modules.flatMap(sectionOf)].join("\n\n")}\n`
+  const path = join("docs/reference", page.file)
+  if (!process.argv.includes("--check")) writeFileSync(path, text)
+  else if (readFileSync(path, "utf8") !== text) {
+    console.error(`${path} is out of date: npm run build && node tools/library-reference.mjs`)
+    process.exitCode = 1
+  }
 }

@@ -60,17 +60,17 @@ export function withAfterRun<Run extends ChaosRun>(
 /** Runs one schedule with these checks. The same schedule always gives the same result. */
 export function runSchedule<S extends WrittenSchedule>(
   schedule: S,
-  given: ReadonlyArray<Check<RunOf<S>>>,
+  checks: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
 ): RunResult<S> {
   checkSchedule(schedule, options?.operations)
   checkOptionNames("runSchedule", options, [...runOptionNames, "log", "raft", "operations"])
-  const checks = withAfterRun("runSchedule", given, options)
+  const all = withAfterRun("runSchedule", checks, options)
   const size = schedule.target === "cluster" ? schedule.workers : schedule.clients.length
   const { maxEvents = defaultMaxEvents + 2_000 * size } = options
   integer(1).check(maxEvents, "maxEvents", {})
-  const target = targetOf(schedule, checks, options)
-  const { failure, reached } = runChecks(target, target as ChaosRun as RunOf<S>, checks, maxEvents)
+  const target = targetOf(schedule, all, options)
+  const { failure, reached } = runChecks(target, target as ChaosRun as RunOf<S>, all, maxEvents)
   return {
     failure,
     reached,
