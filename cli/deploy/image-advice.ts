@@ -3,7 +3,7 @@
 import { imageOf } from "../../client/deploy/convert.ts"
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
 import { platformName } from "../../client/deploy/images/platforms.ts"
-import type { BuildChoice } from "../../client/deploy/images/published.ts"
+import type { BuildChoice } from "../../client/deploy/images/rules.ts"
 import { isShipped, unbuiltImage } from "../../core/model/shipped-image.ts"
 import { descope } from "../../core/model/stack.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"

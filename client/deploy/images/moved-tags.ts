@@ -1,4 +1,4 @@
-// Finds out which held tags have moved. The user's own application follows its tag, and any other image is named.
+// Finds out which held tags have moved, lets rules.ts decide about them, and names the services that stay behind.
 
 import { listed } from "../../../core/counted.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -15,6 +15,7 @@ import type { Node } from "../../types.ts"
 import { imageOf } from "../convert.ts"
 import type { Deployer } from "../events.ts"
 import { type HeldTags, serviceKeyOf, tagOf, versionOf } from "./held-tags.ts"
+import { decide, gatherFacts, type MovedTagFacts, movedTagRules } from "./rules.ts"
 
 const nodesAskedAtOnce = 16
 
@@ -25,7 +26,7 @@ interface Facts {
 }
 
 /** What a registry says of a tag, compared with what is deployed. */
-type Finding =
+type TagState =
   | { readonly state: "unchanged" | "unanswered" | "own" }
   | { readonly state: "moved"; readonly images: ReadonlyArray<string>; readonly reason: string }
 
@@ -97,13 +98,18 @@ async function examineTag(
   tag: string,
   deployed: ReadonlyArray<ServiceSpec>,
   nodes: ReadonlyArray<Node>,
-): Promise<Finding> {
+): Promise<TagState> {
   const digest = await digestOf(caller, tag)
-  if (!digest) return { state: "unanswered" }
-
   const isPresent = (name: string): boolean => name.endsWith(`@${digest}`)
   const others = [...new Set(deployed.filter((spec) => !isPresent(versionOf(spec))).map(imageOf))]
-  if (others.length === 0) return { state: "unchanged" }
+  const hasMoved = others.length > 0 ? "moved" : "unchanged"
+  const facts = await gatherFacts(movedTagRules, {
+    tag: digest ? hasMoved : "unanswered",
+    isOwn: () => isOwnImage(caller, tag, others, nodes),
+  })
+  // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
+  const answer = decide(movedTagRules, facts)
+  if (answer !== "may have data" && answer !== "unknown") return { state: answer }
 
   const images: Array<string> = []
   for (const image of others) {
@@ -111,17 +117,21 @@ async function examineTag(
     const pulled = image === tag ? (await findOnNodes(caller, [image], nodes)).get(image) : undefined
     if (image !== tag || pulled?.RepoDigests.some(isPresent) === false) images.push(image)
   }
-  // A node's tag may be newer than the containers, so the user's own image gets its digest even if nothing seems behind.
-  const keptFor = (reason: string): Finding =>
-    images.length > 0 ? { state: "moved", images, reason } : { state: "unchanged" }
+  const reason = answer === "unknown" ? "as no node can tell whether that declares a volume" : "which may have data"
+  return images.length > 0 ? { state: "moved", images, reason } : { state: "unchanged" }
+}
 
-  const mayHaveData = keptFor("which may have data")
-  if (!(await needsLogin(caller, tag))) return mayHaveData
-
+/** `deployed`: the versions that nodes have. */
+async function isOwnImage(
+  caller: Deployer,
+  tag: string,
+  deployed: ReadonlyArray<string>,
+  nodes: ReadonlyArray<Node>,
+): Promise<MovedTagFacts["isOwn"]> {
+  if (!(await needsLogin(caller, tag))) return false
   // A database in a private mirror needs a login too, but declares the folder of its data.
-  const known = [...(await findOnNodes(caller, others, nodes)).values()]
-  if (known.length === 0) return keptFor("as no node can tell whether that declares a volume")
-  return known.some(({ Volumes }) => Volumes.length > 0) ? mayHaveData : { state: "own" }
+  const known = [...(await findOnNodes(caller, deployed, nodes)).values()]
+  return known.length === 0 ? "unknown" : known.every(({ Volumes }) => Volumes.length === 0)
 }
 
 /** For a tag that the registry has just served. A rate limit or an outage is no refusal. */

@@ -1,4 +1,4 @@
-// Decides which services run their published image although they have the key build.
+// Gathers the facts by which rules.ts lets a service run its published image although it has the key build.
 
 import { imageOf, mapServices } from "../../../compose/engine/project.ts"
 import type { ComposeError } from "../../../compose/errors.ts"
@@ -14,15 +14,7 @@ import { lookUpBriefly } from "../../release/images.ts"
 import { imageOf as deployedImage } from "../convert.ts"
 import { type DeployableProject, refusalAt } from "../load.ts"
 import { type PlatformFacts, platformName, platformsFor } from "./platforms.ts"
-
-/**
- * - `pulled`: by its policy.
- * - `not-built`: because of --no-build, for this deploy only.
- * - `unpublished`: built in spite of its policy, because no registry has the image.
- * - `unanswered`: the same, because its registry did not answer.
- * - `still-built`: built in spite of its policy, because it is not new.
- */
-export type BuildChoice = "pulled" | "not-built" | "unpublished" | "unanswered" | "still-built"
+import { type BuildChoice, type BuildFacts, buildRules, decide, gatherFacts } from "./rules.ts"
 
 /** By service. One that is simply built has no entry. */
 export type BuildChoices = ReadonlyMap<string, BuildChoice>
@@ -41,7 +33,7 @@ export async function chooseBuilds(
   facts: Facts,
   refusals: Array<ComposeError>,
 ): Promise<BuildChoices> {
-  const { loaded, selected, noBuild } = facts
+  const { loaded } = facts
   const { services } = loaded.project
   const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
   const withBuild = [...services.keys()].filter((key) => services.get(key)?.build)
@@ -50,10 +42,8 @@ export async function chooseBuilds(
   for (const image of new Set(withBuild.map(nameOf))) {
     const users = [...services.keys()].filter((key) => nameOf(key) === image)
     const builders = users.filter((key) => withBuild.includes(key))
-    const byPolicy = await chooseByPolicy(deadline, { image, users, builders }, facts)
-    const isSkipped = noBuild && byPolicy !== "pulled" && users.some((key) => selected.includes(key))
-    const choice = isSkipped ? "not-built" : byPolicy
-    if (choice === undefined) continue
+    const choice = decide(buildRules, await buildFactsOf(deadline, { image, users, builders }, facts))
+    if (choice === "built") continue
 
     for (const key of builders) {
       if (services.get(key)?.image === undefined) {
@@ -62,7 +52,7 @@ export async function chooseBuilds(
       }
       choices.set(key, choice)
       // The builder or a node may have an old build under that name.
-      const mustPull = isSkipped && services.get(key)?.pull_policy !== "never"
+      const mustPull = choice === "not-built" && services.get(key)?.pull_policy !== "never"
       const lookup = mustPull ? await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image)) : undefined
       if (lookup?.state === "missing") refusals.push(notPulled(loaded, key, `no registry offers ${image}`, "push it"))
       if (lookup?.state === "unanswered")
@@ -97,31 +87,34 @@ interface SharedImage {
   readonly builders: ReadonlyArray<string>
 }
 
-async function chooseByPolicy(
-  deadline: Deadline,
-  { image, users, builders }: SharedImage,
-  facts: Facts,
-): Promise<BuildChoice | undefined> {
+function buildFactsOf(deadline: Deadline, shared: SharedImage, facts: Facts): Promise<Partial<BuildFacts>> {
+  const { image, users, builders } = shared
   const { project } = facts.loaded
-  if (!builders.every((key) => asksForPull(project.services.get(key)))) return undefined
-
-  // The registry's image may be older than the sources that such a service has run.
   const specsOf = (keys: ReadonlyArray<string>): ReadonlyArray<ServiceSpec> =>
     facts.deployed.filter(({ Name }) => keys.some((key) => Name === scope(project.name, key)))
   const running = specsOf(users).map(deployedImage)
-  if (running.some(isShipped) || specsOf(builders).some(({ Labels }) => !Labels?.[pulledLabel])) return "still-built"
+  return gatherFacts(buildRules, {
+    policyPulls: builders.every((key) => asksForPull(project.services.get(key))),
+    wasBuilt: running.some(isShipped) || specsOf(builders).some(({ Labels }) => !Labels?.[pulledLabel]),
+    wasPulled: running.some((name) => name === image || name.startsWith(`${image}@`)),
+    isSelected: users.some((key) => facts.selected.includes(key)),
+    noBuild: facts.noBuild,
+    registry: () => askRegistry(deadline, shared, facts),
+  })
+}
 
-  // A registry that is down for a moment must not turn a pulled service into a built one.
-  if (running.some((name) => name === image || name.startsWith(`${image}@`))) return "pulled"
-  if (!users.some((key) => facts.selected.includes(key))) return undefined
-
+async function askRegistry(
+  deadline: Deadline,
+  { image, users }: SharedImage,
+  facts: Facts,
+): Promise<BuildFacts["registry"]> {
   const { state, found } = await lookUpBriefly(deadline, image, registryAuth(deadline.caller, image))
-  if (found === undefined) return state === "missing" ? "unpublished" : "unanswered"
+  if (found === undefined) return state === "missing" ? "lacks" : "unanswered"
   const offered = (found.Platforms ?? []).map(({ os = "", architecture = "" }) =>
     platformName({ OS: os, Architecture: architecture }),
   )
   const fits = (key: string): boolean => platformsFor(key, facts).some((name) => offered.includes(name))
-  return offered.length === 0 || users.every(fits) ? "pulled" : "unpublished"
+  return offered.length === 0 || users.every(fits) ? "offers" : "lacks"
 }
 
 /** Takes the key build from the services that are not built. `whole` keeps it, for builds that use them as a base. */

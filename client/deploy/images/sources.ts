@@ -22,6 +22,7 @@ import type { PresentService } from "../present.ts"
 import { lookUpTag } from "./moved-tags.ts"
 import { type PlatformFacts, parsePlatform, platformName, platformsFor } from "./platforms.ts"
 import type { BuildChoices } from "./published.ts"
+import { decide, gatherFacts, sourceRules } from "./rules.ts"
 
 interface Facts extends PlatformFacts {
   readonly builds: BuildChoices
@@ -110,16 +111,26 @@ async function findUnpublished(
   facts: Facts,
 ): Promise<{ readonly image: api.InspectedImage; readonly reason?: string } | undefined> {
   const { image = "", pull_policy, platform } = facts.loaded.project.services.get(key) ?? {}
-  const mayPull = pull_policy !== "never"
-  // A registry that is down for a moment must not restart a service.
   const wasPulled = ({ spec, hasStarted, wasRejected }: PresentService): boolean =>
     taggedImage(spec.Labels?.[imageLabel] ?? "") === taggedImage(image) &&
     (spec.TaskTemplate.ContainerSpec?.Image?.includes("@") || (hasStarted && !wasRejected))
-  if (mayPull && facts.present.some(wasPulled)) return undefined
   const wanted = parsePlatform(platform || platformsFor(key, facts)[0] || "amd64")
-  const local = await ifAnswered(inspectForPlatform(builder, image, wanted))
-  if (local === undefined) return undefined
-  const lookup = mayPull ? await lookUpTag(caller, taggedImage(image)) : undefined
-  if (lookup?.state === "found") return undefined
-  return { image: local, ...(lookup?.state === "unanswered" && { reason: lookup.reason }) }
+
+  const seen: { image?: api.InspectedImage | undefined; reason?: string } = {}
+  const gathered = await gatherFacts(sourceRules, {
+    neverPulls: pull_policy === "never",
+    wasPulled: facts.present.some(wasPulled),
+    async builderHasIt() {
+      seen.image = await ifAnswered(inspectForPlatform(builder, image, wanted))
+      return seen.image !== undefined
+    },
+    async registry() {
+      const lookup = await lookUpTag(caller, taggedImage(image))
+      if (lookup.state === "unanswered") seen.reason = lookup.reason
+      return ({ found: "offers", missing: "lacks", unanswered: "unanswered" } as const)[lookup.state]
+    },
+  })
+  const source = decide(sourceRules, gathered)
+  if (source === "pulled" || seen.image === undefined) return undefined
+  return { image: seen.image, ...(source === "copied" && { reason: seen.reason ?? "" }) }
 }

@@ -1,4 +1,4 @@
-// Decides which services keep their version of a tag: by held-tags.ts, and then by what registries and engines say.
+// Gathers the facts by which rules.ts lets a service keep its version of a tag, and applies the answers to the deploy.
 
 import { imageOf as imageInFile } from "../../../compose/engine/project.ts"
 import { repositoryOf, splitTag, taggedImage } from "../../../core/image-name.ts"
@@ -19,6 +19,7 @@ import { mayHaveRun } from "../present.ts"
 import { findFirstVersion, remembered } from "./first-versions.ts"
 import { type HeldTags, heldTags, pinnedTo, returningServices, serviceKeyOf, tagOf, versionOf } from "./held-tags.ts"
 import { announceNewVersions, findOnNodes, lookUpTag, withoutOwnImages } from "./moved-tags.ts"
+import { decide, gatherFacts, type VersionFacts, versionRules } from "./rules.ts"
 
 /** `pull`: the option --pull. */
 export async function chooseVersions(caller: Deployer, planned: PlannedDeployment, pull: boolean): Promise<Deployment> {
@@ -55,7 +56,8 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
   const staying = new Map<string, ServiceSpec>()
   for (const [name, model] of candidates) {
     const wish = { wantsNew: wantsNew(name), isDatabase: databases.includes(tagOf(model)) }
-    if (await stays(caller, planned, model, images.copies.get(keyOf(name))?.image, wish)) staying.set(name, model)
+    const facts = await versionFactsOf(caller, planned, model, images.copies.get(keyOf(name))?.image, wish)
+    if (decide(versionRules, facts) === "deployed") staying.set(name, model)
   }
 
   const held = await withoutOwnImages(caller, { ...planned, held: staying })
@@ -70,25 +72,31 @@ export async function chooseVersions(caller: Deployer, planned: PlannedDeploymen
   return { ...chosen, held, firstVersions: new Map(inPlan) }
 }
 
-/** Whether the version of `model` stays. `copy`: what the builder has, if the registry has not answered. */
-async function stays(
+/** `model` has the deployed version. `copy`: what the builder has, if the registry has not answered. */
+function versionFactsOf(
   caller: Deployer,
   planned: PlannedDeployment,
   model: ServiceSpec,
   copy: InspectedImage | undefined,
-  { wantsNew, isDatabase }: { readonly wantsNew: boolean; readonly isDatabase: boolean },
-): Promise<boolean> {
-  if (copy === undefined)
-    return !wantsNew || (isDatabase && (await lookUpTag(caller, tagOf(model))).state === "unanswered")
+  wish: Pick<VersionFacts, "wantsNew" | "isDatabase">,
+): Promise<Partial<VersionFacts>> {
+  return gatherFacts(versionRules, {
+    ...wish,
+    copy: kindOfCopy(copy, model),
+    wasShipped: isShipped(imageOf(model)),
+    isRegistrySilent: async () => (await lookUpTag(caller, tagOf(model))).state === "unanswered",
+    isOwn: async () => !wish.isDatabase && !copy?.Config?.Volumes && credentialsFor(caller, tagOf(model)) !== undefined,
+    isCopyNewer: async () => copy !== undefined && (await isNewer(caller, planned, copy, model)),
+  })
+}
 
-  // Nodes without a network get this version only from the builder.
+function kindOfCopy(copy: InspectedImage | undefined, model: ServiceSpec): VersionFacts["copy"] {
+  if (copy === undefined) return "none"
   const version = pinnedTo(tagOf(model), copy.RepoDigests)
-  if (version === versionOf(model)) return isShipped(imageOf(model))
-  // containerd's store gives a digest to built images too, and only the registry could say whether it needs the login.
-  const mayBeOwn = "Descriptor" in copy || (!copy.Config?.Volumes && credentialsFor(caller, tagOf(model)) !== undefined)
-  const isOwn = version === undefined || (mayBeOwn && !isDatabase)
-  if (!wantsNew && !isOwn) return true
-  return isDatabase && !(await isNewer(caller, planned, copy, model))
+  if (version === undefined) return "built"
+  if (version === versionOf(model)) return "deployed version"
+  // containerd's store gives a digest to built images too.
+  return "Descriptor" in copy ? "built or pulled" : "pulled"
 }
 
 /** Someone who has built or pulled an image expects the deploy to ship it. */

@@ -1,0 +1,202 @@
+/*
+ * Which image a service gets. A deploy asks up to four questions, and for each the first row that fits gives the answer:
+ *
+ * 1. `build`: a service with the key build is built, unless its policy or --no-build asks for the published image.
+ * 2. `source`: nodes pull any other image, unless only the builder can provide it. Then it is shipped.
+ * 3. `version`: where there may be data, an unchanged tag keeps its deployed version, unless the user asks for a new one.
+ *    Even then, a database never takes a version that may be older. `held-tags.ts` says which services may have data.
+ * 4. `movedTag`: the user's own application follows its tag all the same.
+ *
+ * An image is the user's own if it needs their login and declares no VOLUME. While its registry does not answer, being
+ * logged in stands for needing that, and a copy that may have been built on the builder counts too.
+ *
+ * The manual's table is generated from these rows.
+ */
+
+import { InvariantViolation } from "../../../core/errors.ts"
+
+export interface Rule<Facts, Answer> {
+  /** A fact is looked up only if those before it fit, so costly ones come last. */
+  readonly if: Partial<Facts>
+  readonly answer: Answer
+  /** The same two for the manual. */
+  readonly words: readonly [when: string, gets: string]
+}
+
+/** `lacks` also if it has no image for the nodes' platform, where that is checked. */
+type RegistryAnswer = "offers" | "lacks" | "unanswered"
+
+/**
+ * - `pulled`: by its policy.
+ * - `not-built`: because of --no-build, for this deploy only.
+ * - `unpublished`: built in spite of its policy, because no registry has the image.
+ * - `unanswered`: the same, because its registry did not answer.
+ * - `still-built`: built in spite of its policy, because it is not new.
+ */
+export type BuildChoice = "pulled" | "not-built" | "unpublished" | "unanswered" | "still-built"
+
+/** Of all services that name one image, so that a migration has the same code as its application. */
+export interface BuildFacts {
+  readonly policyPulls: boolean
+  readonly wasBuilt: boolean
+  readonly wasPulled: boolean
+  /** This deploy includes one of them. */
+  readonly isSelected: boolean
+  readonly noBuild: boolean
+  readonly registry: RegistryAnswer
+}
+
+export const buildRules: ReadonlyArray<Rule<BuildFacts, BuildChoice | "built">> = [
+  // A registry that is down for a moment must not turn a pulled service into a built one.
+  {
+    if: { policyPulls: true, wasBuilt: false, wasPulled: true },
+    answer: "pulled",
+    words: ["`pull_policy` is `always` or `missing`, and the deployed service was pulled", "pulled"],
+  },
+  {
+    if: { policyPulls: true, wasBuilt: false, isSelected: true, registry: "offers" },
+    answer: "pulled",
+    words: ["it has that policy and is new, and a registry offers the image for your nodes", "pulled"],
+  },
+  {
+    if: { noBuild: true, isSelected: true },
+    answer: "not-built",
+    words: ["you pass `--no-build`", "as if it had no `build`, for this deploy"],
+  },
+  { if: { policyPulls: false }, answer: "built", words: ["it has no such policy", "built"] },
+  // The registry's image may be older than the sources that such a service has run.
+  { if: { wasBuilt: true }, answer: "still-built", words: ["the deployed service was built", "built"] },
+  { if: { isSelected: false }, answer: "built", words: ["the deploy names only other services", "unchanged"] },
+  { if: { registry: "lacks" }, answer: "unpublished", words: ["no registry offers the image", "built"] },
+  { if: {}, answer: "unanswered", words: ["its registry does not answer", "built"] },
+]
+
+export interface SourceFacts {
+  readonly neverPulls: boolean
+  /** A deployed service has got this image from a registry. */
+  readonly wasPulled: boolean
+  readonly builderHasIt: boolean
+  readonly registry: RegistryAnswer
+}
+
+/** `copied`: shipped in place of the registry's image, of which it may be any version. */
+export const sourceRules: ReadonlyArray<Rule<SourceFacts, "pulled" | "shipped" | "copied">> = [
+  // A registry that is down for a moment must not restart a service.
+  {
+    if: { neverPulls: false, wasPulled: true },
+    answer: "pulled",
+    words: ["a deployed service has pulled it, and `pull_policy` is not `never`", "pulled"],
+  },
+  { if: { builderHasIt: false }, answer: "pulled", words: ["the builder does not have it", "pulled"] },
+  { if: { neverPulls: true }, answer: "shipped", words: ["`pull_policy` is `never`", "shipped"] },
+  { if: { registry: "offers" }, answer: "pulled", words: ["a registry offers it", "pulled"] },
+  { if: { registry: "lacks" }, answer: "shipped", words: ["no registry has it", "shipped"] },
+  { if: {}, answer: "copied", words: ["its registry does not answer", "the builder's copy is shipped"] },
+]
+
+export interface VersionFacts {
+  /** By --pull, or pull_policy: always. */
+  readonly wantsNew: boolean
+  readonly isDatabase: boolean
+  readonly isRegistrySilent: boolean
+  /** The builder's copy, if the source is `copied`. containerd's store cannot tell a built image from a pulled one. */
+  readonly copy: "none" | "deployed version" | "built" | "pulled" | "built or pulled"
+  readonly wasShipped: boolean
+  readonly isOwn: boolean
+  readonly isCopyNewer: boolean
+}
+
+export const versionRules: ReadonlyArray<Rule<VersionFacts, "deployed" | "new">> = [
+  {
+    if: { copy: "none", wantsNew: false },
+    answer: "deployed",
+    words: ["it is pulled, without `--pull` or `pull_policy: always`", "the deployed version"],
+  },
+  {
+    if: { copy: "none", isDatabase: true, isRegistrySilent: true },
+    answer: "deployed",
+    words: ["it is a database, and its registry does not answer", "the deployed version"],
+  },
+  { if: { copy: "none" }, answer: "new", words: ["it is pulled", "the registry's version"] },
+  {
+    if: { copy: "deployed version", wasShipped: true },
+    answer: "deployed",
+    words: ["the builder's copy is the deployed version, and was shipped before", "the deployed version"],
+  },
+  // Nodes without a network get this version only from the builder.
+  {
+    if: { copy: "deployed version" },
+    answer: "new",
+    words: ["the copy is the deployed version", "the copy, for nodes that cannot pull"],
+  },
+  {
+    if: { copy: "pulled", wantsNew: false, isOwn: false },
+    answer: "deployed",
+    words: ["the copy was pulled and is not your own image, and you ask for no new version", "the deployed version"],
+  },
+  {
+    if: { copy: "built or pulled", wantsNew: false, isDatabase: true },
+    answer: "deployed",
+    words: ["the copy is a database in containerd's store, and you ask for no new version", "the deployed version"],
+  },
+  {
+    if: { isDatabase: true, isCopyNewer: false },
+    answer: "deployed",
+    words: ["it is a database, and the copy is not known to be newer", "the deployed version"],
+  },
+  { if: {}, answer: "new", words: ["otherwise", "the copy"] },
+]
+
+export interface MovedTagFacts {
+  readonly tag: "unanswered" | "unchanged" | "moved"
+  /** "unknown" if it needs the login, and no node can say whether it declares a VOLUME. */
+  readonly isOwn: boolean | "unknown"
+}
+
+export type TagAnswer = "unanswered" | "unchanged" | "own" | "may have data" | "unknown"
+
+export const movedTagRules: ReadonlyArray<Rule<MovedTagFacts, TagAnswer>> = [
+  {
+    if: { tag: "unanswered" },
+    answer: "unanswered",
+    words: ["the registry does not respond within 20 s", "the deployed version, with a notice"],
+  },
+  { if: { tag: "unchanged" }, answer: "unchanged", words: ["the tag has not moved", "the deployed version"] },
+  { if: { isOwn: true }, answer: "own", words: ["it is your own image", "the registry's version"] },
+  {
+    if: { isOwn: "unknown" },
+    answer: "unknown",
+    words: ["it needs your login, and the nodes that have it are down", "the deployed version, with a notice"],
+  },
+  { if: {}, answer: "may have data", words: ["otherwise", "the deployed version, with a notice"] },
+]
+
+/** The answer of the first row that fits. */
+export function decide<Facts, Answer>(rules: ReadonlyArray<Rule<Facts, Answer>>, facts: Partial<Facts>): Answer {
+  const rule = rules.find((row) => namesIn(row.if).every((name) => facts[name] === row.if[name]))
+  if (rule === undefined) throw new InvariantViolation("the last rule for an image has to fit any facts")
+  return rule.answer
+}
+
+/** Each fact, or a function that asks a registry or an engine for it. */
+export type FactSources<Facts> = { readonly [Name in keyof Facts]: Facts[Name] | (() => Promise<Facts[Name]>) }
+
+/** The facts on which the answer depends. Each request is sent once, and only if it matters. */
+export async function gatherFacts<Facts, Answer>(
+  rules: ReadonlyArray<Rule<Facts, Answer>>,
+  sources: FactSources<NoInfer<Facts>>,
+): Promise<Partial<Facts>> {
+  const facts: Partial<Facts> = {}
+  const fits = async (wanted: Partial<Facts>): Promise<boolean> => {
+    for (const name of namesIn(wanted)) {
+      const source: unknown = sources[name]
+      facts[name] ??= typeof source === "function" ? await source() : source
+      if (facts[name] !== wanted[name]) return false
+    }
+    return true
+  }
+  for (const rule of rules) if (await fits(rule.if)) break
+  return facts
+}
+
+const namesIn = <Facts>(facts: Partial<Facts>): ReadonlyArray<keyof Facts> => Object.keys(facts) as Array<keyof Facts>
