@@ -54,7 +54,7 @@ export function reportLines(account: Account, { done, elapsed_ms }: Progress, co
     ...(untested.length > 0
       ? ["", `No step has tested the other ${untested.length}. Run more seeds to reach them.`]
       : []),
-    "docs/reference/faults.md explains each step and property.",
+    "docs/internals/chaos-suites.md explains each step and property.",
     "",
     `Elections (${number(elections_ms.length)}), by how long the winner had no leader`,
     ...histogram(elections_ms, width),

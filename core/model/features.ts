@@ -187,7 +187,7 @@ export const features = {
     since: "0.9.0",
     on: "the task's node",
     shownBy: "nothing",
-    what: "[one writer after `docker restart`](../reference/volumes.md#restart-or-stop-a-container)",
+    what: "[one writer after `docker restart`](../reference/host-folders.md#restart-or-stop-a-container)",
   },
   "revived-containers": {
     since: "0.9.0",
@@ -298,7 +298,7 @@ export const features = {
     since: "0.10.0",
     on: "the managers and the task's node",
     shownBy: "announcement",
-    what: "[starting a service where its host folder has files](../reference/project-reference.md#which-node-gets-a-service-with-a-host-folder)",
+    what: "[starting a service where its host folder has files](../reference/host-folders.md#which-node-gets-a-service-with-a-host-folder)",
   },
   "folder-fences": {
     since: "0.10.0",
@@ -353,7 +353,7 @@ export const features = {
     since: "0.11.0",
     on: "the managers and the task's node",
     shownBy: "release",
-    what: "[telling a database's folder from a copy, and waiting for an emptied one](../reference/volumes.md#bind-mounts)",
+    what: "[telling a database's folder from a copy, and waiting for an emptied one](../reference/host-folders.md#bind-mounts)",
   },
   "job-sources": {
     since: "0.11.0",

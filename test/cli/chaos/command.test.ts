@@ -42,7 +42,7 @@ describe("drydock chaos", () => {
       ...seeds.flatMap((seed) => clusterSuite.draw(seed).steps.map(({ act }) => act.kind)),
       ...[raftSuite, clusterSuite].flatMap((suite) => suite.account?.([]).untested ?? []),
     ])
-    const manual = readFileSync("docs/reference/faults.md", "utf8")
+    const manual = readFileSync("docs/internals/chaos-suites.md", "utf8")
     expect([...names].filter((name) => !manual.includes(`\`${name}\``))).toEqual([])
   })
 
