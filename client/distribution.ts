@@ -2,7 +2,7 @@ import { membersBeyond } from "../core/go/json/walk.ts"
 import { taggedImage } from "../core/image-name.ts"
 import { ServiceSpec } from "../core/model/service.ts"
 import { isShipped } from "../core/model/shipped-image.ts"
-import { afterBothFailed, isLogin, isRefusal } from "../core/registry-errors.ts"
+import { afterBothFailed, deniesRepository, isLogin, isRefusal } from "../core/registry-errors.ts"
 import { shownLine } from "../core/shown-text.ts"
 import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
@@ -46,8 +46,7 @@ export async function lookUpImage(
   if (first.state !== "missing" || !isLogin(headers["X-Registry-Auth"]) || !isRefusal(first.reason)) return first
   const second = await lookUpOnce(caller, image, {})
   if (second.state !== "missing" || !isRefusal(second.reason)) return second
-  // Docker Hub has then accepted the login, and knows no such repository.
-  if (first.reason.includes("requested access to the resource is denied")) return first
+  if (deniesRepository(first.reason)) return first
   return { state: "unanswered", reason: afterBothFailed(first.reason, second.reason) }
 }
 

@@ -9,8 +9,14 @@ const refusal =
 
 export const isRefusal = (error: string): boolean => refusal.test(error)
 
+/** Docker Hub and others say this once they have accepted the login, but know no such repository. */
+export const deniesRepository = (error: string): boolean =>
+  /requested access to the resource is denied|insufficient_scope/.test(error)
+
 export const refusedLogin = "the login was refused, and has probably expired"
 
 /** For a request that has failed with its login, and again without it. */
 export const afterBothFailed = (withLogin: string, without: string): string =>
-  `${refusedLogin}: ${withLogin}${isRefusal(without) ? "" : `. Without it: ${without}`}`
+  deniesRepository(withLogin)
+    ? withLogin
+    : `${refusedLogin}: ${withLogin}${isRefusal(without) ? "" : `. Without it: ${without}`}`

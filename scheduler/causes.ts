@@ -19,13 +19,21 @@ export function lossOf(node: Node | undefined): Incident {
   return onNode(node.Spec.Availability === "drain" ? "node-drained" : "engine-down", node)
 }
 
+/** The exit code after SIGKILL. */
+const killedCode = 137
+
 /** Why a task has to be given up: it has ended by itself, or its node is lost. */
 export function endOf({ Status, StopCause }: Task, node: Node | undefined): Incident {
   const { State, Failure, Gap, Err, ContainerStatus } = Status
   if (Failure) return { ...onNode(Failure.Type, node), ...Failure, ...(Gap && { Gap }) }
   const exitCode = ContainerStatus?.ExitCode ?? 0
   if (State === "complete" || (State === "failed" && exitCode !== 0))
-    return { ...onNode("exit", node), ExitCode: exitCode, ...(Gap && { Gap }) }
+    return {
+      ...onNode("exit", node),
+      ExitCode: exitCode,
+      ...(Status.WasStopped && exitCode === killedCode && { WasKilled: true }),
+      ...(Gap && { Gap }),
+    }
   if (State === "failed" || State === "rejected")
     return { ...onNode("error", node), ...(Err && { Detail: shortened(maskSecrets(Err), detail_max) }) }
   if (State === "shutdown" && typeof StopCause === "object") return StopCause

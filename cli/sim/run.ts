@@ -75,6 +75,9 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   const copy = like && worldOf(like.nodes)
   const stack = options.stack && readStackFile(options.stack, cli)
   if (stack?.ignored) cli.err(`${stack.ignored}\n`)
+  // With thousands of tasks, the first picture takes many seconds.
+  if (options.screen)
+    cli.err(`Starting ${managers + workers} simulated hosts${stack || like ? ", and deploying to them" : ""} ...\n`)
   const opening = cli.now()
   const file = options.record === undefined ? undefined : yield* recordingFile(options.record)
   if (options.record) {

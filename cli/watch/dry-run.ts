@@ -19,6 +19,8 @@ export function planLines(plan: Plan): ReadonlyArray<DryRunLine> {
     Steps.length === 0
       ? "No task would start or stop."
       : `${counted(starts, "task")} would start and ${Steps.length - starts} would stop.`
+  // A plan knows the configured delays, but not how long a task takes to start or stop.
+  const hasDelays = Steps.some(({ At_ms }) => At_ms >= 500)
   const width = Steps.reduce((most, step) => Math.max(most, taskName(step).length), 0)
   return [
     totals,
@@ -35,7 +37,7 @@ export function planLines(plan: Plan): ReadonlyArray<DryRunLine> {
     })),
     ...limited(plan.Moves ?? [], ({ Volume, From, To }) => `Volume ${Volume} would move from ${From} to ${To} first.`),
     ...limited(Steps, (step) => {
-      const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)
+      const at = (hasDelays ? `+${Math.round(step.At_ms / 1_000)}s` : `${Steps.indexOf(step) + 1}.`).padStart(6)
       return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  on ${step.Node}`
     }),
   ]

@@ -2,11 +2,13 @@ import type { Millis } from "../../core/instant.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { ansiLines, type ColourDepth, colourDepth, showsUnicode } from "./ansi.ts"
 import { HistoryReader } from "./app/history-reader.ts"
+import { measurableTasks } from "./app/lists.ts"
 import { Performer } from "./app/perform.ts"
 import { reduce, type ScreenEvent } from "./app/reduce.ts"
 import { render } from "./app/render.ts"
 import { ResourceReader } from "./app/resource-reader.ts"
 import { opening, type State } from "./app/state.ts"
+import { UsageReader } from "./app/usage-reader.ts"
 import { isResourceView } from "./app/views.ts"
 import { readKeys } from "./keys.ts"
 import type { ScreenIo, ScreenOptionsWithSource, StartOptions } from "./options.ts"
@@ -38,6 +40,7 @@ class LiveView {
   readonly #depth: ColourDepth
   readonly #performer: Performer | undefined
   readonly #resources: ResourceReader | undefined
+  readonly #usage: UsageReader | undefined
   readonly #lookBack: HistoryReader | undefined
   #state: State
   /** The present, also while the screen shows the past. */
@@ -66,6 +69,7 @@ class LiveView {
     const client = engine && (() => engine.client(this.#latest))
     this.#performer = client && new Performer(client, (happening) => this.#dispatch(happening))
     this.#resources = client && new ResourceReader(client, (happening) => this.#dispatch(happening))
+    this.#usage = client && new UsageReader(client, (happening) => this.#dispatch(happening))
     const unicode = showsUnicode(io.env)
     this.#lookBack = readHistory && new HistoryReader(readHistory, (happening) => this.#dispatch(happening))
     const size = { columns: 80, rows: 24 }
@@ -126,6 +130,7 @@ class LiveView {
       else void this.#performer?.perform(effect)
     }
     if (isResourceView(state.view) && state.past === undefined) void this.#resources?.refresh(state.view)
+    if (happening.type === "status") this.#usage?.refresh(measurableTasks(state))
     // A resize invalidates the whole screen, so redraw at once.
     if (happening.type === "resized") this.#draw()
     else if (state !== before) this.#drawSoon()

@@ -1,5 +1,16 @@
 import type { Glyphs } from "./glyphs.ts"
-import { clickable, clip, type Line, lineWidth, type Picture, type Style, sized, span, type Target } from "./text.ts"
+import {
+  clickable,
+  clip,
+  clipName,
+  type Line,
+  lineWidth,
+  type Picture,
+  type Style,
+  sized,
+  span,
+  type Target,
+} from "./text.ts"
 import { widthOf } from "./width.ts"
 
 /**
@@ -13,6 +24,8 @@ export interface Column<Row> {
   readonly minWidth?: number
   readonly maxWidth?: number
   readonly least?: number
+  /** Its cells end in a name. It exceeds `maxWidth` where there is room, and otherwise the name keeps its end. */
+  readonly isName?: boolean
   /** Left out while it says nothing. */
   readonly optional?: boolean
   /** The last column takes all the width that is left, which its cells are given. */
@@ -22,6 +35,8 @@ export interface Column<Row> {
 
 interface Measured<Row> extends Column<Row> {
   readonly width: number
+  /** That of its longest cell. */
+  readonly widest: number
 }
 
 const gap = 2
@@ -204,20 +219,22 @@ function lineOf<Row>(
   glyphs: Glyphs,
   cell: (column: Measured<Row>, first: boolean) => Line,
 ): Line {
-  return columns.flatMap((column, i) => [
-    i === 0 ? indent : span(" ".repeat(gap)),
-    ...sized(cell(column, i === 0), column.width, glyphs.ellipsis, column.align),
-  ])
+  return columns.flatMap((column, i) => {
+    const whole = cell(column, i === 0)
+    const content = column.isName ? clipName(whole, column.width, glyphs.ellipsis) : whole
+    return [i === 0 ? indent : span(" ".repeat(gap)), ...sized(content, column.width, glyphs.ellipsis, column.align)]
+  })
 }
 
 const saysSomething = <Row>(column: Column<Row>, rows: ReadonlyArray<Row>): boolean =>
   column.optional !== true || rows.some((row) => lineWidth(column.cell(row)) > 0)
 
 function measure<Row>(column: Column<Row>, rows: ReadonlyArray<Row>): Measured<Row> {
-  if (column.fills) return { ...column, width: Number.MAX_SAFE_INTEGER }
+  if (column.fills) return { ...column, width: Number.MAX_SAFE_INTEGER, widest: 0 }
   const widest = rows.reduce((most, row) => Math.max(most, lineWidth(column.cell(row))), widthOf(column.title))
   return {
     ...column,
+    widest,
     width: Math.min(Math.max(widest, column.minWidth ?? 0), column.maxWidth ?? Number.MAX_SAFE_INTEGER),
   }
 }
@@ -230,9 +247,8 @@ function choose<Row>(width: number, columns: ReadonlyArray<Measured<Row>>): Read
     if (last === undefined) return kept
     const others = kept.slice(0, -1).reduce((sum, column) => sum + column.width + gap, 0)
     const room = width - others
-    if (room >= Math.min(last.width, last.least ?? last.width)) {
-      return [...kept.slice(0, -1), { ...last, width: Math.min(last.width, room) }]
-    }
+    const spare = room - Math.min(last.width, last.least ?? last.width)
+    if (spare >= 0) return withWiderNames(kept, spare, room)
     const highest = Math.max(...kept.map(({ rank }) => rank))
     if (highest === 0) return [...kept.slice(0, -1), { ...last, width: Math.max(0, Math.min(last.width, room)) }]
     kept.splice(
@@ -240,4 +256,20 @@ function choose<Row>(width: number, columns: ReadonlyArray<Measured<Row>>): Read
       1,
     )
   }
+}
+
+/** Names get the spare cells first, from left to right. `room`: what the last column has before that. */
+function withWiderNames<Row>(
+  columns: ReadonlyArray<Measured<Row>>,
+  spare: number,
+  room: number,
+): ReadonlyArray<Measured<Row>> {
+  let given = 0
+  return columns.map((column, i) => {
+    const wanted = column.isName ? Math.max(column.width, column.widest) : column.width
+    if (i === columns.length - 1) return { ...column, width: Math.min(wanted, room - given) }
+    const extra = Math.min(wanted - column.width, spare - given)
+    given += extra
+    return { ...column, width: column.width + extra }
+  })
 }

@@ -44,6 +44,21 @@ export function clip(line: Line, width: number, ellipsis = ""): Line {
   return clipped
 }
 
+/** Truncates the last part of a line in its middle, because similar names mostly differ at their end. */
+export function clipName(line: Line, width: number, ellipsis: string): Line {
+  const name = line.at(-1)
+  const room = width - lineWidth(line.slice(0, -1)) - widthOf(ellipsis)
+  if (name === undefined || lineWidth(line) <= width || room < 1) return line
+
+  const head = takeWidth(name.text, Math.floor(room / 3))
+  const tailRoom = room - widthOf(head)
+  const tailAfter = (cells: number): string => name.text.slice(takeWidth(name.text, cells).length)
+  const dropped = widthOf(name.text) - tailRoom
+  // The cut may fall into a character of two cells.
+  const tail = widthOf(tailAfter(dropped)) > tailRoom ? tailAfter(dropped + 1) : tailAfter(dropped)
+  return [...line.slice(0, -1), { ...name, text: head + ellipsis + tail }]
+}
+
 /** Truncates or pads a line to an exact width. */
 export function sized(line: Line, width: number, ellipsis = "", align: "left" | "right" = "left"): Line {
   const clipped = clip(line, width, ellipsis)

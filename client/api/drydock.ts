@@ -100,13 +100,17 @@ export const examineNetwork = (engine: Engine, id: string, options?: RequestOpti
 /** The last known CPU and memory use of every node. A request starts new measurements; it does not wait for them. */
 export const getClusterUsage = (engine: Engine): Promise<ClusterUsage> => getObject(engine, "/drydock/usage")
 
-/** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
+/** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. Nodes before 0.12.0 ignore `taskIds`. */
 export const getTaskStats = (
   engine: Engine,
   nodeId: string,
   serviceIds: ReadonlyArray<string> = [],
+  { taskIds = [], ...options }: { readonly taskIds?: ReadonlyArray<string>; readonly signal?: AbortSignal } = {},
 ): Promise<List<ContainerUsage>> =>
-  getList(engine, at("drydock/nodes", nodeId, "/stats"), { query: { services: serviceIds.join(",") || undefined } })
+  getList(engine, at("drydock/nodes", nodeId, "/stats"), {
+    ...options,
+    query: { services: serviceIds.join(",") || undefined, tasks: taskIds.join(",") || undefined },
+  })
 
 /** Daemons on real hosts only. */
 export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(engine, "/drydock/host")

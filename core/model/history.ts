@@ -40,6 +40,8 @@ export interface Incident {
   /** The host name of the node on which it happened. */
   readonly Node?: string
   readonly ExitCode?: number
+  /** Of an exit: somebody had the engine kill the container. */
+  readonly WasKilled?: true
   /** See `TaskStatus.Gap`. */
   readonly Gap?: string
   /** A health check's output, an engine's error, how a node went down, or a volume's name. */

@@ -23,7 +23,7 @@ import type { NodeProcesses } from "../protocol/node-processes.ts"
 import type { NodeVolume, VolumeContent } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
-import type { ClusterUsage, ContainerUsage } from "../protocol/usage.ts"
+import type { ClusterUsage, ContainerUsage, MeasuredTasks } from "../protocol/usage.ts"
 import type { Route } from "./route.ts"
 import type { SwarmBackend } from "./swarm-backend.ts"
 
@@ -168,11 +168,8 @@ export interface NodeAccess {
   readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
   /** Returns once the container's replica runs. Fails if the node runs a release before 0.9.0. */
   readonly startReplica: (nodeId: string, request: ContainerStart) => Effect.Effect<unknown, ApiError>
-  /** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
-  readonly taskStats: (
-    nodeId: string,
-    serviceIds: ReadonlyArray<string>,
-  ) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>
+  /** Measures the running tasks of a node for about a second. */
+  readonly taskStats: (nodeId: string, wanted: MeasuredTasks) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>
 }
 
 /** The chunks of shipped images on this manager's disk. */

@@ -10,7 +10,7 @@ import { type Route, route } from "./route.ts"
 import { exportVolume, importVolume } from "./volume-archives.ts"
 
 /** Their IDs must fit into the header of a stream. */
-const services_max = 100
+const ids_max = 100
 
 /** What a manager reports of the engines of all nodes. Its GET routes need no quorum. */
 export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyArray<Route> {
@@ -35,10 +35,12 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
     route("GET", "/drydock/usage", () => onManager(() => Effect.sync(nodes.usage))),
     route("GET", "/drydock/nodes/:id/stats", (call) =>
       onManager(() => {
-        const serviceIds = call.query("services")?.split(",") ?? []
-        if (serviceIds.length > services_max || !serviceIds.every((id) => /^\w{1,32}$/.test(id)))
-          return Effect.fail(apiError(400, `services must be at most ${services_max} IDs with commas between them`))
-        return nodes.taskStats(call.param("id"), serviceIds)
+        const idsOf = (name: string): ReadonlyArray<string> => call.query(name)?.split(",") ?? []
+        const isValid = (name: string): boolean =>
+          idsOf(name).length <= ids_max && idsOf(name).every((id) => /^\w{1,32}$/.test(id))
+        const wrong = ["services", "tasks"].find((name) => !isValid(name))
+        if (wrong) return Effect.fail(apiError(400, `${wrong} must be at most ${ids_max} IDs with commas between them`))
+        return nodes.taskStats(call.param("id"), { serviceIds: idsOf("services"), taskIds: idsOf("tasks") })
       }),
     ),
     route("GET", "/drydock/nodes/:id/image", (call) =>

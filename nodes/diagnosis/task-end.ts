@@ -32,8 +32,12 @@ export function describeEnd(
   task: Task | undefined,
 ): Pick<Problem, "Cause" | "Evidence" | "Advice" | "CrashedTask"> {
   const spec = (task && specOf(reader, task)) ?? service.Spec.TaskTemplate
+  // The last line of a program that was killed explains nothing.
   const hasLog =
-    task !== undefined && task.Status.State !== "rejected" && (hadContainer(task) || incident.Type === "exit")
+    task !== undefined &&
+    !incident.WasKilled &&
+    task.Status.State !== "rejected" &&
+    (hadContainer(task) || incident.Type === "exit")
   const isWithheld = hasLog && secretsIn(reader, spec) === undefined
   const { Cause, Evidence } = causeOf(incident, spec)
   const wasStopped = incident.Type === "exit" && incident.ExitCode === 0 && task?.Status.WasStopped

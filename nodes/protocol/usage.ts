@@ -26,3 +26,13 @@ export interface ContainerUsage {
   readonly WrittenBytes: number
   readonly PIDs: number
 }
+
+/** The tasks to measure. An empty list does not narrow them down. */
+export interface MeasuredTasks {
+  readonly serviceIds: ReadonlyArray<string>
+  /** Absent before 0.12.0. */
+  readonly taskIds?: ReadonlyArray<string>
+}
+
+export const isMeasured = ({ serviceIds, taskIds = [] }: MeasuredTasks, serviceId: string, taskId: string): boolean =>
+  (serviceIds.length === 0 || serviceIds.includes(serviceId)) && (taskIds.length === 0 || taskIds.includes(taskId))

@@ -93,9 +93,9 @@ export class SimulatedNodes {
           Effect.flatMap((gateway) => startMovedReplica(replicaHost(gateway, gateway.engine), request)),
         ),
       usage: () => this.#usage(manager),
-      taskStats: (nodeId, serviceIds) =>
+      taskStats: (nodeId, wanted) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
-          Effect.flatMap(({ host }) => measureTasks(this.#gateway(host), serviceIds)),
+          Effect.flatMap(({ host }) => measureTasks(this.#gateway(host), wanted)),
         ),
     }
   }

@@ -1,6 +1,7 @@
 import { hostOutagesOf } from "../../../nodes/protocol/status.ts"
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
+import { faultyWord } from "./filter.ts"
 import type { Past } from "./history.ts"
 import { beginningOf, chosenItem, type Item, itemsOf, pageOf, positionOf, selectionOf, withPosition } from "./items.ts"
 import { bodyRows } from "./layout.ts"
@@ -69,6 +70,8 @@ export function browse(state: State, key: string): Transition {
       return sort(state, byNextColumn)
     case "O":
       return sort(state, reversed)
+    case "f":
+      return toggleFaulty(state)
     case "/":
       return still({ ...state, prompt: { type: "filter", text: positionOf(state).filter } })
     case ":":
@@ -200,6 +203,14 @@ function sort(state: State, change: typeof byNextColumn): Transition {
   const type = chosenItem(state)?.type
   if (type === undefined || !canBeSorted(type)) return showMessage(state, "this list cannot be sorted")
   return toEnd(withPosition(state, { sorting: change(type, positionOf(state).sorting) }), "first")
+}
+
+function toggleFaulty(state: State): Transition {
+  if (positionOf(state).filter === faultyWord) return back(state)
+  const rows = itemsOf(withPosition(state, { filter: "" }))
+  if (rows.some(({ isFaulty }) => isFaulty === undefined))
+    return showMessage(state, "the rows of this list have no state")
+  return still(withPosition(state, { ...top, filter: faultyWord }))
 }
 
 /** The logs that are not shown any more are not followed any more. */

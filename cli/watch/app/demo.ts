@@ -50,5 +50,7 @@ function demoText(state: State): string {
   if (!isNoticed && tasks > 0) {
     return `${effect} The tasks of ${name} move to other nodes once its heartbeats time out.`
   }
-  return `${effect}${tasks > 0 ? " Its tasks were replaced." : ""} Next, ${start}, or 2: see the Raft log.`
+  const isWhole = cluster.services.every(({ done, desired }) => done >= desired)
+  const ofTasks = isWhole ? " Its tasks were replaced." : " Not all of its tasks run again yet."
+  return `${effect}${tasks > 0 ? ofTasks : ""} Next, ${start}, or 2: see the Raft log.`
 }

@@ -31,7 +31,7 @@ function keysLine(state: State): Line {
     return clickable(line, { key: key === "space" ? " " : key })
   }
   const line = [...hint("? help"), ...hint("q quit")]
-  for (const text of [...keysFor(state), "/ filter", ": command"]) {
+  for (const text of [...keysFor(state), "/ filter", ": command", "f faulty"]) {
     if (isLocked(state, text.split(" ")[0] ?? "")) continue
     const next = hint(text)
     if (lineWidth(line) + lineWidth(next) > state.size.columns) break

@@ -14,7 +14,7 @@ const moving: Keys = [
   ["j k g G", "down, up, first, last"],
   ["left right", "to the nodes, the services"],
   ["enter esc", "open; go back"],
-  ["/ :", "filter; run a command"],
+  ["/ f :", "filter; only faulty; command"],
   ["a o O", "all tasks; sort; reverse"],
   ["m", "mouse off (to copy text), on"],
   ["q ctrl-Z", "quit; suspend"],

@@ -8,7 +8,7 @@ import type { ServiceRow } from "../services.ts"
 import type { ResourceRow } from "./resource-rows.ts"
 
 /** A row of the focused list, with the text that filters search. */
-export type Item =
+export type Item = { readonly isFaulty?: boolean } & (
   | { readonly type: "problem"; readonly id: string; readonly words: string; readonly problem: Problem }
   | { readonly type: "node"; readonly id: string; readonly words: string; readonly node: NodeRow }
   | { readonly type: "manager"; readonly id: string; readonly words: string; readonly manager: ManagerRow }
@@ -28,3 +28,4 @@ export type Item =
   | { readonly type: "resource"; readonly id: string; readonly words: string; readonly resource: ResourceRow }
   | { readonly type: "release"; readonly id: string; readonly words: string; readonly release: ReleaseRow }
   | { readonly type: "line"; readonly id: string; readonly words: string }
+)

@@ -7,7 +7,7 @@ import { type NodeRow, troubledNodesFirst } from "../node-rows.ts"
 import { type ReleaseRow, releaseRows } from "../releases.ts"
 import { problemsFirst, type ServiceRow } from "../services.ts"
 import type { Selection } from "../table.ts"
-import { hasEnded } from "../task-counts.ts"
+import { hasEnded, hasFailed, isDesiredRunning } from "../task-counts.ts"
 import { wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import { matching } from "./filter.ts"
@@ -140,6 +140,7 @@ const problemItem = (problem: Problem): Item => ({
   type: "problem",
   id: problem.ID,
   words: `${problem.Cause} ${problem.Services.join(" ")}`,
+  isFaulty: true,
   problem,
 })
 
@@ -147,6 +148,7 @@ const nodeItem = (node: NodeRow): Item => ({
   type: "node",
   id: node.id,
   words: `${node.name} ${node.role} ${node.leader ? "leader" : ""} ${node.state} ${node.availability} ${node.condition}`,
+  isFaulty: node.level !== "good",
   node,
 })
 
@@ -154,6 +156,7 @@ const managerItem = (manager: ManagerRow): Item => ({
   type: "manager",
   id: manager.nodeId || manager.name,
   words: `${manager.name} ${manager.role}`,
+  isFaulty: manager.behind || (manager.role !== "leader" && manager.role !== "follower"),
   manager,
 })
 
@@ -161,6 +164,7 @@ const serviceItem = (service: ServiceRow): Item => ({
   type: "service",
   id: service.id,
   words: `${service.name} ${service.stack} ${service.mode} ${service.image} ${service.update} ${service.condition.state}`,
+  isFaulty: service.condition.level !== "good" || service.hasProblem,
   service,
 })
 
@@ -169,6 +173,7 @@ const releaseItem = (release: ReleaseRow): Item => ({
   // A selection on the latest release moves on to the next one.
   id: `${release.Stack}/${release.isLatest ? "latest" : release.Number}`,
   words: `${release.Stack} ${release.Action} ${outcomeOf(release)} ${release.Commit ?? ""} ${userOf(release)}`,
+  isFaulty: release.Outcome?.State === "failed",
   release,
 })
 
@@ -190,6 +195,11 @@ const taskItems = (model: Model, tasks: ReadonlyArray<Task> | undefined): Readon
       id: task.ID,
       words: `${name} ${host} ${state} ${Err}`,
       searchedId: task.ID,
+      isFaulty:
+        state === "lost" ||
+        hasFailed(task) ||
+        task.Status.Failure !== undefined ||
+        (isDesiredRunning(task) && Err !== ""),
       task,
       name,
       host,

@@ -1,13 +1,17 @@
 import type { Task } from "../../../core/model/task.ts"
 import { describeIncident } from "../../../nodes/manager/history/words.ts"
+import type { ContainerUsage } from "../../../nodes/protocol/usage.ts"
 import { withShortImages } from "../../format/short-images.ts"
+import { factsOf } from "../event-facts.ts"
 import type { Glyphs } from "../glyphs.ts"
 import { type Column, listing, listRow, titleStyle, windowStart } from "../table.ts"
 import { hasEnded, hasExited, hasFailed, isDesiredRunning } from "../task-counts.ts"
 import { blank, clip, type Line, type Picture, type Style, span } from "../text.ts"
 import { clock, elapsed } from "../title.ts"
 import { printable } from "../width.ts"
-import { type Item, selectionOf } from "./items.ts"
+import { bytes } from "../words.ts"
+import { type Item, itemsOf, selectionOf } from "./items.ts"
+import { bodyRows } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
 import { nodeColumns } from "./overview-columns.ts"
 import type { State } from "./state.ts"
@@ -40,6 +44,7 @@ function taskColumns(state: State, { glyphs }: Model): ReadonlyArray<Column<Task
       title: "TASKS",
       rank: 0,
       maxWidth: 36,
+      isName: true,
       cell: ({ task, name, state }) => [
         state === "lost" ? span(`${glyphs.lost} `, faint) : span(`${taskGlyph(task, glyphs)} `, taskStyle(task)),
         span(clean(name)),
@@ -49,6 +54,7 @@ function taskColumns(state: State, { glyphs }: Model): ReadonlyArray<Column<Task
       title: "NODE",
       rank: 1,
       maxWidth: 24,
+      isName: true,
       cell: ({ host }) => [span(clean(host || "-"))],
     },
     { title: "DESIRED", rank: 3, cell: ({ task }) => [span(task.DesiredState, faint)] },
@@ -61,8 +67,12 @@ function taskColumns(state: State, { glyphs }: Model): ReadonlyArray<Column<Task
       title: "SINCE",
       rank: 2,
       align: "right",
-      cell: ({ task }) => [span(taskAge(task, state.status.now), faint)],
+      cell: (item) => [
+        span(item.state === "lost" ? lostFor(state, item.host) : taskAge(item.task, state.status.now), faint),
+      ],
     },
+    usageColumn(state, "CPU", ({ CPUPercent }) => `${Math.round(CPUPercent)}%`),
+    usageColumn(state, "MEMORY", ({ MemoryBytes }) => bytes(MemoryBytes)),
     { title: "ID", rank: 5, cell: ({ task }) => [span(clean(task.ID.slice(0, 12)), faint)] },
     {
       title: "ERROR",
@@ -72,6 +82,44 @@ function taskColumns(state: State, { glyphs }: Model): ReadonlyArray<Column<Task
       cell: ({ task }) => [span(clean(errorOf(task)), isFailure(task) ? { fg: "bad" } : {})],
     },
   ]
+}
+
+/** The tasks in the visible rows that can be measured. */
+export function measurableTasks(state: State): ReadonlyArray<Task> {
+  if (state.past !== undefined || state.help || state.pages.length === 0) return []
+  const items = itemsOf(state)
+  const rows = bodyRows(state) - 1
+  const first = windowStart(items.length, rows, selectionOf(state, items))
+  return items
+    .slice(first, first + rows)
+    .flatMap((item) => (item.type === "task" && isMeasurable(item) ? item.task : []))
+}
+
+const isMeasurable = ({ state }: TaskItem): boolean => state === "running" || state === "starting"
+
+const usageColumn = (state: State, title: string, text: (usage: ContainerUsage) => string): Column<TaskItem> => ({
+  title,
+  rank: 4,
+  align: "right",
+  minWidth: 4,
+  optional: true,
+  cell(item) {
+    const { NodeID = "", Status } = item.task
+    const usage = state.taskUsage[NodeID]?.find(({ ID }) => ID === Status.ContainerStatus?.ContainerID)
+    return usage && isMeasurable(item) && state.past === undefined ? [span(text(usage))] : []
+  },
+})
+
+/** A lost task has no time of its own. Its host's outage has, if that is among the events. */
+function lostFor({ events, status }: State, host: string): string {
+  let since: number | undefined
+  for (const event of events) {
+    const { name, state, fault } = factsOf(event)
+    if (name !== host) continue
+    if (state === "ready") since = undefined
+    else if (fault !== undefined || state === "down" || state === "disconnected") since ??= event.at
+  }
+  return since === undefined ? "-" : elapsed(status.now - since)
 }
 
 /** The agent may know more than Docker's error says, such as the output of a health check. */

@@ -32,6 +32,7 @@ export function nodeColumns(glyphs: Glyphs, width: number): ReadonlyArray<Column
       title: "NODES",
       rank: 0,
       maxWidth: Math.max(16, Math.floor(width / 4)),
+      isName: true,
       cell: (node) => [span(`${nodeGlyph(node, glyphs)} `, { fg: node.level }), span(node.name)],
     },
     {
@@ -65,6 +66,7 @@ export const overviewServiceColumns = (glyphs: Glyphs): ReadonlyArray<Column<Ser
     title: "SERVICES",
     rank: 0,
     maxWidth: 32,
+    isName: true,
     cell: ({ name, colour }) => [span(`${glyphs.square} `, { fg: colour }), span(name)],
   },
   {

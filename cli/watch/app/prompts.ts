@@ -56,7 +56,7 @@ function answerChange(state: State, prompt: ChangePrompt, key: string): Transiti
 function edited(state: State, prompt: TextPrompt, key: string): string | undefined {
   const { type, text } = prompt
   const isChosen = type === "scale" && prompt.untouched
-  if (key === "backspace") return text === "" ? undefined : isChosen ? "" : [...text].slice(0, -1).join("")
+  if (key === "backspace") return text === "" ? undefined : [...text].slice(0, -1).join("")
   if (key === "ctrl-u") return ""
   if (key === "tab") return type === "palette" ? (completions(state, text)[0] ?? text) : text
   if ([...key].length !== 1 || text.length >= text_max) return text

@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
+import type { ContainerUsage } from "../../../nodes/protocol/usage.ts"
 import { newEvents } from "../changes.ts"
 import type { Size } from "../picture.ts"
 import { targetAt } from "../text.ts"
@@ -28,6 +29,7 @@ export type ScreenEvent =
   | { readonly type: "dry run"; readonly request: number; readonly dryRun: DryRun }
   | { readonly type: "why"; readonly request: number; readonly answer: WhyAnswer }
   | { readonly type: "listed"; readonly view: ResourceView; readonly listing: Listing }
+  | { readonly type: "measured"; readonly nodeId: string; readonly containers: ReadonlyArray<ContainerUsage> }
   | { readonly type: "status"; readonly status: ClusterStatus }
   | { readonly type: "silent"; readonly notice: string }
   /** Undefined: the status is fresh. */
@@ -58,6 +60,8 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
       return still(withWhy(state, happening.request, happening.answer))
     case "listed":
       return still({ ...state, listings: { ...state.listings, [happening.view]: happening.listing } })
+    case "measured":
+      return still({ ...state, taskUsage: { ...state.taskUsage, [happening.nodeId]: happening.containers } })
     case "status": {
       const { status } = happening
       const { past } = state

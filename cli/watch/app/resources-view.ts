@@ -43,6 +43,7 @@ function resourceColumns({ unicode, status }: State, view: ResourceView): Readon
     rank,
     optional: true,
     maxWidth: 40,
+    isName: rank === 0,
     cell: (row: ResourceRow) => [span(printable(text(row), unicode), style)],
   })
   const age = ({ createdAt = "" }: ResourceRow): string => {

@@ -1,4 +1,5 @@
 import type { ClusterStatus, StatusEvent } from "../../../nodes/protocol/status.ts"
+import type { ContainerUsage } from "../../../nodes/protocol/usage.ts"
 import type { Size } from "../picture.ts"
 import type { Change, DryRun } from "./changes.ts"
 import type { HistoryPosition, HistorySnapshot, Past } from "./history.ts"
@@ -129,6 +130,8 @@ export interface State {
   /** The number of the last request for logs, a dry run or an explanation. Late answers to earlier ones are dropped. */
   readonly requests: number
   readonly listings: Readonly<Partial<Record<ResourceView, Listing>>>
+  /** By node ID, the last measurement of the tasks that were on the screen. */
+  readonly taskUsage: Readonly<Record<string, ReadonlyArray<ContainerUsage>>>
   /** The first view has a guide for new users. */
   readonly isDemo: boolean
   readonly isReadOnly: boolean
@@ -204,6 +207,7 @@ export function opening({
     hint,
     requests: 0,
     listings: {},
+    taskUsage: {},
     isDemo,
     isReadOnly,
     usesMouse: true,

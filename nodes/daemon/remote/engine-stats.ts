@@ -4,21 +4,24 @@ import { serviceIdLabel, taskIdLabel } from "../../agent/container-request.ts"
 import { objectAt } from "../../api/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { containerUsage, type Stats } from "../../engine/container-usage.ts"
-import type { ContainerUsage } from "../../protocol/usage.ts"
+import type { ContainerUsage, MeasuredTasks } from "../../protocol/usage.ts"
+import { isMeasured } from "../../protocol/usage.ts"
 import { callEngine } from "../engine/engine-client.ts"
 
 /** Each request takes the engine one to two seconds, nearly all of it waiting. */
 const atOnce_max = 128
 
-/** Measures the running tasks of this node. `serviceIds`: only those of these services, if any. */
+/** Measures the running tasks of this node. */
 export const measureTasks: (
   engine: UnixAddress,
-  serviceIds: ReadonlyArray<string>,
-) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError> = Effect.fnUntraced(function* (engine, serviceIds) {
+  wanted: MeasuredTasks,
+) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError> = Effect.fnUntraced(function* (engine, wanted) {
   const listed = yield* callEngine(engine, { path: "/containers/json", query: { filters: { label: [taskIdLabel] } } })
   const containers = (Array.isArray(listed) ? listed : [])
     .map((one) => objectAt(one))
-    .filter(({ Labels }) => serviceIds.length === 0 || serviceIds.includes(String(objectAt(Labels)[serviceIdLabel])))
+    .filter(({ Labels }) =>
+      isMeasured(wanted, String(objectAt(Labels)[serviceIdLabel]), String(objectAt(Labels)[taskIdLabel])),
+    )
   const measured = yield* Effect.forEach(
     containers,
     ({ Id }) =>

@@ -72,10 +72,10 @@ export class LinkedNodes implements NodeAccess {
 
   readonly usage: NodeAccess["usage"] = () => this.#collector.read()
 
-  readonly taskStats: NodeAccess["taskStats"] = (nodeId, serviceIds) =>
+  readonly taskStats: NodeAccess["taskStats"] = (nodeId, wanted) =>
     this.#isSelf(nodeId)
-      ? measureTasks(this.#options.runner.address, serviceIds)
-      : this.#ask(nodeId, { op: "task-stats", serviceIds }, taskStatsAnswer)
+      ? measureTasks(this.#options.runner.address, wanted)
+      : this.#ask(nodeId, { op: "task-stats", ...wanted }, taskStatsAnswer)
 
   readonly image: NodeAccess["image"] = (nodeId, name, data) =>
     this.#isSelf(nodeId)

@@ -128,7 +128,7 @@ export class NodeServer {
       sendAnswer(stream, describeVolume(this.#options.runner.volumes.execute, request.name))
     else if (request.op === "remove-volume") sendAnswer(stream, this.removeVolume(request.name))
     else if (request.op === "start-replica") sendAnswer(stream, this.startReplica(request))
-    else sendAnswer(stream, measureTasks(this.#options.runner.address, request.serviceIds))
+    else sendAnswer(stream, measureTasks(this.#options.runner.address, request))
   }
 
   /** A manager's certificate is not enough, because it stays valid after a demotion. */

@@ -22,7 +22,11 @@ const ExpectedCopy = Schema.Struct({
 const NodeRequest = Schema.Union([
   /** The stream then carries an exec session. `by`: the manager whose client asked, for the log. */
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
-  Schema.Struct({ op: Schema.Literal("task-stats"), serviceIds: Schema.Array(Id) }),
+  Schema.Struct({
+    op: Schema.Literal("task-stats"),
+    serviceIds: Schema.Array(Id),
+    taskIds: Schema.optionalKey(Schema.Array(Id)),
+  }),
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("image"), name: Schema.String, data: Schema.optional(Schema.String) }),
   Schema.Struct({ op: Schema.Literal("pull"), image: Schema.String, auth: Schema.optional(Schema.String) }),
@@ -69,6 +73,8 @@ export interface AnswerFormat<A> {
   readonly decode: (value: unknown) => Result.Result<A, unknown>
   readonly bytes_max: number
   readonly timeout_ms: number
+  /** Statuses of the node's errors that the client gets too. Any other becomes 502. */
+  readonly statuses?: ReadonlyArray<number>
 }
 
 const Amount = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
@@ -162,7 +168,12 @@ export const homeAnswer = {
   timeout_ms: 10_000,
 }
 
-export const killAnswer = { decode: Schema.decodeUnknownResult(Schema.Null), bytes_max: 2 ** 16, timeout_ms: 30_000 }
+export const killAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.Null),
+  bytes_max: 2 ** 16,
+  timeout_ms: 30_000,
+  statuses: [403, 404, 409],
+}
 
 /** Deleting millions of files takes minutes, and so can a container's grace period. */
 export const doneAnswer = {
@@ -180,7 +191,7 @@ export function sendAnswer(stream: Duplex, answer: Effect.Effect<unknown, ApiErr
   stream.once("close", () => gone.abort()).resume()
   const body = Effect.match(answer, {
     onSuccess: (value) => ({ value }),
-    onFailure: ({ message }) => ({ error: message }),
+    onFailure: ({ message, status }) => ({ error: message, status }),
   })
   Effect.runFork(
     Effect.map(body, (one) => stream.end(JSON.stringify(one))),
@@ -193,8 +204,9 @@ export const readAnswer = <A>(stream: Duplex, name: string, format: AnswerFormat
   Effect.tryPromise({ try: () => readJson(stream, format.bytes_max), catch: () => notAnswering(name) }).pipe(
     Effect.timeoutOrElse({ duration: format.timeout_ms, orElse: () => Effect.fail(notAnswering(name)) }),
     Effect.ensuring(Effect.sync(() => stream.destroy())),
-    Effect.flatMap(({ value, error }) => {
-      if (typeof error === "string") return Effect.fail(apiError(502, `node ${name}: ${error}`))
+    Effect.flatMap(({ value, error, status }) => {
+      const passedOn = format.statuses?.find((known) => known === status)
+      if (typeof error === "string") return Effect.fail(apiError(passedOn ?? 502, `node ${name}: ${error}`))
       return Result.match(format.decode(value), {
         onSuccess: (decoded) => Effect.succeed(decoded),
         onFailure: () => Effect.fail(apiError(502, `node ${name} sent an invalid answer`)),

@@ -15,7 +15,7 @@ import type { Statement } from "../../protocol/history.ts"
 export type FindDeploy = (serviceId: string, revision: number) => Deploy | undefined
 
 /** An incident as the end of "because ...". `task`: what to call the task to which it happened. */
-export function describeIncident({ Type, Node, ExitCode, Detail, Gap }: Incident, task = "it"): string {
+export function describeIncident({ Type, Node, ExitCode, WasKilled, Detail, Gap }: Incident, task = "it"): string {
   if (Gap) return `the simulation cannot judge ${task}: ${Gap}`
 
   const node = Node ?? "its node"
@@ -24,7 +24,7 @@ export function describeIncident({ Type, Node, ExitCode, Detail, Gap }: Incident
   const its = task === "it" ? "its" : `${task}'s`
   switch (Type) {
     case "exit":
-      return `${task} exited with code ${ExitCode}${on}`
+      return `${task} exited with code ${ExitCode}${on}${WasKilled ? ", killed through the engine as by 'docker kill'" : ""}`
     case "out-of-memory":
       return `${task} ran out of memory${on}`
     case "unhealthy":

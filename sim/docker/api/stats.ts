@@ -1,9 +1,10 @@
 import * as Effect from "effect/Effect"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
-import { serviceIdLabel } from "../../../nodes/agent/container-request.ts"
+import { serviceIdLabel, taskIdLabel } from "../../../nodes/agent/container-request.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
 import { containerUsage } from "../../../nodes/engine/container-usage.ts"
-import type { ContainerUsage } from "../../../nodes/protocol/usage.ts"
+import type { ContainerUsage, MeasuredTasks } from "../../../nodes/protocol/usage.ts"
+import { isMeasured } from "../../../nodes/protocol/usage.ts"
 import { isUp, type SimulatedContainer } from "../engine/container.ts"
 import { usageOf } from "../engine/usage.ts"
 import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
@@ -65,16 +66,16 @@ export function renderStats({ Id, Name }: SimulatedContainer, sample: Sample | u
   }
 }
 
-/** Measures the running tasks of a host. `serviceIds`: only those of these services, if any. */
+/** Measures the running tasks of a host. */
 export const measureTasks: (
   gateway: SimulatedGateway,
-  serviceIds: ReadonlyArray<string>,
-) => Effect.Effect<ReadonlyArray<ContainerUsage>> = Effect.fnUntraced(function* (gateway, serviceIds) {
+  wanted: MeasuredTasks,
+) => Effect.Effect<ReadonlyArray<ContainerUsage>> = Effect.fnUntraced(function* (gateway, wanted) {
   const { engine } = gateway
   const tasks = () =>
     engine.containers().filter(({ Request, State }) => {
       const serviceId = Request.labels[serviceIdLabel]
-      return isUp(State) && serviceId !== undefined && (serviceIds.length === 0 || serviceIds.includes(serviceId))
+      return isUp(State) && serviceId !== undefined && isMeasured(wanted, serviceId, Request.labels[taskIdLabel] ?? "")
     })
   const before = new Map(tasks().map((one) => [one.Id, sampleOf(gateway, engine, one)]))
   yield* Effect.sleep(sampleEvery_ms)
