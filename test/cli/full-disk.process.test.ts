@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { until } from "../support/eventually.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 /** A process whose output, or errors, go to a full disk. */
 function onFullDisk(args: ReadonlyArray<string>, what: "stdout" | "stderr"): ChildProcess {

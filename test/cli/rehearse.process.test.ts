@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, vi } from "vitest"
 import { parse } from "yaml"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { mustBeBuilt, runDrydock } from "../support/processes.ts"
 import { drydock as drydockHere } from "./helper.ts"
 
 let folder: string
@@ -20,10 +20,7 @@ beforeAll(() => {
   }
 })
 
-const drydock = (...argv: ReadonlyArray<string>) => {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], { cwd: folder, encoding: "utf8" })
-  return { status, stdout, stderr }
-}
+const drydock = (...args: ReadonlyArray<string>) => runDrydock(args, { cwd: folder })
 
 /** On a slow host it says how far it is. */
 const progress = expect.stringMatching(/^(\d+ of \d+ done\n)*$/)
@@ -33,46 +30,45 @@ const small = ["--offline", "--managers", "1", "--workers", "1"]
 const stack = "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n"
 
 describe("drydock rehearse", () => {
-  it("fails with what is wrong, fixes the file, and is content with it then", () => {
+  it("fails with what is wrong, fixes the file, and is content with it then", async () => {
     writeFileSync(join(folder, "shop.yml"), stack)
-    const before = drydock("rehearse", "--fix", "--junit", "report.xml", "--html", "report.html", "shop.yml")
+    const before = await drydock("rehearse", "--fix", "--junit", "report.xml", "--html", "report.html", "shop.yml")
     expect(before).toMatchObject({ status: 1, stderr: progress })
     expect(before.stdout).toContain("✗ hardening: no rollback of a bad release (web) [bad-release-stays]")
     expect(before.stdout).toContain("These changes fix 4 of 4 problems; they have been written:")
     expect(readFileSync(join(folder, "report.xml"), "utf8")).toContain("<failure>a bad release takes web down")
     expect(readFileSync(join(folder, "report.html"), "utf8")).toContain("<td>web is updated</td>")
     expect(parse(readFileSync(join(folder, "shop.yml"), "utf8")).services.web.deploy.replicas).toBe(2)
-    expect(drydock("rehearse", "shop.yml")).toMatchObject({ status: 0, stderr: progress })
+    expect(await drydock("rehearse", "shop.yml")).toMatchObject({ status: 0, stderr: progress })
   })
 
-  it("takes the project of its folder if no file is named, but none from another folder", () => {
+  it("takes the project of its folder if no file is named, but none from another folder", async () => {
     const project = join(folder, "unnamed")
     mkdirSync(join(project, "below"), { recursive: true })
     for (const name of ["compose.yaml", "compose.override.yaml", "other.yml"]) writeFileSync(join(project, name), stack)
-    const rehearseIn = (cwd: string) =>
-      spawnSync(process.execPath, [main, "rehearse", "--offline", "--as", "compose"], { cwd, encoding: "utf8" })
+    const rehearseIn = (cwd: string) => runDrydock(["rehearse", "--offline", "--as", "compose"], { cwd })
 
-    expect(rehearseIn(project).stdout).toMatch(/^compose.yaml, compose.override.yaml: /)
-    expect(rehearseIn(join(project, "below")).stderr).toContain("needs a stack file")
+    expect((await rehearseIn(project)).stdout).toMatch(/^compose.yaml, compose.override.yaml: /)
+    expect((await rehearseIn(join(project, "below"))).stderr).toContain("needs a stack file")
     writeFileSync(join(project, ".env"), "COMPOSE_FILE=other.yml\n")
-    expect(rehearseIn(project).stdout).toMatch(/^other.yml: /)
+    expect((await rehearseIn(project)).stdout).toMatch(/^other.yml: /)
   })
 
-  it("calls a volume by its key in the file, except in JSON", () => {
+  it("calls a volume by its key in the file, except in JSON", async () => {
     const text = "name: notes\nservices: { db: { image: redis, volumes: ['data:/data'] } }\nvolumes: { data: {} }\n"
     writeFileSync(join(folder, "notes.yml"), text)
     const argv = ["rehearse", "--offline", "--as", "deploy", "--workers", "0", "notes.yml"]
-    expect(drydock(...argv).stdout).toContain("waiting for volume data on")
-    expect(drydock(...argv, "--json").stdout).toContain("waiting for volume stack_data on")
+    expect((await drydock(...argv)).stdout).toContain("waiting for volume data on")
+    expect((await drydock(...argv, "--json")).stdout).toContain("waiting for volume stack_data on")
   })
 
-  it("finds the same on a cluster that is large enough to run in threads", () => {
+  it("finds the same on a cluster that is large enough to run in threads", async () => {
     writeFileSync(join(folder, "threads.yml"), stack)
-    const idsOn = (workers: string): ReadonlyArray<string> =>
-      JSON.parse(drydock("rehearse", "--offline", "--json", "--workers", workers, "threads.yml").stdout).findings.map(
-        ({ id }: { readonly id: string }) => id,
-      )
-    expect(idsOn("10")).toEqual(idsOn("3"))
+    const idsOn = async (workers: string) =>
+      JSON.parse(
+        (await drydock("rehearse", "--offline", "--json", "--workers", workers, "threads.yml")).stdout,
+      ).findings.map(({ id }: { readonly id: string }) => id)
+    expect(await idsOn("10")).toEqual(await idsOn("3"))
   })
 
   it.each([
@@ -80,23 +76,23 @@ describe("drydock rehearse", () => {
     ["UTF-16, big-endian", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
     ["a byte order mark", (text: string) => Buffer.from(`\ufeff${text}`)],
     ["CR", (text: string) => Buffer.from(text.replaceAll("\n", "\r"))],
-  ])("writes its changes into a file with %s as that was saved", (_, saved) => {
+  ])("writes its changes into a file with %s as that was saved", async (_, saved) => {
     const file = join(mkdtempSync(join(folder, "fix-")), "stack.yml")
     const before = "services:\n  app: # Küche\n    image: a/b\n"
     writeFileSync(file, saved(before))
-    drydock("rehearse", "--offline", "--managers", "1", "--workers", "0", "--fix", file)
+    await drydock("rehearse", "--offline", "--managers", "1", "--workers", "0", "--fix", file)
     expect(readFileSync(file)).toEqual(
       saved(`${before}    deploy:\n      update_config:\n        failure_action: rollback\n`),
     )
   })
 
-  it("plays the tests of a file, and shows what happened in one that failed", () => {
+  it("plays the tests of a file, and shows what happened in one that failed", async () => {
     writeFileSync(join(folder, "web.yml"), stack)
     const tests =
       "calm: [{ wait: 10s }, { expect: { web errors: 0% } }]\n  lost: [{ crash: node of web.1 }, { expect: { web: 1/1, within: 1s } }]"
     const impossible = "impossible: [{ crash: node of web.9 }]"
     writeFileSync(join(folder, "tests.yml"), `stack: web.yml\ntests:\n  ${tests}\n  ${impossible}\n`)
-    const { status, stdout } = drydock(
+    const { status, stdout } = await drydock(
       "rehearse",
       "--html",
       "t.html",
@@ -111,28 +107,28 @@ describe("drydock rehearse", () => {
     expect(status).toBe(1)
     expect(stdout).toMatch(/^✓ calm\n✗ lost\n {4}tests\.yml:4:36: expected web: 1\/1 within 1 s\n {4} +but was 0\/1/)
     expect(stdout).toContain("but was impossible: task web.9 is not running")
-    expect(drydock("rehearse", "--only", "lost", "--record", "lost.jsonl", "tests.yml").status).toBe(0)
-    expect(drydock("watch", "--replay", "lost.jsonl", "--once").stdout).toContain("stack_web")
+    expect((await drydock("rehearse", "--only", "lost", "--record", "lost.jsonl", "tests.yml")).status).toBe(0)
+    expect((await drydock("watch", "--replay", "lost.jsonl", "--once")).stdout).toContain("stack_web")
   })
 
   it.each([["tests", `${stack}x-rehearsal: { tests: { calm: [{ expect: { web: 1/1 } }] } }\n`]])(
     "warns that --fix writes nothing for %s",
-    (kind, text) => {
+    async (kind, text) => {
       const file = join(mkdtempSync(join(folder, "fix-")), "compose.yaml")
       writeFileSync(file, text)
-      expect(drydock("rehearse", "--offline", "--fix", file).stderr).toMatch(
+      expect((await drydock("rehearse", "--offline", "--fix", file)).stderr).toMatch(
         new RegExp(`--fix writes nothing .*${kind}`),
       )
       expect(readFileSync(file, "utf8")).toBe(text)
     },
   )
 
-  it("reads standard input with an override, in a checkout without secrets, and writes SARIF", () => {
+  it("reads standard input with an override, in a checkout without secrets, and writes SARIF", async () => {
     const input =
       "services:\n  web: { image: 'shop/web:$TAG', env_file: .env, secrets: [key] }\nsecrets: { key: { file: ./key } }\n"
     writeFileSync(join(folder, "over.yml"), "services:\n  web:\n    deploy:\n      update_config: { delay: 1s }\n")
-    const argv = [main, "rehearse", ...small, "--sarif", "out.sarif", "-f", "-", "-f", "over.yml"]
-    const { stdout } = spawnSync(process.execPath, argv, { cwd: folder, encoding: "utf8", input, env: {} })
+    const argv = ["rehearse", ...small, "--sarif", "out.sarif", "-f", "-", "-f", "over.yml"]
+    const { stdout } = await runDrydock(argv, { cwd: folder, input, env: {} })
     expect(stdout).toContain("[bad-release-stays]")
     expect(stdout).toContain("you have environment file ./.env, secret file ./key and $TAG when you deploy")
     const { results } = JSON.parse(readFileSync(join(folder, "out.sarif"), "utf8")).runs[0]
@@ -161,7 +157,7 @@ describe("drydock rehearse", () => {
       services: [{ TaskTemplate: { Networks: [{ Target: "host" }] } }],
     })
     writeFileSync(join(folder, "swarm.yml"), stdout)
-    expect(drydock("rehearse", "--offline", "--like", "swarm.yml", "--sarif", "like.sarif").stdout).toContain(
+    expect((await drydock("rehearse", "--offline", "--like", "swarm.yml", "--sarif", "like.sarif")).stdout).toContain(
       "scenarios on",
     )
     const { results } = JSON.parse(readFileSync(join(folder, "like.sarif"), "utf8")).runs[0]
@@ -170,40 +166,40 @@ describe("drydock rehearse", () => {
       expect(locations).toMatchObject([{ physicalLocation: { artifactLocation: { uri: "swarm.yml" } } }])
   })
 
-  it("names the node for a label in JSON, and marks it as simulated", () => {
+  it("names the node for a label in JSON, and marks it as simulated", async () => {
     const text =
       "services:\n  db: { image: postgres:15, volumes: [data:/var/lib/postgresql/data] }\nvolumes: { data: {} }\n"
     writeFileSync(join(folder, "db.yml"), text)
-    const { findings, mended } = JSON.parse(drydock("rehearse", ...small, "--json", "db.yml").stdout)
+    const { findings, mended } = JSON.parse((await drydock("rehearse", ...small, "--json", "db.yml")).stdout)
     const { node } = findings[0].proposal.nodeLabel
     expect(findings[0].outcomes[0].services[0].data.from).toBe(node)
     expect(mended.labels).toEqual([{ label: "db-data", service: "db", node, isSimulated: true }])
   })
 
-  it("names files in SARIF from the root of the repository, whichever folder it runs in", () => {
+  it("names files in SARIF from the root of the repository, whichever folder it runs in", async () => {
     const root = mkdtempSync(join(folder, "repository-"))
     const cwd = join(root, "deploy")
     mkdirSync(cwd)
     spawnSync("git", ["init"], { cwd: root })
     writeFileSync(join(cwd, "stack.yml"), "services:\n  old: { image: shop/old }\n")
-    spawnSync(process.execPath, [main, "rehearse", ...small, "--sarif", "out.sarif", "stack.yml"], { cwd })
+    await runDrydock(["rehearse", ...small, "--sarif", "out.sarif", "stack.yml"], { cwd })
     expect(readFileSync(join(cwd, "out.sarif"), "utf8")).toContain('"deploy/stack.yml"')
   })
 
-  it("fixes a project, accepts its findings, and rehearses its change from an older file or a report", () => {
+  it("fixes a project, accepts its findings, and rehearses its change from an older file or a report", async () => {
     const project = (version: number): string => `services:
   db: { image: "postgres:${version}", environment: { POSTGRES_PASSWORD: a }, volumes: ["data:/var/lib/postgresql/data"], container_name: db }
 volumes: { data: {} }
 x-rehearsal: { accept: [{ finding: unbounded-logs, service: "*", reason: set in daemon.json }] }
 `
     writeFileSync(join(folder, "old.yml"), project(16))
-    const first = drydock("rehearse", "--offline", "--json", "--fix", "--fail-on", "loses-data", "old.yml")
+    const first = await drydock("rehearse", "--offline", "--json", "--fix", "--fail-on", "loses-data", "old.yml")
     expect(first.status).toBe(0)
     expect(readFileSync(join(folder, "old.yml"), "utf8")).toContain("restart: unless-stopped")
     writeFileSync(join(folder, "old.json"), first.stdout)
     writeFileSync(join(folder, "new.yml"), project(17))
     for (const baseline of ["old.yml", "old.json"]) {
-      const { status, stdout } = drydock(
+      const { status, stdout } = await drydock(
         "rehearse",
         "--offline",
         "--fail-on",
@@ -217,20 +213,20 @@ x-rehearsal: { accept: [{ finding: unbounded-logs, service: "*", reason: set in 
     }
   })
 
-  it("fails only on what is worse than at a git revision, or in a report", () => {
+  it("fails only on what is worse than at a git revision, or in a report", async () => {
     writeFileSync(join(folder, "gate.yml"), "services:\n  old: { image: shop/old }\n")
     const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
     for (const words of [["init"], ["add", "gate.yml"], ["commit", "-m", "first"]])
       expect(spawnSync("git", [...identity, ...words], { cwd: folder }).status).toBe(0)
     writeFileSync(join(folder, "gate.yml"), "services:\n  new: { image: shop/new }\n  old: { image: shop/old }\n")
-    const { status, stdout } = drydock("rehearse", ...small, "--json", "--baseline", "HEAD", "gate.yml")
+    const { status, stdout } = await drydock("rehearse", ...small, "--json", "--baseline", "HEAD", "gate.yml")
     expect(status).toBe(1)
     expect(JSON.parse(stdout).findings.filter(({ level }: { level: string }) => level === "problem")).toMatchObject([
       { service: "new" },
       { service: "old", isKnown: true },
     ])
     writeFileSync(join(folder, "main.json"), stdout)
-    expect(drydock("rehearse", ...small, "--baseline", "main.json", "gate.yml")).toMatchObject({
+    expect(await drydock("rehearse", ...small, "--baseline", "main.json", "gate.yml")).toMatchObject({
       status: 0,
       stdout: expect.stringContaining("no new problems, 1 known"),
     })

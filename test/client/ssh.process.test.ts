@@ -11,8 +11,8 @@ import type { Engine } from "../../client/engine-client.ts"
 import { httpEngine } from "../../client/http.ts"
 import { parseSshAddress } from "../../client/ssh/host.ts"
 import { eventually } from "../support/eventually.ts"
+import { main } from "../support/processes.ts"
 import { hasSshd, type Sshd, startSshd } from "../support/sshd.ts"
-import { main } from "../support/watched-simulation.ts"
 
 describe.skipIf(!hasSshd())("with a real sshd", () => {
   const folder = mkdtempSync(join(tmpdir(), "ssh-"))

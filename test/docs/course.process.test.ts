@@ -5,9 +5,9 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { reservePorts } from "../support/ports.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 import { hasRequirement } from "../support/requirement.ts"
 import { parseTranscript, Shell, withoutChance } from "../support/transcript.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
 
 const page = fileURLToPath(new URL("../../docs/getting-started/course.md", import.meta.url))
 const records = process.env.DRYDOCK_RECORD === "1"

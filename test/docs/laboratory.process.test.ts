@@ -5,8 +5,8 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { hang_ms } from "../support/eventually.ts"
 import { reservePorts } from "../support/ports.ts"
+import { main } from "../support/processes.ts"
 import { hasRequirement } from "../support/requirement.ts"
-import { main } from "../support/watched-simulation.ts"
 
 const guide = readFileSync("docs/guides/laboratory.md", "utf8")
 const blocks = (language: string): ReadonlyArray<string> =>

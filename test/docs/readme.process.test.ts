@@ -1,9 +1,9 @@
-import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { fetchPaced } from "../../sim/interactive/paced-ports.ts"
 import { eventually } from "../../testbed/eventually.ts"
+import { main, runProgram } from "../support/processes.ts"
 import { type ServedSimulation, serveSimulation } from "../support/served-simulation.ts"
 
 const readme = readFileSync("README.md", "utf8")
@@ -11,13 +11,12 @@ const elections = readFileSync("docs/guides/elections.md", "utf8")
 const blocks = (language: string, page = readme) =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "gms"))].map(([, block = ""]) => block)
 
-const drydock = (args: string[], host: string) => node(["dist/cli/main.js", ...args], host)
+const drydock = (args: string[], host: string) => node([main, ...args], host)
 
-function node(args: string[], host = ""): Promise<string> {
+async function node(args: string[], host = ""): Promise<string> {
   const env = { ...process.env, DOCKER_HOST: host, NO_COLOR: "1", FORCE_TTY: "" }
-  return new Promise((resolve) => {
-    execFile(process.execPath, args, { env }, (_, stdout, stderr) => resolve(stdout + stderr))
-  })
+  const { stdout, stderr } = await runProgram(process.execPath, args, { env })
+  return stdout + stderr
 }
 
 /** Asks a published port as the demo's listener does. The port itself may be taken on this machine. */

@@ -5,8 +5,8 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { hang_ms } from "../../testbed/eventually.ts"
+import { main } from "../support/processes.ts"
 
-const main = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url))
 const root = fileURLToPath(new URL("../..", import.meta.url))
 
 function missingDocker(): string | undefined {
@@ -40,7 +40,7 @@ const outcomes: Readonly<Record<string, ReadonlyArray<RegExp>>> = {
   "Scale a service": [/vote_vote scaled to 6/, /vote_vote\.6 .* Running/],
   "Update and roll back": [
     /vote_vote\.1 dockersamples\/examplevotingapp_vote:after/,
-    /rollback: .*|rolled back|converged/,
+    /^now: dockersamples\/examplevotingapp_vote(?!:after)/m,
   ],
   "Drain a node": [/node5\n/, /Shutdown/],
   "Lose the leader": [/Down +Active +Unreachable|Unknown|Down/, /Leader/, /Reachable[\s\S]*Reachable/],

@@ -4,7 +4,8 @@ import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { join } from "node:path"
 import { expect, onTestFinished } from "vitest"
-import { EmptyProject, succeeded } from "./project.ts"
+import { succeeded } from "../support/processes.ts"
+import { EmptyProject } from "./project.ts"
 import { report, root } from "./testbed.ts"
 
 export const program = `

@@ -2,8 +2,9 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { bundledDependencies } from "../manifests.ts"
+import { runProgram, succeeded } from "../support/processes.ts"
 import { newProject, program, sqliteMirror, useIt, warning } from "./first-use.ts"
-import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
+import { EmptyProject } from "./project.ts"
 import { released, report, root } from "./testbed.ts"
 
 describe("the package in an empty project", () => {
@@ -54,7 +55,7 @@ describe("the package in an empty project", () => {
       join(root, "node_modules/@types"),
     ]
     const tsc = join(root, "node_modules/.bin/tsc")
-    expect(succeeded(await outcomeOf(tsc, [...options, "program.mts"], { cwd: project.folder }))).toBe("")
+    expect(succeeded(await runProgram(tsc, [...options, "program.mts"], { cwd: project.folder }))).toBe("")
   })
 })
 

@@ -1,34 +1,14 @@
-import { execFile, execFileSync } from "node:child_process"
+import { execFileSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
-import { expect } from "vitest"
 import { reserveNetwork } from "../support/ports.ts"
+import { type Ended, runProgram, succeeded } from "../support/processes.ts"
 import { isRoot, root, stack, stackEnv } from "./testbed.ts"
-
-export interface Outcome {
-  readonly status: number
-  readonly stdout: string
-  readonly stderr: string
-}
 
 type Env = Readonly<Record<string, string | undefined>>
 
 const nobody = 65_534
-
-/** Runs a program to its end. */
-export const outcomeOf = (command: string, args: ReadonlyArray<string>, options: object = {}): Promise<Outcome> =>
-  new Promise((resolve) => {
-    execFile(command, args, { ...options, encoding: "utf8", maxBuffer: 2 ** 26 }, (error, stdout, stderr) =>
-      resolve({ status: error ? Number(error.code ?? -1) : 0, stdout, stderr }),
-    ).stdin?.end()
-  })
-
-/** What a program that must succeed has printed. */
-export function succeeded({ status, stdout, stderr }: Outcome): string {
-  expect(status, stdout + stderr).toBe(0)
-  return stdout + stderr
-}
 
 /** The folder of somebody who has just heard of the product: outside the checkout, in an empty home, without root. It has a stack.yml. */
 export class EmptyProject {
@@ -62,9 +42,9 @@ export class EmptyProject {
   }
 
   /** Runs a script in bash. */
-  try(script: string, env: Env = {}): Promise<Outcome> {
+  try(script: string, env: Env = {}): Promise<Ended> {
     const options = { cwd: this.folder, env: { ...this.#env, ...env }, ...(isRoot && { uid: nobody, gid: nobody }) }
-    return outcomeOf("bash", ["--norc", "-eo", "pipefail", "-c", script], options)
+    return runProgram("bash", ["--norc", "-eo", "pipefail", "-c", script], options)
   }
 
   /** Runs a script that must succeed, and returns all that it prints. */
@@ -73,7 +53,7 @@ export class EmptyProject {
   }
 
   /** Starts a daemon on a simulated engine, runs a script with DOCKER_HOST leading to it, and ends it. Its log is daemon.log. */
-  async withDaemon(script: string, command = "drydock"): Promise<Outcome> {
+  async withDaemon(script: string, command = "drydock"): Promise<Ended> {
     // The port of a swarm is the same everywhere, so each daemon takes a loopback address of its own.
     const address = `${await reserveNetwork()}.1`
     return this.try(`

@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { drydockVersion } from "../../core/version.ts"
-import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
+import { runProgram, succeeded } from "../support/processes.ts"
+import { EmptyProject } from "./project.ts"
 import { lacksTestbed, released, root } from "./testbed.ts"
 
 describe("a release", () => {
@@ -11,7 +12,7 @@ describe("a release", () => {
   const out = join(project.home, "again")
   const release = (args: string) => {
     const script = `umask 077; TZ=Asia/Tokyo node tools/release/main.mjs --fast --package ${released(".tgz")} --out ${out} ${args}`
-    return outcomeOf("sh", ["-c", script], { cwd: root })
+    return runProgram("sh", ["-c", script], { cwd: root })
   }
 
   it("has a checksum for each part", async () => {

@@ -1,7 +1,8 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
+import { runProgram, succeeded } from "../support/processes.ts"
+import { EmptyProject } from "./project.ts"
 import { lacksTestbed, released, root, testbed } from "./testbed.ts"
 
 describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () => {
@@ -9,7 +10,7 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
   const example = join(root, "examples/testing")
   const env = { ...process.env, DRYDOCK_RECORDINGS: join(project.home, "recordings"), NO_COLOR: "1" }
   const run = (command: string, args: ReadonlyArray<string>, more = {}) =>
-    outcomeOf(command, args, { cwd: project.folder, env: { ...env, ...more } })
+    runProgram(command, args, { cwd: project.folder, env: { ...env, ...more } })
 
   beforeAll(async () => {
     await project.run(`npm install ${released(".tgz")}`)

@@ -12,8 +12,8 @@ import { savedImage } from "../../client/shipping/source.ts"
 import { joined } from "../../client/shipping/tar-stream.ts"
 import { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { main } from "../support/processes.ts"
 import { hasSshd, type Sshd, startSshd } from "../support/sshd.ts"
-import { main } from "../support/watched-simulation.ts"
 
 describe.skipIf(missingDockerd() !== undefined || !hasSshd())("builds with the user's own tools", () => {
   let fleet: Fleet

@@ -21,7 +21,7 @@ import { type CountingProxy, startCountingProxy } from "../../testbed/counting-p
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { eventually } from "../support/eventually.ts"
-import { mustBeBuilt } from "../support/watched-simulation.ts"
+import { mustBeBuilt } from "../support/processes.ts"
 
 const stores = ["classic", "containerd"] as const
 type Store = (typeof stores)[number]

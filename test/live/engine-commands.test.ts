@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 import { hang_ms } from "../support/eventually.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("drydock beside docker, on a real engine", () => {
   let engine: Dockerd

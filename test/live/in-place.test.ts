@@ -6,7 +6,7 @@ import { pathKey } from "../../core/model/project-files.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockIn } from "../../testbed/guestbook.ts"
-import { mustBeBuilt } from "../support/watched-simulation.ts"
+import { mustBeBuilt } from "../support/processes.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a project on a real engine", () => {
   let fleet: Fleet

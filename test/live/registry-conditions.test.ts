@@ -8,7 +8,7 @@ import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { Registry } from "../../testbed/registry.ts"
 import { eventually } from "../support/eventually.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 interface Row {
   readonly condition: RegistryCondition

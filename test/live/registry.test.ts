@@ -10,7 +10,7 @@ import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { askedOfProxy } from "../../testbed/setups/behind-proxy.ts"
 import { registryUsers } from "../../testbed/setups/private-registry.ts"
 import { eventually } from "../support/eventually.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 const cannot =
   missingDockerd() ??

@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { startFleet } from "../../testbed/fleet.ts"
-import { main } from "../support/watched-simulation.ts"
+import { main } from "../support/processes.ts"
 
 const project = `
 services:

@@ -37,7 +37,7 @@ import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockIn } from "../../testbed/guestbook.ts"
 import { main } from "../../testbed/node-process.ts"
 import { eventually } from "../support/eventually.ts"
-import { mustBeBuilt } from "../support/watched-simulation.ts"
+import { mustBeBuilt } from "../support/processes.ts"
 
 const shipper = fileURLToPath(new URL("../../dist/testbed/ship-image.js", import.meta.url))
 const stores = ["classic", "containerd"] as const

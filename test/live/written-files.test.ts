@@ -5,7 +5,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockIn } from "../../testbed/guestbook.ts"
 import { eventually } from "../support/eventually.ts"
-import { mustBeBuilt } from "../support/watched-simulation.ts"
+import { mustBeBuilt } from "../support/processes.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a project on two engines with containerd's image store", () => {
   let fleet: Fleet

@@ -7,7 +7,7 @@ import { join } from "node:path"
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest"
 import { hidingValues } from "../../rehearsal/report/hidden-values.ts"
 import { drydock } from "../cli/helper.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 /** A folder with somebody else's stack, beside files that are none of its business. */
 const folder = mkdtempSync(join(tmpdir(), "drydock-strangers-"))

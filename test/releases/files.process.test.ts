@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url"
 import { beforeAll, describe, expect, it } from "vitest"
 import { drydock } from "../cli/helper.ts"
 import { TwoSwarms } from "../cli/migrate/two-swarms.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 
 const keptFolder = (release: string): string => fileURLToPath(new URL(release, import.meta.url))
 

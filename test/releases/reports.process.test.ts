@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { fileURLToPath } from "node:url"
 import { beforeAll, expect, it } from "vitest"
 import { drydockVersion } from "../../core/version.ts"
-import { main, mustBeBuilt } from "../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../support/processes.ts"
 import { missing, type Names } from "./offered.ts"
 import { reportFields } from "./reports.ts"
 

@@ -1,13 +1,5 @@
-import { existsSync } from "node:fs"
-import { fileURLToPath } from "node:url"
+import { main } from "./processes.ts"
 import { Tmux } from "./tmux.ts"
-
-/** The compiled program. */
-export const main = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url))
-
-export function mustBeBuilt(): void {
-  if (!existsSync(main)) throw new Error("not built: node tools/build.mjs")
-}
 
 /** Waits until a screen shows all of these texts. */
 export const showsOn =

@@ -21,7 +21,7 @@ import { faultsOfPage } from "../../tools/page-faults.mjs"
 import { contents } from "../../web/page/contents.ts"
 import { missingBrowser, startBrowser } from "../support/browser.ts"
 import { hang_ms, until } from "../support/eventually.ts"
-import { main } from "../support/watched-simulation.ts"
+import { main } from "../support/processes.ts"
 
 const cannot = missingBrowser()
 /** What a page may load, compressed, before the voting app runs. */

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from "vitest"
 import { openRehearsal } from "../../../rehearsal/open.ts"
 import { AsyncCluster } from "../../../sim/async/index.ts"
-import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../../support/processes.ts"
 import { Checkout } from "./project.ts"
 
 /** Without the progress lines, which depend on how fast this host is. */

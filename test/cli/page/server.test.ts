@@ -1,5 +1,5 @@
 import { once } from "node:events"
-import { createServer } from "node:http"
+import { createServer, get } from "node:http"
 import type { AddressInfo } from "node:net"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { type PageServer, serveCluster } from "../../../cli/page/server.ts"
@@ -52,9 +52,17 @@ it("passes on nothing without it", async () => {
   asked.length = 0
   expect((await fetch(`${address}/api/info`)).status).toBe(403)
   expect((await fetch(`${address}/api/info`, { headers: { "X-Drydock-Token": "0".repeat(32) } })).status).toBe(403)
-  expect((await fetch(`${address}/../package.json`)).status).toBe(404)
   expect(asked).toEqual([])
 })
+
+// Unlike fetch, this sends the path as it is.
+it.each(["/../../package.json", "/%2e%2e/%2e%2e/package.json", "/..%2f..%2fpackage.json"])(
+  "serves no file outside its folder for %s",
+  async (path) => {
+    const [response] = await once(get(address, { path }), "response")
+    expect(response.resume().statusCode).toBe(404)
+  },
+)
 
 it("ends what has no end when it is closed", async () => {
   const response = await fetch(`${address}/api/events`, { headers: { "X-Drydock-Token": token } })

@@ -1,10 +1,10 @@
-import { spawn, spawnSync } from "node:child_process"
+import { spawn } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { beforeAll, expect, it, onTestFinished } from "vitest"
 import { until } from "../../support/eventually.ts"
-import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
+import { main, mustBeBuilt, runDrydock } from "../../support/processes.ts"
 
 beforeAll(mustBeBuilt)
 
@@ -15,8 +15,8 @@ async function simulate(...args: Array<string>) {
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (data) => (output += data))
   await until(() => output.includes("It behaves like"))
   const env = { ...process.env, DOCKER_HOST: /DOCKER_HOST=(\S+)/.exec(output)?.[1], COLUMNS: "160" }
-  const drydock = (words: string) => {
-    const { stdout, stderr } = spawnSync(process.execPath, [main, ...words.split(" ")], { env, encoding: "utf8" })
+  const drydock = async (words: string) => {
+    const { stdout, stderr } = await runDrydock(words.split(" "), { env })
     return stdout + stderr
   }
   return { output, drydock }
@@ -25,13 +25,13 @@ async function simulate(...args: Array<string>) {
 it("sim --as swarm names Docker Swarm, and keeps a removed network while its task is stopping", async () => {
   const { output, drydock } = await simulate("--as", "swarm", "--managers", "1", "--workers", "0")
   expect(output).toContain("It behaves like Docker Swarm.")
-  expect(drydock("watch --once")).toContain("as Swarm")
+  expect(await drydock("watch --once")).toContain("as Swarm")
 
-  drydock("network create --driver overlay back")
-  drydock("service create --quiet --name db --network back --stop-grace-period 24h alpine sleep 9999999")
-  expect(drydock("service rm db") + drydock("network rm back")).toBe("db\nback\n")
-  expect(drydock("network ls --quiet --filter name=back").trim().split("\n")).toHaveLength(1)
-  expect(drydock("network create --driver overlay back")).toContain("network with name back already exists")
+  await drydock("network create --driver overlay back")
+  await drydock("service create --quiet --name db --network back --stop-grace-period 24h alpine sleep 9999999")
+  expect((await drydock("service rm db")) + (await drydock("network rm back"))).toBe("db\nback\n")
+  expect((await drydock("network ls --quiet --filter name=back")).trim().split("\n")).toHaveLength(1)
+  expect(await drydock("network create --driver overlay back")).toContain("network with name back already exists")
 })
 
 it.each([

@@ -6,8 +6,8 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { until } from "../../support/eventually.ts"
 import { reservePorts } from "../../support/ports.ts"
+import { main, mustBeBuilt } from "../../support/processes.ts"
 import { missingTmux, Tmux } from "../../support/tmux.ts"
-import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
 
 const listens = (port: number): Promise<boolean> =>
   new Promise((resolve) => {

@@ -8,7 +8,7 @@ import { main as run } from "../../../cli/run.ts"
 import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { until } from "../../support/eventually.ts"
-import { main, mustBeBuilt } from "../../support/watched-simulation.ts"
+import { main, mustBeBuilt } from "../../support/processes.ts"
 
 /** Starts a simulation. Returns the address that it prints, and the command for that address. */
 async function simulate(...flags: ReadonlyArray<string>) {

@@ -3,15 +3,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
-import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { fetchPast, fetchStatus } from "../../../cli/watch/fetch.ts"
 import { replayFile } from "../../../cli/watch/replay.ts"
 import { httpEngine } from "../../../client/http.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
-
-const main = fileURLToPath(new URL("../../../dist/cli/main.js", import.meta.url))
+import { main, runDrydock, succeeded } from "../../support/processes.ts"
 
 /** What a simulation tells that a replay of it cannot know: where APIs listened, how fast the clock went, how many lines were asked for. */
 const comparable = ({ managers, events, simulation, ...status }: ClusterStatus) => ({
@@ -62,15 +60,7 @@ class Simulation {
   }
 }
 
-const drydock = async (...args: ReadonlyArray<string>) => {
-  try {
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [main, ...args])
-    return { code: 0, stdout, stderr }
-  } catch (error) {
-    const { code, stdout, stderr } = Object.assign({ code: -1, stdout: "", stderr: "" }, error)
-    return { code, stdout, stderr }
-  }
-}
+const drydock = (...args: ReadonlyArray<string>) => runDrydock(args)
 
 const service = (Name: string, Replicas: number) => ({
   Name,
@@ -119,8 +109,7 @@ describe("a session that drydock sim records", () => {
   it("replays to the picture that it had at its end", async () => {
     const { end } = await replayFile(path)
     expect(comparable(end.status)).toEqual(comparable(status))
-    const { code, stdout } = await drydock("watch", "--replay", path, "--once")
-    expect(code).toBe(0)
+    const stdout = succeeded(await drydock("watch", "--replay", path, "--once"))
     expect(body(stdout)).toBe(body(picture))
     expect(stdout).toContain("recorded")
   })
@@ -134,13 +123,13 @@ describe("a session that drydock sim records", () => {
     const once = await drydock("watch", "--replay", path, "--once", "--at", "3s")
     expect(once.stdout).toMatch(/^ drydock .* \+3s /)
     const late = await drydock("watch", "--replay", path, "--once", "--at", "10h")
-    expect(late).toMatchObject({ code: 1, stderr: expect.stringMatching(/^--at: the recording is only \S+ ?s long/) })
+    expect(late).toMatchObject({ status: 1, stderr: expect.stringMatching(/^--at: the recording is only \S+ ?s long/) })
   })
 
   it("can be read by its owner alone, and is never written over", async () => {
     expect(statSync(path).mode & 0o777).toBe(0o600)
     const again = await drydock("sim", "--record", path, "--port", "0", "--no-screen")
-    expect(again).toMatchObject({ code: 1, stderr: `${path} already exists: a recording needs a new file\n` })
+    expect(again).toMatchObject({ status: 1, stderr: `${path} already exists: a recording needs a new file\n` })
     const nowhere = await drydock("sim", "--record", join(folder, "no/such"), "--port", "0", "--no-screen")
     expect(nowhere.stderr).toMatch(/^cannot record to .*no\/such: ENOENT\n$/)
   })
@@ -148,7 +137,7 @@ describe("a session that drydock sim records", () => {
   it("that is damaged or none at all is refused with its line", async () => {
     writeFileSync(join(folder, "damaged"), readFileSync(path, "utf8").replace('"host":"spare"', '"host":"spate"'))
     const damaged = await drydock("watch", "--replay", join(folder, "damaged"), "--once")
-    expect(damaged).toMatchObject({ code: 1, stdout: "" })
+    expect(damaged).toMatchObject({ status: 1, stdout: "" })
     expect(damaged.stderr).toMatch(/^\S+damaged:\d+: the recording is damaged here: .*\n$/)
     writeFileSync(join(folder, "foreign"), "services:\n")
     await expect(replayFile(join(folder, "foreign"))).rejects.toThrow(/foreign:1: not a recording of drydock sim$/)

@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest"
+import { main } from "../../support/processes.ts"
 import { missingTmux, Tmux } from "../../support/tmux.ts"
-import { main, showsOn } from "../../support/watched-simulation.ts"
+import { showsOn } from "../../support/watched-simulation.ts"
 
 describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a running simulation", () => {
   const terminal = new Tmux()

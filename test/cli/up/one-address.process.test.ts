@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { isDaemonOf } from "../../../cli/up/process.ts"
 import { StateFolder } from "../../../cli/up/state.ts"
 import { eventually } from "../../support/eventually.ts"
+import { main } from "../../support/processes.ts"
 import { hasRequirement } from "../../support/requirement.ts"
-import { main } from "../../support/watched-simulation.ts"
 
 const hasNamespaces = hasRequirement("root and iproute2", spawnSync("unshare", ["--net", "ip", "link"]).status === 0)
 

@@ -8,7 +8,7 @@ import { command as down } from "../../../cli/up/down-command.ts"
 import { isDaemonOf } from "../../../cli/up/process.ts"
 import { StateFolder } from "../../../cli/up/state.ts"
 import { eventually } from "../../support/eventually.ts"
-import { main } from "../../support/watched-simulation.ts"
+import { main } from "../../support/processes.ts"
 import { drydockAt } from "../container/session.ts"
 
 const home = mkdtempSync(join(tmpdir(), "drydock-up-"))

@@ -3,42 +3,22 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { StateFolder } from "../../../cli/up/state.ts"
 import { httpEngine } from "../../../client/http.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Task } from "../../../core/model/task.ts"
 import { eventually, hang_ms, until } from "../../support/eventually.ts"
+import { main, mustBeBuilt, runDrydock } from "../../support/processes.ts"
 
-const main = fileURLToPath(new URL("../../../dist/cli/main.js", import.meta.url))
-
-interface Ran {
-  readonly code: number | null
-  readonly stdout: string
-  readonly stderr: string
-}
-
-const drydock = (...args: ReadonlyArray<string>): Promise<Ran> => {
-  const child = spawn(process.execPath, [main, ...args], { stdio: ["ignore", "pipe", "pipe"], timeout: hang_ms })
-  const ran = { stdout: "", stderr: "" }
-  child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    ran.stdout += text
-  })
-  child.stderr.setEncoding("utf8").on("data", (text: string) => {
-    ran.stderr += text
-  })
-  return new Promise((resolve) => child.on("close", (code) => resolve({ code, ...ran })))
-}
+const drydock = (...args: ReadonlyArray<string>) => runDrydock(args, { timeout: hang_ms })
 
 describe("drydock up and down, with processes and simulated engines", () => {
   const parent = mkdtempSync(join(tmpdir(), "drydock-up-"))
   const folder = new StateFolder(join(parent, "cluster"))
   const here = ["--state-dir", folder.path]
 
-  beforeAll(() => {
-    if (!existsSync(main)) throw new Error("not built: node tools/build.mjs")
-  })
+  beforeAll(mustBeBuilt)
   afterAll(async () => {
     await drydock("down", ...here)
     rmSync(parent, { recursive: true, force: true })
@@ -69,8 +49,8 @@ describe("drydock up and down, with processes and simulated engines", () => {
   }
 
   it("start a cluster, and say how to use it", async () => {
-    const { code, stdout, stderr } = await drydock("up", "--engine", "sim:", "--workers", "1", ...here)
-    expect(code, stderr).toBe(0)
+    const { status, stdout, stderr } = await drydock("up", "--engine", "sim:", "--workers", "1", ...here)
+    expect(status, stderr).toBe(0)
     const rows = stderr.split("\n").map((line) => line.split(/ +/))
     const row = (name: string, role: string, address: string, database: string) => [
       name,
@@ -100,7 +80,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
   it("find it running, and do not make it another", async () => {
     expect((await drydock("up", ...here)).stdout).toContain("The cluster is already running.")
     const other = await drydock("up", "--managers", "5", ...here)
-    expect(other.code).toBe(1)
+    expect(other.status).toBe(1)
     expect(other.stderr).toContain("a cluster of 3 managers and 1 workers on sim: already exists")
   })
 
@@ -129,7 +109,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
     const advice = `${first} is not running. Restart it with 'drydock up --state-dir ${folder.path}', or use ${second} at ${folder.host(second)}`
     for (const command of [["ps"], ["watch", "--once"]])
       expect(await drydock("-H", folder.host(first), ...command)).toMatchObject({
-        code: 1,
+        status: 1,
         stderr: expect.stringContaining(advice),
       })
     expect((await drydock("up", ...here)).stdout).toContain(`Restarted: ${first}.`)
@@ -153,7 +133,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
   })
 
   it("say at once how to unlock managers that were restarted with autolock", async () => {
-    expect((await drydock("up", ...here)).code).toBe(0)
+    expect((await drydock("up", ...here)).status).toBe(0)
     const swarm = await at("manager1").get<{ Version: { Index: number }; Spec: object }>("/swarm")
     const EncryptionConfig = { AutoLockManagers: true }
     await at("manager1").post(`/swarm/update?version=${swarm.Version.Index}`, {
@@ -165,25 +145,25 @@ describe("drydock up and down, with processes and simulated engines", () => {
     const { pid } = machine("manager2")
     process.kill(pid, "SIGKILL")
     await gone(pid)
-    const { code, stderr } = await drydock("up", ...here)
-    expect(code).toBe(1)
+    const { status, stderr } = await drydock("up", ...here)
+    expect(status).toBe(1)
     expect(stderr).toContain(`docker -H unix://${folder.socketPath("manager2")} swarm unlock`)
     await at("manager2").post("/swarm/unlock", { body: { UnlockKey } })
-    expect((await drydock("up", ...here)).code).toBe(0)
+    expect((await drydock("up", ...here)).status).toBe(0)
   })
 
   it("end it all, and leave nothing behind", async () => {
     const pids = (folder.read()?.machines ?? []).flatMap(({ pid }) => pid ?? [])
-    const { code, stdout } = await drydock("down", ...here)
-    expect({ code, stdout }).toEqual({ code: 0, stdout: "Removed a cluster of 4 nodes\n" })
+    const { status, stdout } = await drydock("down", ...here)
+    expect({ status, stdout }).toEqual({ status: 0, stdout: "Removed a cluster of 4 nodes\n" })
     for (const pid of pids) await gone(pid)
     expect(existsSync(folder.path)).toBe(false)
     expect((await drydock("down", ...here)).stdout).toContain("No cluster found in")
   })
 
   it("start nothing where there is no engine, and name the way out", async () => {
-    const { code, stderr } = await drydock("up", "--engine", `unix://${parent}/none.sock`, ...here)
-    expect(code).toBe(1)
+    const { status, stderr } = await drydock("up", "--engine", `unix://${parent}/none.sock`, ...here)
+    expect(status).toBe(1)
     expect(stderr).toContain("drydock up --engine sim:")
     expect(existsSync(folder.path)).toBe(false)
   })
@@ -196,8 +176,8 @@ describe("drydock up and down, with processes and simulated engines", () => {
     mkdirSync(path, { recursive: true })
     writeFileSync(join(path, "cluster.json"), content)
     for (const command of ["up", "down"]) {
-      const { code, stderr } = await drydock(command, "--state-dir", path)
-      expect(code).toBe(1)
+      const { status, stderr } = await drydock(command, "--state-dir", path)
+      expect(status).toBe(1)
       expect(stderr).toContain(words)
       expect(stderr.trim().split("\n")).toHaveLength(1)
     }
@@ -207,9 +187,9 @@ describe("drydock up and down, with processes and simulated engines", () => {
 
   it("say what is wrong before anything is made: the engine's name, a folder that is in use or too deep, a port that is taken", async () => {
     const refused = async (words: string, ...args: ReadonlyArray<string>) => {
-      const { code, stderr } = await drydock("up", ...args)
+      const { status, stderr } = await drydock("up", ...args)
       expect(stderr).toContain(words)
-      expect(code).not.toBe(0)
+      expect(status).not.toBe(0)
       expect(readdirSync(parent)).toEqual(["used"])
     }
     const used = join(parent, "used")
@@ -251,7 +231,7 @@ describe("drydock up and down, with processes and simulated engines", () => {
       )
       const pids = (inner.read()?.machines ?? []).flatMap(({ pid }) => pid ?? [])
       child.kill(signal)
-      expect({ code: await ended, said }).toEqual({ code: expected, said: "interrupted\n" })
+      expect({ status: await ended, said }).toEqual({ status: expected, said: "interrupted\n" })
       expect(pids).toHaveLength(2)
       for (const pid of pids) await gone(pid)
       expect(existsSync(join(parent, "outer"))).toBe(false)

@@ -3,8 +3,9 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { httpEngine } from "../../../client/http.ts"
+import { main } from "../../support/processes.ts"
 import { missingTmux } from "../../support/tmux.ts"
-import { main, WatchedSimulation } from "../../support/watched-simulation.ts"
+import { WatchedSimulation } from "../../support/watched-simulation.ts"
 
 const cannot = missingTmux()
 

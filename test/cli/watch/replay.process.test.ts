@@ -5,8 +5,9 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { drydockVersion } from "../../../core/version.ts"
 import { defaultStart } from "../../../sim/cluster/world.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
+import { main, mustBeBuilt } from "../../support/processes.ts"
 import { missingTmux, Tmux } from "../../support/tmux.ts"
-import { main, mustBeBuilt, showsOn } from "../../support/watched-simulation.ts"
+import { showsOn } from "../../support/watched-simulation.ts"
 
 const cannot = missingTmux()
 

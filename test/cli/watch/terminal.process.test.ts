@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
+import { main } from "../../support/processes.ts"
 import { missingTmux } from "../../support/tmux.ts"
-import { main, WatchedSimulation } from "../../support/watched-simulation.ts"
+import { WatchedSimulation } from "../../support/watched-simulation.ts"
 
 const cannot = missingTmux()
 

@@ -6,7 +6,7 @@ import { basename, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { eventually } from "../../../testbed/eventually.ts"
 import type { Lan, Machine } from "../../../testbed/lan.ts"
-import { type Outcome, outcomeOf, succeeded } from "../project.ts"
+import { type Ended, runProgram, succeeded } from "../../support/processes.ts"
 import { root, stackEnv, testbed } from "../testbed.ts"
 
 const output = (command: string, ...args: ReadonlyArray<string>): string =>
@@ -41,16 +41,16 @@ export class DebianHost {
     // Only when the first process is systemd has it left this machine's file system.
     while (this.#init === undefined && unshare.exitCode === null && unshare.signalCode === null) {
       await pause(100)
-      const { stdout } = await outcomeOf("pgrep", ["--parent", `${unshare.pid}`, "--exact", "systemd"])
+      const { stdout } = await runProgram("pgrep", ["--parent", `${unshare.pid}`, "--exact", "systemd"])
       this.#init = stdout.trim() || undefined
     }
     await this.until("systemctl is-active docker.service")
   }
 
   /** Runs a script in bash, as root in /tmp. */
-  try(script: string): Promise<Outcome> {
+  try(script: string): Promise<Ended> {
     const env = { ...stackEnv, PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: "/root", DEBIAN_FRONTEND: "noninteractive" }
-    return outcomeOf("nsenter", ["--all", "--target", this.#pid, "bash", "--norc", "-ec", `cd /tmp\n${script}`], {
+    return runProgram("nsenter", ["--all", "--target", this.#pid, "bash", "--norc", "-ec", `cd /tmp\n${script}`], {
       env,
       timeout: 600_000,
     })
@@ -103,7 +103,7 @@ export class DebianHost {
       process.kill(Number(this.#init ?? this.#unshare.pid), "SIGKILL")
       await once(this.#unshare, "exit")
     }
-    await outcomeOf("find", [this.#cgroup, "-depth", "-type", "d", "-delete"])
+    await runProgram("find", [this.#cgroup, "-depth", "-type", "d", "-delete"])
     this.#init = undefined
   }
 

@@ -4,7 +4,7 @@ import { expect } from "vitest"
 import type { Dockerd } from "../../../testbed/dockerd.ts"
 import { prepareGuestbook } from "../../../testbed/guestbook.ts"
 import { readPage } from "../../support/manual.ts"
-import { outcomeOf, succeeded } from "../project.ts"
+import { runProgram, succeeded } from "../../support/processes.ts"
 import type { DebianHost } from "./debian-host.ts"
 import type { Laptop } from "./laptop.ts"
 import type { SystemdCluster } from "./systemd-cluster.ts"
@@ -24,7 +24,7 @@ export async function followGuide(laptop: Laptop, number: number, guide = "serve
 export function engineOf(host: DebianHost, laptop: Laptop): Pick<Dockerd, "folder" | "docker"> {
   const folder = mkdtempSync(join(laptop.home, "images-"))
   const env = { PATH: "/usr/bin", DOCKER_HOST: `unix://${join(host.pathOf(""), "../run/docker.sock")}` }
-  return { folder, docker: (...args) => outcomeOf("docker", args, { env }).then(succeeded) }
+  return { folder, docker: (...args) => runProgram("docker", args, { env }).then(succeeded) }
 }
 
 /** Gives the hosts the images that they would pull for the guestbook. */

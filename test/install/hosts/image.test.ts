@@ -4,7 +4,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { parse } from "yaml"
 import { drydockVersion } from "../../../core/version.ts"
 import { type Dockerd, missingDockerd, startDockerd } from "../../../testbed/dockerd.ts"
-import { EmptyProject, outcomeOf, succeeded } from "../project.ts"
+import { runProgram, succeeded } from "../../support/processes.ts"
+import { EmptyProject } from "../project.ts"
 import { lacksDebianHosts, released, report, root, stack, stackEnv, testbed } from "../testbed.ts"
 
 const image = `drydock:${drydockVersion}`
@@ -15,7 +16,7 @@ describe.skipIf(lacksDebianHosts() || missingDockerd())("the image", () => {
   let project: EmptyProject
   const options = () => ({ env: { ...process.env, ...stackEnv, DOCKER_HOST: `unix://${engine.socketPath}` } })
   const run = (...args: ReadonlyArray<string>) =>
-    outcomeOf(
+    runProgram(
       "docker",
       ["run", "--rm", "--network=none", "--env=TAG", `--volume=${project.folder}:/work`, ...args],
       options(),
@@ -29,7 +30,7 @@ describe.skipIf(lacksDebianHosts() || missingDockerd())("the image", () => {
     await engine.docker("import", join(testbed, "slim.tar"), "debian:debootstrap")
     const out = join(engine.folder, "release")
     const args = ["image", "--fast", "--base=debian:debootstrap", `--package=${released(".tgz")}`, `--out=${out}`]
-    succeeded(await outcomeOf(process.execPath, [join(root, "tools/release/main.mjs"), ...args], options()))
+    succeeded(await runProgram(process.execPath, [join(root, "tools/release/main.mjs"), ...args], options()))
     await engine.docker("rmi", image)
     await engine.docker("load", "--input", released(".tar.gz", out))
   })

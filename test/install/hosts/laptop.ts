@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { type Machine, within } from "../../../testbed/lan.ts"
-import { type Outcome, outcomeOf, succeeded } from "../project.ts"
+import { type Ended, runProgram, succeeded } from "../../support/processes.ts"
 import { root } from "../testbed.ts"
 import type { DebianHost } from "./debian-host.ts"
 
@@ -46,8 +46,8 @@ export class Laptop {
   }
 
   /** Runs a script in bash, in the home. */
-  try(script: string): Promise<Outcome> {
-    return outcomeOf(...within(this.machine.namespace, "unshare", ["--mount", `${this.home}/bin/session`, script]))
+  try(script: string): Promise<Ended> {
+    return runProgram(...within(this.machine.namespace, "unshare", ["--mount", `${this.home}/bin/session`, script]))
   }
 
   async run(script: string): Promise<string> {

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { httpEngine } from "../../../client/http.ts"
 import { eventually } from "../../support/eventually.ts"
-import { outcomeOf, succeeded } from "../project.ts"
+import { runProgram, succeeded } from "../../support/processes.ts"
 import { released, root } from "../testbed.ts"
 import { hasWine, Wine } from "./wine.ts"
 
@@ -17,7 +17,7 @@ describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux
   let cluster: ChildProcess | undefined
   const onLinux = async (folder: string, ...args: ReadonlyArray<string>): Promise<string> => {
     const options = { cwd: windows.path(folder), env: windows.env }
-    return succeeded(await outcomeOf(process.execPath, [windows.path(main), ...args], options))
+    return succeeded(await runProgram(process.execPath, [windows.path(main), ...args], options))
   }
   const inTask = (service: string, script: string): Promise<string> =>
     onLinux("", "exec", "-u", "1000", service, "sh", "-ec", script)
@@ -28,12 +28,12 @@ describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux
 
     const out = windows.path("downloads")
     const release = ["tools/release/main.mjs", "windows", "--fast", "--package", released(".tgz"), "--out", out]
-    succeeded(await outcomeOf(process.execPath, release, { cwd: root }))
+    succeeded(await runProgram(process.execPath, release, { cwd: root }))
 
     // npm takes minutes to unpack under wine, so it only writes the command's shim.
     const folder = windows.path("npm/node_modules/drydock")
     mkdirSync(folder, { recursive: true })
-    succeeded(await outcomeOf("tar", ["-xf", released("_windows.tgz", out), "--strip-components=1", "-C", folder]))
+    succeeded(await runProgram("tar", ["-xf", released("_windows.tgz", out), "--strip-components=1", "-C", folder]))
     await windows.run("", "npm rebuild --global --offline --no-update-notifier --prefix C:\\npm")
     // Every shim of npm has this jump, which hides a question after ctrl-C. Wine's cmd.exe exits there.
     const shim = readFileSync(windows.path("npm/drydock.cmd"), "utf8")

@@ -1,15 +1,10 @@
-import { execFile, spawnSync } from "node:child_process"
+import { spawnSync } from "node:child_process"
 import { afterAll, beforeAll, describe, expect, test } from "vitest"
+import { runProgram } from "../../support/processes.ts"
 import { hasRequirement } from "../../support/requirement.ts"
 import { type Served, serve } from "./served.ts"
 
 const installed = hasRequirement("the docker CLI", spawnSync("docker", ["--version"]).status === 0)
-
-interface Outcome {
-  readonly code: number
-  readonly stdout: string
-  readonly stderr: string
-}
 
 let served: Served
 beforeAll(async () => {
@@ -17,12 +12,7 @@ beforeAll(async () => {
 })
 afterAll(() => served.close())
 
-const docker = (...args: ReadonlyArray<string>): Promise<Outcome> =>
-  new Promise((resolve) => {
-    execFile("docker", ["-H", served.docker, ...args], (error, stdout, stderr) =>
-      resolve({ code: error ? Number(error.code ?? 1) : 0, stdout, stderr }),
-    )
-  })
+const docker = (...args: ReadonlyArray<string>) => runProgram("docker", ["-H", served.docker, ...args])
 
 const words = (text: string): ReadonlyArray<ReadonlyArray<string>> =>
   text
@@ -32,17 +22,17 @@ const words = (text: string): ReadonlyArray<ReadonlyArray<string>> =>
 
 describe.runIf(installed)("the docker CLI", () => {
   test("version negotiates the API level down", async () => {
-    const { code, stdout } = await docker(
+    const { status, stdout } = await docker(
       "version",
       "--format",
       "{{.Client.APIVersion}} {{.Server.APIVersion}} {{.Server.Version}}",
     )
-    expect({ code, stdout }).toEqual({ code: 0, stdout: "1.41 1.41 20.10.24\n" })
+    expect({ status, stdout }).toEqual({ status: 0, stdout: "1.41 1.41 20.10.24\n" })
   })
 
   test("info prints the machine and the swarm, and warns of nothing", async () => {
-    const { code, stdout, stderr } = await docker("info")
-    expect({ code, stderr }).toEqual({ code: 0, stderr: "" })
+    const { status, stdout, stderr } = await docker("info")
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
     for (const line of [
       "Swarm: active",
       "NodeID: m1",
@@ -77,7 +67,7 @@ describe.runIf(installed)("the docker CLI", () => {
       "host",
       "nginx",
     )
-    expect(created.code).toBe(0)
+    expect(created.status).toBe(0)
     expect(created.stdout).toMatch(/^[0-9a-z]{25}\n$/)
     expect(created.stderr).toContain("could not be accessed on a registry to record")
     served.world.addTask(created.stdout.trim(), { NodeID: "w1" })
@@ -92,7 +82,7 @@ describe.runIf(installed)("the docker CLI", () => {
     expect((await docker("service", "update", "-d", "--image", "nginx:2", "web")).stdout).toBe("web\n")
     expect((await docker("service", "scale", "-d", "web=3")).stdout).toBe("web scaled to 3\n")
     expect((await docker("service", "rollback", "-d", "web")).stdout).toBe("web\n")
-    expect(await docker("service", "rm", "web")).toEqual({ code: 0, stdout: "web\n", stderr: "" })
+    expect(await docker("service", "rm", "web")).toEqual({ status: 0, stdout: "web\n", stderr: "" })
     expect((await docker("service", "rm", "web")).stderr).toBe("Error response from daemon: service web not found\n")
   })
 
@@ -102,7 +92,7 @@ describe.runIf(installed)("the docker CLI", () => {
   })
 
   test("inspect of what is nowhere says so, as every kind of object answers 404", async () => {
-    const { code, stderr } = await docker("inspect", "nosuch")
-    expect({ code, stderr }).toEqual({ code: 1, stderr: "Error: No such object: nosuch\n" })
+    const { status, stderr } = await docker("inspect", "nosuch")
+    expect({ status, stderr }).toEqual({ status: 1, stderr: "Error: No such object: nosuch\n" })
   })
 })

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process"
 import { realpathSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
-import { mustBeBuilt, main as todaysMain } from "../../support/watched-simulation.ts"
+import { mustBeBuilt, main as todaysMain } from "../../support/processes.ts"
 import { differences } from "./differences.ts"
 import { compareReleases, readRecording, releases, saveRecording } from "./recordings.ts"
 import { type Cluster, type Facts, runScript, scripts, startSharedCluster, usesPrivateRegistry } from "./run.ts"

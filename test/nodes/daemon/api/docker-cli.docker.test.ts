@@ -5,17 +5,12 @@ import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
 import { type Dockerd, missingDockerd, startDockerd } from "../../../support/dockerd.ts"
 import { eventually, hang_ms } from "../../../support/eventually.ts"
+import { runProgram } from "../../../support/processes.ts"
 import { DaemonProcess } from "../process.ts"
 
 const cannot = missingDockerd()
 /** CI has it. */
 const noCompose = process.env.CI !== "true" && spawnSync("docker", ["compose", "version"]).status !== 0
-
-interface Ran {
-  readonly code: number | null
-  readonly stdout: string
-  readonly stderr: string
-}
 
 describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a real engine", () => {
   let engine: Dockerd
@@ -36,23 +31,14 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     await engine?.stop()
   })
 
-  const docker = (args: ReadonlyArray<string>, input?: string): Promise<Ran> => {
+  const docker = (args: ReadonlyArray<string>, input?: string) => {
     const env = { ...process.env, DOCKER_HOST: `unix://${daemon.socketPath}`, DOCKER_CONFIG: engine.folder }
-    const child = spawn("docker", args, { env, cwd: engine.folder, timeout: hang_ms, killSignal: "SIGKILL" })
-    const ran = { stdout: "", stderr: "" }
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      ran.stdout += text
-    })
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      ran.stderr += text
-    })
-    child.stdin.end(input)
-    return new Promise((resolve) => child.on("close", (code) => resolve({ code, ...ran })))
+    return runProgram("docker", args, { env, input, cwd: engine.folder, timeout: hang_ms, killSignal: "SIGKILL" })
   }
   /** What a command prints that must succeed. */
   const out = async (...args: ReadonlyArray<string>): Promise<string> => {
-    const { code, stdout, stderr } = await docker(args)
-    if (code !== 0) throw new Error(`docker ${args.join(" ")}: ${code} ${stderr}`)
+    const { status, stdout, stderr } = await docker(args)
+    if (status !== 0) throw new Error(`docker ${args.join(" ")}: ${status} ${stderr}`)
     return stdout.trim()
   }
   afterEach(({ task }) => {
@@ -61,7 +47,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
 
   it("runs, attaches, executes and copies as without it", async () => {
     expect(await docker(["run", "--rm", "busybox", "sh", "-c", "echo out; echo err >&2; exit 7"])).toEqual({
-      code: 7,
+      status: 7,
       stdout: "out\n",
       stderr: "err\n",
     })
@@ -69,7 +55,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
       "through and back\n",
     )
     await out("run", "-d", "--name", "still", "busybox", "sleep", "1000")
-    expect((await docker(["exec", "-i", "still", "sh", "-c", "cat; exit 3"], "in\n")).code).toBe(3)
+    expect((await docker(["exec", "-i", "still", "sh", "-c", "cat; exit 3"], "in\n")).status).toBe(3)
     writeFileSync(join(engine.folder, "sent"), "sent\n")
     await out("cp", "sent", "still:/sent")
     await out("cp", "still:/sent", "back")
@@ -148,7 +134,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     const refusal =
       "Error response from daemon: Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable"
     const closed = await docker(["run", "--network", "closed", "busybox", "true"])
-    expect(closed).toMatchObject({ code: 125, stderr: expect.stringContaining(refusal) })
+    expect(closed).toMatchObject({ status: 125, stderr: expect.stringContaining(refusal) })
     expect((await docker(["run", "--name", "stray", "--network", "nosuch", "busybox", "true"])).stderr).toContain(
       "nosuch not found",
     )
@@ -170,7 +156,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     const ask = ["exec", "asks", "wget", "-q", "-O", "-", "http://answers/"]
     await eventually("an answer", async () => /^[0-9a-f]{12}/.test((await docker(ask)).stdout))
     const task = await out("ps", "-q", "--filter", "label=com.docker.swarm.service.name=answers")
-    expect((await docker(["exec", task, "nslookup", "asker"])).code).toBe(0)
+    expect((await docker(["exec", task, "nslookup", "asker"])).status).toBe(0)
     expect(
       await out("inspect", "-f", "{{.HostConfig.NetworkMode}} {{json .NetworkSettings.Networks}}", "asks"),
     ).toMatch(/^open \{"open":/)
@@ -179,7 +165,7 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     await out("run", "-d", "--name", "late", "busybox", "sleep", "1000")
     expect((await docker(["network", "connect", "closed", "late"])).stderr.trim()).toBe(refusal)
     await out("network", "connect", "--alias", "later", id, "late")
-    expect((await docker(["exec", "asks", "nslookup", "later"])).code).toBe(0)
+    expect((await docker(["exec", "asks", "nslookup", "later"])).status).toBe(0)
     await out("network", "disconnect", "open", "late")
     expect((await docker(["network", "disconnect", "open", "late"])).stderr).toContain("is not connected to")
     await out("rm", "-f", "asks", "late", "stray")
@@ -233,8 +219,8 @@ describe.skipIf(cannot !== undefined)("docker, with a daemon between it and a re
     const before = await ids()
     expect(before).toHaveLength(2)
     for (const signal of ["SIGKILL", "SIGTERM"] as const) {
-      const code = await daemon.end(signal)
-      expect(code).toBe(signal === "SIGTERM" ? 0 : null)
+      const status = await daemon.end(signal)
+      expect(status).toBe(signal === "SIGTERM" ? 0 : null)
       expect(await ids()).toEqual(before)
       await daemon.start()
       await eventually("a ready node", async () => (await out("node", "ls", "--format", "{{.Status}}")) === "Ready")

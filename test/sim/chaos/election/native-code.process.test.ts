@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest"
-import { mustBeBuilt } from "../../../support/watched-simulation.ts"
+import { mustBeBuilt } from "../../../support/processes.ts"
 
 beforeAll(mustBeBuilt)
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process"
 import { beforeAll, expect, it } from "vitest"
-import { mustBeBuilt } from "../../../support/watched-simulation.ts"
+import { mustBeBuilt } from "../../../support/processes.ts"
 
 beforeAll(mustBeBuilt)
 
