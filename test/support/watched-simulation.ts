@@ -1,4 +1,4 @@
-import { main } from "./processes.ts"
+import { main, mustBeBuilt } from "./processes.ts"
 import { Tmux } from "./tmux.ts"
 
 /** Waits until a screen shows all of these texts. */

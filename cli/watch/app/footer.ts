@@ -31,7 +31,8 @@ function keysLine(state: State): Line {
     return clickable(line, { key: key === "space" ? " " : key })
   }
   const line = [...hint("? help"), ...hint("q quit")]
-  for (const text of [...keysFor(state), "/ filter", ": command", "f faulty"]) {
+  const faulty = chosenItem(state)?.isFaulty === undefined ? [] : ["f faulty"]
+  for (const text of [...keysFor(state), "/ filter", ": command", ...faulty]) {
     if (isLocked(state, text.split(" ")[0] ?? "")) continue
     const next = hint(text)
     if (lineWidth(line) + lineWidth(next) > state.size.columns) break

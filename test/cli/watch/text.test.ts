@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { colourDepth, showsUnicode } from "../../../cli/watch/ansi.ts"
 import { shareRows } from "../../../cli/watch/picture.ts"
-import { clip, lineWidth, plainText, sized, span } from "../../../cli/watch/text.ts"
+import { clip, clipName, lineWidth, plainText, sized, span } from "../../../cli/watch/text.ts"
 import { printable, takeWidth, widthOf } from "../../../cli/watch/width.ts"
 import { nasty } from "./arbitrary.ts"
 
@@ -10,6 +10,15 @@ const line = fc.array(nasty.map((text) => span(printable(text, true))))
 const width = fc.nat(120)
 
 describe("lines", () => {
+  it("keep both ends of a name that does not fit", () => {
+    expect(plainText(clipName([span("● "), span("shop_payments-gateway.12")], 15, "…"))).toBe("● shop…teway.12")
+    fc.assert(
+      fc.property(nasty, fc.integer({ min: 2, max: 120 }), (text, cells) => {
+        expect(lineWidth(clipName([span(printable(text, true))], cells, "…"))).toBeLessThanOrEqual(cells)
+      }),
+    )
+  })
+
   it("are never wider than they were clipped to", () => {
     fc.assert(
       fc.property(line, width, (line, width) => {

@@ -205,6 +205,9 @@ describe("acting", () => {
       { type: "scale", service: "service-vote", name: "voting_vote", replicas: 7 },
     ])
     expect(effectsOf(asked, "1", "4", "enter")).toMatchObject([{ replicas: 14 }])
+    expect(press({ ...asked, prompt: { ...asked.prompt, text: "12" } } as State, ["backspace"]).prompt).toMatchObject({
+      text: "1",
+    })
     expect(effectsOf(asked, "right", "1", "enter")).toMatchObject([{ replicas: 31 }])
     expect(effectsOf(asked, "x", "enter")).toEqual([])
     expect(press(asked, ["x", "enter"]).message).toMatchObject({ tone: "bad" })

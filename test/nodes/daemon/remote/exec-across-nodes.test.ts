@@ -77,6 +77,19 @@ it("a manager reaches no container that is not the task it names", async () => {
   expect(await request(await leader(), worker, header)).toContain("is not task another")
 })
 
+it("a worker's refusal to kill a container reaches the client with its status", async () => {
+  const killing = api.killOnNode(httpEngine(hosts.follower, "test"), idOf(worker), "0".repeat(64))
+  await expect(killing).rejects.toMatchObject({ status: 404 })
+})
+
+it("a node measures only the tasks that it is asked for", async () => {
+  const engine = httpEngine(hosts.follower, "test")
+  const { taskId, containerId } = await execHeader(worker)
+  const measure = (id: string) => api.getTaskStats(engine, idOf(worker), [], { taskIds: [id] })
+  expect(await measure(String(taskId))).toMatchObject([{ ID: containerId }])
+  expect(await measure("another")).toEqual([])
+})
+
 it("the task's node logs who ran a command, but not the command", async () => {
   await drydockAt(hosts.follower, ["exec", "db", "echo", "hunter2"])
   const manager = managers.find(({ host }) => host === hosts.follower) ?? worker
