@@ -19,9 +19,6 @@ export function lossOf(node: Node | undefined): Incident {
   return onNode(node.Spec.Availability === "drain" ? "node-drained" : "engine-down", node)
 }
 
-/** The exit code after SIGKILL. */
-const killedCode = 137
-
 /** Why a task has to be given up: it has ended by itself, or its node is lost. */
 export function endOf({ Status, StopCause }: Task, node: Node | undefined): Incident {
   const { State, Failure, Gap, Err, ContainerStatus } = Status
@@ -31,7 +28,7 @@ export function endOf({ Status, StopCause }: Task, node: Node | undefined): Inci
     return {
       ...onNode("exit", node),
       ExitCode: exitCode,
-      ...(Status.WasStopped && exitCode === killedCode && { WasKilled: true }),
+      ...(Status.WasKilled && { WasKilled: true }),
       ...(Gap && { Gap }),
     }
   if (State === "failed" || State === "rejected")

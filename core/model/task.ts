@@ -42,6 +42,8 @@ export interface TaskStatus {
   readonly CheckTrend?: CheckTrend
   /** Its container was stopped through its engine, as by `docker stop` (not shown by the Engine API). */
   readonly WasStopped?: true
+  /** Its container was killed through its engine, as by `docker kill` (not shown by the Engine API). */
+  readonly WasKilled?: true
   /** Whether its container runs again after the task has ended. `Number` orders the reports (not shown by the Engine API). */
   readonly Revived?: { readonly Number: number; readonly IsRunning: boolean }
   /** Its node is stopping it as unhealthy, so new connections go to other tasks (not shown by the Engine API). */

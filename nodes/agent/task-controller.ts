@@ -431,6 +431,7 @@ export class TaskController implements LocalTask {
     }
     this.#setContainer({ state: "exited", pid: 0, exitCode, error, wasSignalled, isRevived: false })
     this.#progress.wasStopped = event.wasStopped === true
+    this.#progress.wasKilled = event.wasKilled === true
     this.#noteGap(event.gap)
     if (outOfMemory) this.#progress.failure ??= { Type: "out-of-memory" }
     else if (wasEngineDown) this.#progress.failure ??= { Type: "engine-down" }

@@ -25,6 +25,7 @@ export class TaskProgress {
   failure: Incident | undefined
   gap: string | undefined
   wasStopped = false
+  wasKilled = false
   wasNeverHealthy = false
 
   constructor(taskId: string, status: TaskStatus) {
@@ -48,6 +49,7 @@ export class TaskProgress {
     if (this.failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.failure }
     if (this.gap && isTerminal(state)) this.#status = { ...this.#status, Gap: this.gap }
     if (this.wasStopped && isTerminal(state)) this.#status = { ...this.#status, WasStopped: true }
+    if (this.wasKilled && isTerminal(state)) this.#status = { ...this.#status, WasKilled: true }
     if (this.wasNeverHealthy && isTerminal(state)) this.#status = { ...this.#status, NeverHealthy: true }
     if (error !== undefined) this.#status = { ...this.#status, Err: error }
   }

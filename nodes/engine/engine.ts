@@ -224,6 +224,8 @@ export type EngineEvent =
       readonly wasSignalled?: true
       /** With any exit code: the engine had asked it to stop, as for `docker stop`. */
       readonly wasStopped?: true
+      /** The engine has killed it without asking it to stop, as for `docker kill`. */
+      readonly wasKilled?: true
     }
   /** Somebody else has started a container that did not run. Its exit is reported like any other. */
   | { readonly type: "revived"; readonly containerId: string }

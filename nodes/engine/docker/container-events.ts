@@ -11,7 +11,7 @@ export type ContainerEvent =
   | { readonly type: "died"; readonly containerId: string; readonly exitCode: number }
   | { readonly type: "oom"; readonly containerId: string }
   | { readonly type: "started"; readonly containerId: string }
-  | { readonly type: "signalled"; readonly containerId: string; readonly asksToStop: boolean }
+  | { readonly type: "signalled"; readonly containerId: string; readonly signal: number }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
 
 export interface EventHandlers {
@@ -21,9 +21,6 @@ export interface EventHandlers {
   /** Events flow, and nothing is left to catch up with; or why there are none. */
   readonly flowing: (error: string | undefined) => void
 }
-
-/** INT, QUIT and TERM. Others, such as HUP, usually make a program reload. */
-const stopSignals = [2, 3, 15]
 
 const pause = "200 millis"
 
@@ -75,7 +72,7 @@ function parseContainerEvent(line: string): ContainerEvent | undefined {
   if (event.Action === "oom") return { type: "oom", containerId }
   if (event.Action === "start") return { type: "started", containerId }
   if (event.Action === "kill")
-    return { type: "signalled", containerId, asksToStop: stopSignals.includes(Number(event.Actor?.Attributes?.signal)) }
+    return { type: "signalled", containerId, signal: Number(event.Actor?.Attributes?.signal) }
   if (event.Action === "die")
     return { type: "died", containerId, exitCode: Number(event.Actor?.Attributes?.exitCode ?? 0) }
   const health = healthOf(event.Action?.match(/^health_status: (\w+)$/)?.[1])

@@ -1,6 +1,10 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
 import type { ContainerSummary, EngineEvent, Health } from "../engine.ts"
 
+/** INT, QUIT and TERM. Others, such as HUP, usually make a program reload. */
+const stopSignals = [2, 3, 15]
+const killSignal = 9
+
 /** What the agent knows of a container. */
 interface TrackedContainer {
   /** Its start was reported to the agent, but no exit yet. */
@@ -15,6 +19,7 @@ interface TrackedContainer {
   outOfMemoryAt: Instant
   wasSignalled: boolean
   wasStopped: boolean
+  gotKillSignal: boolean
   /** Its exit, while that cannot be reported yet. `runsAgain`: somebody has started it since. */
   ended: { readonly exitCode: number; readonly runsAgain?: true } | undefined
 }
@@ -28,6 +33,7 @@ const untracked: Readonly<TrackedContainer> = {
   outOfMemoryAt: Number.NEGATIVE_INFINITY,
   wasSignalled: false,
   wasStopped: false,
+  gotKillSignal: false,
   ended: undefined,
 }
 
@@ -121,11 +127,12 @@ export class ContainerTracker {
     if (container) container.outOfMemoryAt = this.#now()
   }
 
-  signalled(containerId: string, asksToStop = false): void {
+  signalled(containerId: string, signal: number): void {
     const container = this.#containers.get(containerId)
     if (container === undefined) return
     container.wasSignalled = true
-    container.wasStopped ||= asksToStop
+    container.wasStopped ||= stopSignals.includes(signal)
+    container.gotKillSignal ||= signal === killSignal
   }
 
   /** The engine has started a container. That is news unless the agent has asked for it. */
@@ -224,6 +231,7 @@ export class ContainerTracker {
         ...(wasKilled && exitCode !== 0 && { outOfMemory: true }),
         ...(container.wasSignalled && exitCode === 0 && { wasSignalled: true }),
         ...(container.wasStopped && { wasStopped: true }),
+        ...(container.gotKillSignal && !container.wasStopped && { wasKilled: true }),
       },
       ...(runsAgain ? this.runs(containerId) : []),
     ]

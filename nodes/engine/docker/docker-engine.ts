@@ -103,7 +103,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
           tracker.ranOutOfMemory(containerId)
           return tracker.knows(containerId) ? [{ type: "out-of-memory", containerId }] : []
         case "signalled":
-          tracker.signalled(containerId, happening.asksToStop)
+          tracker.signalled(containerId, happening.signal)
           return []
         case "started":
           return tracker.runs(containerId)

@@ -45,6 +45,7 @@ function renderStatus(status: TaskStatus): TaskStatus {
     Prefetched,
     Volumes,
     WasStopped,
+    WasKilled,
     Revived,
     NeverHealthy,
     IsUnhealthy,

@@ -146,6 +146,7 @@ export const ReportedStatus = Schema.Struct({
   Check: Schema.optionalKey(ReportedCheck),
   CheckTrend: Schema.optionalKey(ReportedTrend),
   WasStopped: Schema.optionalKey(Schema.Literal(true)),
+  WasKilled: Schema.optionalKey(Schema.Literal(true)),
   IsUnhealthy: Schema.optionalKey(Schema.Literal(true)),
   Spared: Schema.optionalKey(Schema.Struct({ Number: Count, Since: Schema.optionalKey(Time) })),
   ImportingSince: Schema.optionalKey(Time),

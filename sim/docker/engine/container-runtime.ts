@@ -247,6 +247,7 @@ export class ContainerRuntime {
       ...(how.outOfMemory && { outOfMemory: true }),
       ...(run.manuallyStopped && how.exitCode === 0 && { wasSignalled: true }),
       ...(run.manuallyStopped && { wasStopped: true }),
+      ...(run.isKilled && !run.manuallyStopped && { wasKilled: true }),
     })
   }
 

@@ -300,6 +300,7 @@ describe("the report of a task that has ended", () => {
       () => taskWith().runs().exits(143, { wasStopped: true }),
       { WasStopped: true },
     ],
+    ["says that somebody has killed it", () => taskWith().runs().exits(137, { wasKilled: true }), { WasKilled: true }],
     [
       "says what a simulated engine could not run",
       () => taskWith().runs().exits(127, { gap: "no ruby" }),
@@ -364,12 +365,13 @@ describe("the report of a task that has ended", () => {
     ],
     ["is not changed by that engine afterwards", () => vanishes(taskWith().ended(0)), { State: "complete" }],
   ])("%s", (_, make, expected) => {
-    const { State, Err, Failure, Gap, WasStopped, NeverHealthy, ImportingSince } = make().runs().status
+    const { State, Err, Failure, Gap, WasStopped, WasKilled, NeverHealthy, ImportingSince } = make().runs().status
     expect({
       State,
       Failure,
       Gap,
       WasStopped,
+      WasKilled,
       NeverHealthy,
       ImportingSince,
       ...("Err" in expected && { Err }),

@@ -367,7 +367,8 @@ export function engineContract(name: string, options: ContractOptions): void {
       async (act) => {
         const containerId = await start(["sleep", "1d"])
         await engine.request(act, containerId)
-        expect(await engine.event(containerId)).toMatchObject({ type: "exited", exitCode: 137 })
+        const killed = act === "kill" && { wasKilled: true }
+        expect(await engine.event(containerId)).toMatchObject({ type: "exited", exitCode: 137, ...killed })
         if (act === "restart") expect(await engine.event(containerId)).toEqual({ type: "revived", containerId })
         await engine.ask({ op: "stop", containerId, grace_ms: 0 })
         await engine.ask({ op: "remove", containerId })

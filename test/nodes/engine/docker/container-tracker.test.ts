@@ -94,7 +94,7 @@ test("an exit is blamed on memory only if the kernel has killed a process and th
 
 test("a clean exit after a signal from the engine is marked", () => {
   const tracker = running()
-  tracker.signalled("c")
+  tracker.signalled("c", 1)
   expect(tracker.died("c", 0)).toEqual([{ type: "exited", containerId: "c", exitCode: 0, wasSignalled: true }])
 })
 

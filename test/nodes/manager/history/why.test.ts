@@ -44,6 +44,13 @@ describe("why a task was replaced", () => {
       expect(lines).toContainEqual(expect.stringMatching(pattern))
   })
 
+  it("does not blame an operator for an exit code that only looks like a kill", () => {
+    const cluster = deployed(web)
+    cluster.failTask(task(cluster), { exitCode: 137 })
+    cluster.run("30s")
+    expect(why(cluster, "s_web.1")[0]).toMatch(/exited with code 137 on worker\d$/)
+  })
+
   it("says that a task's state is unknown while its node has not found the new leader", () => {
     const cluster = deployed(web)
     const host = hostOf(cluster)
