@@ -4,7 +4,7 @@ import type { ComposeError } from "./errors.ts"
 import { withHint } from "./hints.ts"
 import type { LoadInput } from "./load.ts"
 import { loadModel, loadProject, type ProjectInput } from "./spec/load.ts"
-import { fateInSpec, isStackKey } from "./spec-support.ts"
+import { isStackKey, supportInSpec } from "./spec-support.ts"
 
 type Errors = ReadonlyArray<ComposeError>
 
@@ -25,7 +25,7 @@ function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
   const services = Result.getOrUndefined(loadProject(input))?.project.services.values() ?? []
   return [...services].flatMap((service) =>
     (["network_mode", "storage_opt"] as const).filter(
-      (key) => service[key] && fateInSpec(key, service[key]) === "refused",
+      (key) => service[key] && supportInSpec(key, service[key]) === "refused",
     ),
   )
 }
@@ -33,7 +33,7 @@ function refusedKeys(input: ProjectInput): ReadonlyArray<string> {
 /** The keys at which the errors point, if the other dialect would ignore all of them. */
 function ignoredKeys(errors: Errors): ReadonlyArray<string> {
   const keys = errors.map(({ location }) => /^\w+(?=:)/.exec(location.source.slice(location.column - 1))?.[0] ?? "")
-  return keys.every((key) => fateInSpec(key) === "ignored" && !isStackKey(key)) ? keys : []
+  return keys.every((key) => supportInSpec(key) === "ignored" && !isStackKey(key)) ? keys : []
 }
 
 /** Whether the Compose Specification allows what `docker stack` has refused. */

@@ -2,7 +2,7 @@
 import { service } from "./keys/service.ts"
 
 /** On any cluster. Without a value, the key alone decides. */
-export function fateInSpec(key: string, value?: unknown): "honoured" | "ignored" | "refused" {
+export function supportInSpec(key: string, value?: unknown): "honoured" | "ignored" | "refused" {
   const { spec, ignored, deprecated } = service.attributes.inner?.[key]?.attributes ?? {}
   const isShared = typeof value === "string" && /^(service|container):/.test(value)
   if (spec === undefined || key === "storage_opt" || (key === "network_mode" && isShared)) return "refused"
@@ -12,6 +12,6 @@ export function fateInSpec(key: string, value?: unknown): "honoured" | "ignored"
 
 /** For a key that a plain stack ignores. It follows "it", or the value. */
 export const describeRemedy = (key: string, value: unknown): string =>
-  fateInSpec(key, value) === "honoured" ? "needs --compat spec" : "is not supported in any stack"
+  supportInSpec(key, value) === "honoured" ? "needs --compat spec" : "is not supported in any stack"
 
 export const isStackKey = (key: string): boolean => service.attributes.inner?.[key]?.attributes.stack !== undefined

@@ -8,7 +8,7 @@ import { violations } from "./schema/assertions.ts"
 import { descend } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
 import { type Format, schemaOf, validatorOf } from "./schema/validators.ts"
-import { fateInSpec } from "./spec-support.ts"
+import { supportInSpec } from "./spec-support.ts"
 import { type Problem, specText, swarmText } from "./validate/messages.ts"
 
 interface Unusable {
@@ -103,7 +103,7 @@ function unknownKeyHint(key: string, { path, schema }: Problem): string | undefi
 
   const suggestion = nearest(key, knownKeys(schema))
   if (suggestion === undefined) return undefined
-  if (isSpecKey && fateInSpec(key) !== "honoured") return undefined
+  if (isSpecKey && supportInSpec(key) !== "honoured") return undefined
   return isSpecKey ? `${key} is a key of the Compose Specification: use --compat spec` : `did you mean ${suggestion}?`
 }
 

@@ -9,12 +9,12 @@ import { exitCodes } from "../../client/release/exit-codes.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
 import { type Problem, problemLines } from "../../nodes/protocol/problem.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import type { Unrest } from "../../scheduler/condition/rest.ts"
+import type { NotConverged } from "../../scheduler/condition/rest.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { fetchStatus } from "../watch/fetch.ts"
+import { lastReleaseOf, notConvergedIn, servicesOf, unconfirmedIn } from "./not-converged.ts"
 import { releaseFlags, timeoutOf } from "./release-flags.ts"
-import { lastReleaseOf, servicesOf, unconfirmedIn, unrestIn } from "./unrest.ts"
 
 const poll_ms = 500
 
@@ -33,7 +33,7 @@ export const command = define({
 /** Without a status, no manager has answered. */
 interface Look {
   readonly status?: ClusterStatus
-  readonly unrest: ReadonlyArray<Unrest>
+  readonly waitsFor: ReadonlyArray<NotConverged>
 }
 
 async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): Promise<void> {
@@ -43,15 +43,15 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
   await api.getVersion(cli.engine)
   let shown: ReadonlyArray<string> = []
   for (;;) {
-    const { status, unrest } = await look(cli, stack).catch((error: unknown): Look => {
+    const { status, waitsFor } = await look(cli, stack).catch((error: unknown): Look => {
       if (isNoManager(error) || !isTemporary(error)) throw error
-      return { unrest: [{ text: error.message }] }
+      return { waitsFor: [{ text: error.message }] }
     })
     deadline.checkInterrupt()
-    if (status && unrest.length === 0) return reportSuccess(cli, stack, status, isQuiet)
+    if (status && waitsFor.length === 0) return reportSuccess(cli, stack, status, isQuiet)
 
-    const texts = unrest.map(({ text }) => text)
-    const hasFailed = unrest.some(({ isFinal }) => isFinal)
+    const texts = waitsFor.map(({ text }) => text)
+    const hasFailed = waitsFor.some(({ isFinal }) => isFinal)
     if (hasFailed || deadline.isOver) {
       const verdict = hasFailed ? "failed" : "timed out"
       cli.err(linesOf([...texts, ...(status ? await causesIn(cli, status, stack) : [])]))
@@ -69,8 +69,8 @@ async function look({ engine, host }: Cli, stack: string): Promise<Look> {
   if ((await api.listServices(engine, { filters: [stackFilter(stack)] })).length === 0)
     throw new CliError(`nothing found in stack: ${stack}${await findHint(engine, stack, "stack")}`)
   const status = await fetchStatus(engine, host)
-  const unrest = [...unrestIn(status, stack)]
-  return { status, unrest: unrest.length > 0 ? unrest : await unconfirmedIn(engine, status, stack) }
+  const waitsFor = [...notConvergedIn(status, stack)]
+  return { status, waitsFor: waitsFor.length > 0 ? waitsFor : await unconfirmedIn(engine, status, stack) }
 }
 
 function reportSuccess(cli: Cli, stack: string, status: ClusterStatus, isQuiet: boolean): void {

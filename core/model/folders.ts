@@ -29,13 +29,13 @@ export interface FolderFacts {
 }
 
 /** "twin": both are local and have one identity, so the disk was either moved or cloned. */
-export type Kinship = "shared" | "twin" | "copy" | "unknown"
+export type FolderRelation = "shared" | "twin" | "copy" | "unknown"
 
 export const haveSameIdentity = (a: FolderFacts = {}, b: FolderFacts = {}): boolean =>
   a.Inode !== undefined && a.Inode === b.Inode && (!a.Birth || !b.Birth || a.Birth === b.Birth)
 
 /** How the folders of two nodes are related. */
-export function kinshipOf(a: FolderFacts = {}, b: FolderFacts = {}): Kinship {
+export function compareFolders(a: FolderFacts = {}, b: FolderFacts = {}): FolderRelation {
   const onNetwork = [a, b].filter(({ Storage }) => Storage === "network").length
   if (onNetwork === 2) return "shared"
   if (!a.Inode || !b.Inode || !a.Storage || !b.Storage) return "unknown"

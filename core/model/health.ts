@@ -8,13 +8,13 @@ export const defaultRetries = 3
 const startTime_ns_max = 3_600 * second_ns
 
 /** `Since`: from then on it has been unhealthy and not stopped. Absent once it is healthy. `Number` orders the reports. */
-export interface Sparing {
+export interface SparedSince {
   readonly Number: number
   readonly Since?: string
 }
 
 /** Whether it is unhealthy, and runs on because of a user's command. */
-export const isSpared = ({ Status }: { readonly Status: { readonly Spared?: Sparing } }): boolean =>
+export const isSpared = ({ Status }: { readonly Status: { readonly Spared?: SparedSince } }): boolean =>
   Status.Spared?.Since !== undefined
 
 /**

@@ -2,7 +2,7 @@ import type { CheckResult, CheckTrend } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
 import type { FolderSurvey } from "./folders.ts"
-import type { Sparing } from "./health.ts"
+import type { SparedSince } from "./health.ts"
 import type { Cause, Incident } from "./history.ts"
 import type { TaskVolume } from "./kept-volumes.ts"
 import type { NetworkAttachment } from "./network.ts"
@@ -49,7 +49,7 @@ export interface TaskStatus {
   /** Its node is stopping it as unhealthy, so new connections go to other tasks (not shown by the Engine API). */
   readonly IsUnhealthy?: true
   /** Of a project's replica with data, once it has been unhealthy during a user's command. */
-  readonly Spared?: Sparing
+  readonly Spared?: SparedSince
   /** Such a replica has ended before its health check had passed (not shown by the Engine API). */
   readonly NeverHealthy?: true
   /** A project's database has begun on empty data with init scripts, and nothing has shown that they have finished. */

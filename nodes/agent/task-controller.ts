@@ -45,7 +45,6 @@ import { preconditionsOfStart } from "./preconditions/list.ts"
 import { NeededFolders } from "./preconditions/needed-folders.ts"
 import { firstObstacle, firstUnmet, type Launch, type Verdict } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
-import { isReplicaWithData } from "./reprieve.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData } from "./succession.ts"
 import { TaskHealth } from "./task-health.ts"
@@ -54,6 +53,7 @@ import { type ContainerFacts, TaskProgress } from "./task-progress.ts"
 import { withUnnamed } from "./task-volumes.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
+import { isReplicaWithData } from "./unhealthy-grace.ts"
 import type { VolumeController } from "./volumes/controller.ts"
 
 export interface ControllerOptions {
@@ -70,7 +70,7 @@ export interface ControllerOptions {
 const losses_max = 3
 
 /** What has gone wrong with creating the container. The controller repairs that before it goes on. */
-type Mishap =
+type RetriedFailure =
   | "none"
   /** The name is in use, probably by this task's own container from before a restart. A list of containers will show. */
   | "name-taken"
@@ -78,7 +78,7 @@ type Mishap =
   | "container-lost"
 
 /** Whether the task is still assigned to this node, and what becomes of its anonymous volumes if not. */
-type Tenure = "assigned" | "removing" | "removing-but-keeping-volumes"
+type Removal = "none" | "removing" | "removing-but-keeping-volumes"
 
 /**
  * Drives one task to its desired state. The agent calls `next` for a command, and gives the engine's answer to `done`
@@ -95,7 +95,7 @@ type Tenure = "assigned" | "removing" | "removing-but-keeping-volumes"
  * | no longer assigned  | `cleanUp`  | stops and removes the container                                         |
  *
  * - One command is open at a time. Only a pull is abandoned, because it leaves nothing to undo.
- * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a mishap.
+ * - A task's state never goes back. A failure to create or start the container ends the task, unless it is a `RetriedFailure`.
  *   Other commands are retried.
  */
 export class TaskController implements LocalTask {
@@ -106,8 +106,8 @@ export class TaskController implements LocalTask {
   #hooks: TaskHooks | undefined
   #container: Container | undefined
 
-  #tenure: Tenure = "assigned"
-  #mishap: Mishap = "none"
+  #removal: Removal = "none"
+  #retriedFailure: RetriedFailure = "none"
   /** How often the container or its image was lost before the start. */
   #losses = 0
   /** The command that the engine has not answered yet. */
@@ -144,7 +144,8 @@ export class TaskController implements LocalTask {
     const controller = new TaskController(options, ID, Status, found && containerOfTask(found, Status))
     controller.assign(assignment)
     controller.#hooks = TaskHooks.of(controller.#needAssignment(), controller.#progress.showsStart)
-    if (found?.state === "created" && (found.lacksFiles ?? found.isUnsafe)) controller.#mishap = "container-lost"
+    if (found?.state === "created" && (found.lacksFiles ?? found.isUnsafe))
+      controller.#retriedFailure = "container-lost"
     controller.#progress.showVolumes(found?.volumes)
     controller.#acceptLoss(now)
     return controller
@@ -154,7 +155,7 @@ export class TaskController implements LocalTask {
   static leftover(options: ControllerOptions, now: Instant, taskId: string, found: FoundContainer): TaskController {
     const status: TaskStatus = { Timestamp: toRfc3339(now), State: "remove" }
     const controller = new TaskController(options, taskId, status, containerFrom(found))
-    controller.#tenure = "removing"
+    controller.#removal = "removing"
     return controller
   }
 
@@ -224,7 +225,7 @@ export class TaskController implements LocalTask {
   }
 
   get isRemoving(): boolean {
-    return this.#tenure !== "assigned"
+    return this.#removal !== "none"
   }
 
   /** Its tag, if a database has a container of it on this node. A pull could upgrade that database. */
@@ -246,7 +247,7 @@ export class TaskController implements LocalTask {
   /** Whether the removal is complete. */
   get isGone(): boolean {
     const isIdle = this.#busy === undefined && !this.isRunningHook
-    return this.isRemoving && isIdle && this.containerIds.length === 0 && this.#mishap !== "name-taken"
+    return this.isRemoving && isIdle && this.containerIds.length === 0 && this.#retriedFailure !== "name-taken"
   }
 
   /** Whether the task waits to stop because other nodes may still send it new connections. */
@@ -306,8 +307,8 @@ export class TaskController implements LocalTask {
   }
 
   remove(keepsVolumes = false): void {
-    if (this.#tenure !== "removing-but-keeping-volumes")
-      this.#tenure = keepsVolumes ? "removing-but-keeping-volumes" : "removing"
+    if (this.#removal !== "removing-but-keeping-volumes")
+      this.#removal = keepsVolumes ? "removing-but-keeping-volumes" : "removing"
     if (this.#busy === "pull") this.#busy = undefined
   }
 
@@ -336,8 +337,8 @@ export class TaskController implements LocalTask {
         break
       case "create":
         // What `pre_start` has written to anonymous volumes was lost with the container.
-        if (this.#mishap === "container-lost") this.#hooks = TaskHooks.of(this.#needAssignment(), false)
-        this.#mishap = "none"
+        if (this.#retriedFailure === "container-lost") this.#hooks = TaskHooks.of(this.#needAssignment(), false)
+        this.#retriedFailure = "none"
         this.#container = { id: reply.containerId, name: this.#name, state: "created", pid: 0, exitCode: 0 }
         break
       case "start":
@@ -367,7 +368,7 @@ export class TaskController implements LocalTask {
         this.#health.answered(now, reply)
         break
       case "list":
-        this.#mishap = "none"
+        this.#retriedFailure = "none"
         this.#adopt(reply.containers, now)
     }
   }
@@ -385,7 +386,7 @@ export class TaskController implements LocalTask {
         this.#createFailed(now, error)
         break
       case "start":
-        if (isPruned(error) && this.#mayRetryLoss()) this.#mishap = "container-lost"
+        if (isPruned(error) && this.#mayRetryLoss()) this.#retriedFailure = "container-lost"
         else if (!this.#shouldStop) this.#fail(now, `starting container failed: ${error}`)
         break
       case "stop":
@@ -413,7 +414,7 @@ export class TaskController implements LocalTask {
       return
     }
     if (isNameConflict(error)) {
-      this.#mishap = "name-taken"
+      this.#retriedFailure = "name-taken"
       return
     }
     if (!error.startsWith("invalid mount config") && this.#images.tryReload()) return
@@ -473,7 +474,7 @@ export class TaskController implements LocalTask {
   }
 
   #cleanUp(now: Instant): EngineCommand | undefined {
-    if (this.#mishap === "name-taken") return { op: "list" }
+    if (this.#retriedFailure === "name-taken") return { op: "list" }
     const container = this.#container
     const abort = this.#hooks?.abortSteps(true)
     if (abort !== undefined || container === undefined) return abort
@@ -481,12 +482,12 @@ export class TaskController implements LocalTask {
     if (container.state === "running") return this.#stopCommand(now, container)
     // A removal can keep failing, and no successor should wait for that.
     if (this.#retirement === "due") return { op: "fence", containerId: container.id }
-    const keepsVolumes = this.#tenure === "removing-but-keeping-volumes"
+    const keepsVolumes = this.#removal === "removing-but-keeping-volumes"
     return { op: "remove", containerId: container.id, ...(keepsVolumes && { keepsVolumes }) }
   }
 
   #advance(now: Instant): EngineCommand | undefined {
-    if (this.#mishap === "name-taken") return { op: "list" }
+    if (this.#retriedFailure === "name-taken") return { op: "list" }
     for (;;) {
       const before = this.status
       const command = this.#step(now)
@@ -566,7 +567,7 @@ export class TaskController implements LocalTask {
   #start(now: Instant): EngineCommand | undefined {
     const container = this.#container
     // Removing a container that is gone also deletes the files that were written for it.
-    if (this.#mishap === "container-lost" && this.#filesError === undefined)
+    if (this.#retriedFailure === "container-lost" && this.#filesError === undefined)
       return container ? { op: "remove", containerId: container.id } : this.#prepare(now)
     if (container?.state === "created") return this.#launch(now, container.id)
     if (container === undefined && this.#filesError !== undefined)

@@ -5,8 +5,8 @@ import type { EngineCommand, EngineReply } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { checkResultOf } from "./check-result.ts"
 import type { Container } from "./container.ts"
-import { Reprieve } from "./reprieve.ts"
 import type { TaskProgress } from "./task-progress.ts"
+import { UnhealthyGrace } from "./unhealthy-grace.ts"
 
 /** A container that fails later than this is not suspected of having been importing. */
 const import_ms_max = hours(24)
@@ -22,7 +22,7 @@ interface WatchedTask {
 export class TaskHealth {
   readonly #task: WatchedTask
   readonly #progress: TaskProgress
-  readonly #reprieve: Reprieve
+  readonly #grace: UnhealthyGrace
   #isUnhealthy: boolean
   /** The health of a watching check when its output was last read. */
   #readHealth: Container["health"]
@@ -31,7 +31,7 @@ export class TaskHealth {
   constructor(task: WatchedTask, progress: TaskProgress) {
     this.#task = task
     this.#progress = progress
-    this.#reprieve = new Reprieve(progress)
+    this.#grace = new UnhealthyGrace(progress)
     this.#isUnhealthy = progress.status.IsUnhealthy === true
   }
 
@@ -64,13 +64,13 @@ export class TaskHealth {
   }
 
   nextWake(): Instant | undefined {
-    return this.#reprieve.nextLook
+    return this.#grace.nextLook
   }
 
-  /** Gives up on a container that fails its health check, unless the rules in reprieve.ts may spare it. */
+  /** Gives up on a container that fails its health check, unless the rules in unhealthy-grace.ts may spare it. */
   judge(): void {
     if (!this.isFailing) {
-      this.#reprieve.end()
+      this.#grace.end()
       return
     }
     if (this.#progress.status.ImportingSince) return
@@ -82,7 +82,7 @@ export class TaskHealth {
   /** What to ask the engine about the running container, if anything. */
   question(now: Instant, { id, health = "starting" }: Container): EngineCommand | undefined {
     const op = this.#progress.status.ImportingSince ? "health" : "activity"
-    if (this.isFailing) return now < (this.#reprieve.nextLook ?? now) ? undefined : { op, containerId: id }
+    if (this.isFailing) return now < (this.#grace.nextLook ?? now) ? undefined : { op, containerId: id }
     const hasNewResult = this.#isWatchingCheck && health !== "starting" && health !== this.#readHealth
     return hasNewResult ? { op: "health", containerId: id } : undefined
   }
@@ -93,11 +93,11 @@ export class TaskHealth {
       if (!this.isFailing) return
       const { Reason = "" } = checkResultOf(true, reply, this.#task.assignment)
       this.#progress.showWait(now, `its first import gets up to an hour, although its health check fails: ${Reason}`)
-      if (!this.#reprieve.extendImport(now, ImportingSince)) this.#giveUp()
+      if (!this.#grace.extendImport(now, ImportingSince)) this.#giveUp()
     } else if (reply.op === "health") {
       this.#readHealth = this.#task.container?.health
       this.#progress.showCheck(checkResultOf(this.#readHealth === "unhealthy", reply, this.#task.assignment))
-    } else if (this.isFailing && !this.#reprieve.extend(now, reply)) this.#giveUp()
+    } else if (this.isFailing && !this.#grace.extend(now, reply)) this.#giveUp()
   }
 
   #giveUp(): void {

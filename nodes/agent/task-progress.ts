@@ -75,7 +75,7 @@ export class TaskProgress {
       this.#status = { ...this.#status, Revived: { Number: Revived.Number + 1, IsRunning } }
   }
 
-  showSparing(Since: string | undefined): void {
+  showSpared(Since: string | undefined): void {
     const { Spared } = this.#status
     if (Spared?.Since !== Since)
       this.#status = { ...this.#status, Spared: { Number: (Spared?.Number ?? 0) + 1, ...(Since && { Since }) } }

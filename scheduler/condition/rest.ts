@@ -12,7 +12,7 @@ import { checkStateOf } from "./check.ts"
 import { monitorOf, outlooks, type ServiceCondition } from "./condition.ts"
 import { probationOf, type SlotCondition } from "./slot.ts"
 
-export interface Unrest {
+export interface NotConverged {
   readonly text: string
   /** Waiting does not help. */
   readonly isFinal?: boolean
@@ -22,12 +22,12 @@ export interface Unrest {
  * Why a service is not well, or not at rest. Undefined if it is both, or if its kind is not waited for.
  * `stack`: see `kindOf`.
  */
-export function unrestOf(
+export function whyNotConverged(
   service: Service,
   condition: ServiceCondition<Task>,
   nodes: Iterable<Node>,
   stack?: ReadonlyArray<ServiceSpec>,
-): Unrest | undefined {
+): NotConverged | undefined {
   const { awaited, onFailure } = rulesOf(service.Spec, stack)
   if (awaited === "nothing" || (onFailure !== "fail" && outlooks[condition.state] === "stuck")) return undefined
 
@@ -45,11 +45,11 @@ export function unrestOf(
   return { text: `${Name}: ${progressOf(service, condition)}`, isFinal: outlook === "stuck" }
 }
 
-/** What `unrestOf` says of a replicated service that is being updated. It needs no task for that. */
+/** What `whyNotConverged` says of a replicated service that is being updated. It needs no task for that. */
 export function unfinishedUpdateOf(
   { Spec, UpdateStatus }: Service,
   stack: ReadonlyArray<ServiceSpec>,
-): Unrest | undefined {
+): NotConverged | undefined {
   const state = UpdateStatus?.State
   if (state !== "updating" && state !== "rollback_started") return undefined
   if (modeOf(Spec) !== "replicated" || rulesOf(Spec, stack).awaited === "nothing") return undefined

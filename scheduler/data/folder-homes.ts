@@ -2,12 +2,12 @@
 
 import { replicasOf } from "../../core/model/defaults.ts"
 import {
+  compareFolders,
   type FolderDoubt,
   type FolderFacts,
   type FolderHome,
   haveSameIdentity,
   isBlank,
-  kinshipOf,
 } from "../../core/model/folders.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -115,7 +115,7 @@ function doubtAbout(start: Start, use: FolderUse): FolderDoubt | undefined {
   // Replicas that only read a folder are meant to take any node's.
   const takesAny = !isWritable && !runsAlone(mountingSpec(reader, task))
   if (origin === nodeId || takesAny || isChosenFor(reader, task, folder, nodeId)) return undefined
-  const Kind = kinshipOf(homeFacts(task, before, folder), facts)
+  const Kind = compareFolders(homeFacts(task, before, folder), facts)
   return Kind === "copy" || Kind === "twin" ? { Kind, Node: origin } : undefined
 }
 

@@ -15,13 +15,13 @@ import { isDataFolder, isWithin } from "../../core/model/databases.ts"
 import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { supports } from "../../core/model/features.ts"
 import {
+  compareFolders,
   type FolderFacts,
   type FolderHome,
   type FolderState,
   haveSameIdentity,
   isBlank,
   isReportablePath,
-  kinshipOf,
 } from "../../core/model/folders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
@@ -135,16 +135,16 @@ export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: str
   if (home.Node === nodeId) return isBlank(state) ? "blank" : undefined
   if (state === "filled" && isChosenFor(reader, task, path, nodeId)) return undefined
 
-  const kinship = kinshipOf(homeFacts(task, home, path), factsOn(task, path, nodeId))
+  const relation = compareFolders(homeFacts(task, home, path), factsOn(task, path, nodeId))
   if (!isBlank(stateOn(task, path, home.Node))) {
     if (isBlank(state)) return "blank"
-    return kinship === "copy" ? "copy" : undefined
+    return relation === "copy" ? "copy" : undefined
   }
 
   // The files have left the home. A folder that existed beside them is not where they went.
-  if (kinship === "shared") return undefined
+  if (relation === "shared") return undefined
   if (haveSameIdentity(home.Elsewhere?.[path]?.[nodeId]?.Facts, factsOn(task, path, nodeId))) return "copy"
-  if (kinship === "twin" || !expectsFiles(home, path)) return undefined
+  if (relation === "twin" || !expectsFiles(home, path)) return undefined
   return state === "filled" ? "copy" : "blank"
 }
 

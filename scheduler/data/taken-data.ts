@@ -62,7 +62,7 @@ function takenFrom(before: ServiceSpec, after: ServiceSpec, context: Context): R
     const old = earlier && isOpenToAll(earlier) ? undefined : earlier
     if (describe(old) === describe(next) || (!old && next && isOpenToAll(next))) return []
     const isStranded = old !== undefined && strands(old, [...has.values()], context)
-    const Stake = isStranded ? "data" : stakeOf(old, next, !context.neverRan?.includes(before.Name))
+    const Stake = isStranded ? "data" : whatIsLost(old, next, !context.neverRan?.includes(before.Name))
     if (Stake === undefined) return []
 
     const common = { Service: before.Name, Target, Stake }
@@ -134,7 +134,7 @@ function strands(old: Place, next: ReadonlyArray<Place>, { folders, written }: C
 }
 
 /** For a place that changes without leaving data behind. Undefined if that does not matter. */
-function stakeOf(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
+function whatIsLost(old: Place | undefined, next: Place | undefined, hasRun: boolean): Stake | undefined {
   if (old?.kind === "anchor" || next?.kind === "anchor") return undefined
   if (old && next && hasRun && holdsData(old)) return "data"
   // A new volume may cover files that the cluster knows nothing of.

@@ -14,29 +14,29 @@ import { type DueTimes, onTime_ms } from "./due-times.ts"
 
 export type Job = Pick<Service, "Spec" | "SpecVersion" | "Runs">
 
-export interface Fate {
+export interface DueDecision {
   readonly due: Instant
   /**
    * "queue": its run starts when `stepOfQueued` says so, as a rule at once. "defer": the same, although the current run
    * forbids that, because that run has started late. Otherwise it is missed for this reason.
    */
-  readonly fate: "queue" | "defer" | MissedRun["Because"]
+  readonly action: "queue" | "defer" | MissedRun["Because"]
 }
 
 /** What becomes of the due times that have come, the earliest first. At most one of them gets a run. */
-export function fatesOf({ Spec, Runs = {} }: Job, { onTime, late }: DueTimes): ReadonlyArray<Fate> {
+export function decideDueTimes({ Spec, Runs = {} }: Job, { onTime, late }: DueTimes): ReadonlyArray<DueDecision> {
   const { Concurrency = "forbid", MissedFires = "one" } = triggersOf(Spec)
   const { Current, Queued } = Runs
   const makesUp = late !== undefined && MissedFires === "one"
-  const skipped: ReadonlyArray<Fate> = late === undefined || makesUp ? [] : [{ due: late, fate: "outage" }]
+  const skipped: ReadonlyArray<DueDecision> = late === undefined || makesUp ? [] : [{ due: late, action: "outage" }]
   const due = onTime ?? (makesUp ? late : undefined)
   if (due === undefined) return skipped
-  if (Current === undefined) return [...skipped, { due, fate: "queue" }]
-  if (Queued !== undefined) return [...skipped, { due, fate: "overlap" }]
+  if (Current === undefined) return [...skipped, { due, action: "queue" }]
+  if (Queued !== undefined) return [...skipped, { due, action: "overlap" }]
 
   // After an outage, the end of the last run may only have gone unreported, so the run that makes up waits for it.
-  if (Concurrency === "queue" || makesUp) return [...skipped, { due, fate: "queue" }]
-  return [...skipped, { due, fate: Current.Delay && !Current.Dropped ? "defer" : "overlap" }]
+  if (Concurrency === "queue" || makesUp) return [...skipped, { due, action: "queue" }]
+  return [...skipped, { due, action: Current.Delay && !Current.Dropped ? "defer" : "overlap" }]
 }
 
 const dependencyWait_ms_max = minutes(10)

@@ -7,7 +7,7 @@ import type { Service } from "../../core/model/service.ts"
 import { Timers } from "../../core/timers.ts"
 import { scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { endOfWait, type Fate, fatesOf, stepAfterOutage, stepOfQueued } from "./decisions.ts"
+import { type DueDecision, decideDueTimes, endOfWait, stepAfterOutage, stepOfQueued } from "./decisions.ts"
 import { dueTimes, nextUnstarted, withStarted } from "./due-times.ts"
 import { unreadyDependencies } from "./readiness.ts"
 import { changeRuns, followRun, missRun, startRun } from "./runs.ts"
@@ -139,14 +139,14 @@ function keepSchedule(turn: CycleInput, job: Service): Service {
 
 function fire(turn: CycleInput, job: Service, nextDue: NextDue, planned: Instant): Service {
   const times = dueTimes(nextDue, job.Runs?.Started ?? [], planned, turn.tx.wallTime)
-  return fatesOf(job, times).reduce((changed, fate) => applyFate(turn, changed, nextDue, fate), job)
+  return decideDueTimes(job, times).reduce((changed, decision) => applyDecision(turn, changed, nextDue, decision), job)
 }
 
-function applyFate(turn: CycleInput, job: Service, nextDue: NextDue, { due, fate }: Fate): Service {
+function applyDecision(turn: CycleInput, job: Service, nextDue: NextDue, { due, action }: DueDecision): Service {
   const { tx } = turn
-  if (fate === "overlap" || fate === "outage") return missRun(tx, job, due, fate)
+  if (action === "overlap" || action === "outage") return missRun(tx, job, due, action)
 
   const Started = withStarted(nextDue, job.Runs?.Started ?? [], due)
-  const Waiting = fate === "defer" ? { Due: due, Since: Math.floor(tx.steadyTime), For: [] } : undefined
+  const Waiting = action === "defer" ? { Due: due, Since: Math.floor(tx.steadyTime), For: [] } : undefined
   return changeRuns(tx, job, { Started, Queued: due, Waiting })
 }

@@ -1,12 +1,12 @@
 // What nodes are asked about host folders, and where their answers go.
 
 import {
+  compareFolders,
   type FolderHome,
   type FolderLook,
   type FolderState,
   type FolderSurvey,
   isReportablePath,
-  kinshipOf,
 } from "../../core/model/folders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
 import { pathKey } from "../../core/model/project-files.ts"
@@ -124,7 +124,7 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
       State === "filled" &&
       home &&
       home.Node !== nodeId &&
-      kinshipOf(homeFacts(task, home, path), look.Facts) === "unknown"
+      compareFolders(homeFacts(task, home, path), look.Facts) === "unknown"
     if (isSame || isUnproven || State === "unknown") return undefined
   }
   const Folders = withLooks(task.Folders ?? { Answers: {} }, path, [[nodeId, look]])

@@ -7,7 +7,7 @@ import type { JobRun, JobRuns } from "../../core/model/job-runs.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
 import {
-  fatesOf,
+  decideDueTimes,
   type Job,
   resultOfRun,
   stepAfterOutage,
@@ -44,8 +44,8 @@ describe("a due time", () => {
     ["waits for a run that has started late", job({ Current: late }), { onTime: 2 }, "defer 2"],
     ["waits for such a run only once", job({ Current: { ...late, Dropped: 1 } }), { onTime: 2 }, "overlap 2"],
   ])("%s", (_, given, times, expected) => {
-    const fates = fatesOf(given, times).map(({ fate, due }) => `${fate} ${due}`)
-    expect(fates.join(", ")).toBe(expected)
+    const decisions = decideDueTimes(given, times).map(({ action, due }) => `${action} ${due}`)
+    expect(decisions.join(", ")).toBe(expected)
   })
 })
 

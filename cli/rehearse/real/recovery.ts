@@ -11,9 +11,9 @@ import { quorumOf } from "../../../nodes/protocol/quorum.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { duration } from "../../../rehearsal/words.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
-import { unrestOf } from "../../../scheduler/condition/rest.ts"
+import { whyNotConverged } from "../../../scheduler/condition/rest.ts"
 import type { Cli } from "../../cli.ts"
-import { runningSince } from "../../stack/unrest.ts"
+import { runningSince } from "../../stack/not-converged.ts"
 import { fetchStatus } from "../../watch/fetch.ts"
 import { conditionsOf } from "../../watch/task-counts.ts"
 import type { Progress } from "./progress.ts"
@@ -97,8 +97,8 @@ function lookAt(status: ClusterStatus | undefined, { stack, killed, stuck }: Wat
       }
     }
     // The rehearsal's own runs of a check are newer than its state.
-    const unrest = checkKindOf(Spec) ? undefined : unrestOf(service, condition, status.nodes)
-    if (unrest) return { name, text: descope(stack, unrest.text), isStarting: false }
+    const waitsFor = checkKindOf(Spec) ? undefined : whyNotConverged(service, condition, status.nodes)
+    if (waitsFor) return { name, text: descope(stack, waitsFor.text), isStarting: false }
 
     // A proxy that keeps an old address works for as long as the old task does.
     const isStopping = status.tasks.some(

@@ -59,8 +59,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (after.ImportingSince !== before.ImportingSince) return after.ImportingSince !== undefined
   const prefetches = (after.Prefetched?.Revision ?? 0) - (before.Prefetched?.Revision ?? 0)
   if (prefetches !== 0) return prefetches > 0
-  const sparings = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)
-  if (sparings !== 0) return sparings > 0
+  const changes = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)
+  if (changes !== 0) return changes > 0
   const results = (after.Check?.Number ?? 0) - (before.Check?.Number ?? 0)
   if (results !== 0) return results > 0
   if (after.Check) return (after.CheckTrend?.Number ?? 0) > (before.CheckTrend?.Number ?? 0)

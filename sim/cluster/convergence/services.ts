@@ -7,7 +7,7 @@ import { complete } from "../../../core/work.ts"
 import { pauseFor } from "../../../nodes/manager/dispatcher/news-pace.ts"
 import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
-import { timeToProve, unfinishedUpdateOf, unrestOf } from "../../../scheduler/condition/rest.ts"
+import { timeToProve, unfinishedUpdateOf, whyNotConverged } from "../../../scheduler/condition/rest.ts"
 import type { World } from "../world.ts"
 import type { Problem } from "./problem.ts"
 import { containerOf } from "./tasks.ts"
@@ -34,10 +34,10 @@ const conditionOf = perEntry(
 /** Why a service is not well, or not at rest. Undefined if it is both. */
 export const serviceProblem = perEntry((store, service): Problem | undefined => {
   const dependants = store.find("services", "dependency", service.Spec.Name).map(({ Spec }) => Spec)
-  const unrest =
+  const waitsFor =
     unfinishedUpdateOf(service, dependants) ??
-    unrestOf(service, conditionOf(store, service), store.all("nodes"), dependants)
-  return unrest && { ...unrest, service }
+    whyNotConverged(service, conditionOf(store, service), store.all("nodes"), dependants)
+  return waitsFor && { ...waitsFor, service }
 })
 
 /** Whether it is a container of `compose run` that has not ended yet. */

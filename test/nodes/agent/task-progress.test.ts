@@ -27,12 +27,12 @@ describe.each<readonly [string, (progress: TaskProgress) => void, object]>([
   })
 })
 
-it("each change of a verdict, a revival or a reprieve gets the next number", () => {
+it("each change of a verdict, a revival or a grace period gets the next number", () => {
   const progress = progressIn("running")
   for (const isSo of [true, true, false]) {
     progress.showCheck({ IsFailing: isSo } as never)
     progress.showRevival(isSo)
-    progress.showSparing(isSo ? "then" : undefined)
+    progress.showSpared(isSo ? "then" : undefined)
   }
   const { Check, Revived, Spared } = progress.status
   expect([Check, Revived, Spared]).toEqual([

@@ -20,7 +20,7 @@ function failureOf(seed: number): string {
 const isFoundAs = (what: RegExp) => expect(findSeed(100, (seed) => what.test(failureOf(seed)))).toBeDefined()
 
 it("a database that takes a copy for shared storage is found", () => {
-  vi.mocked(facts.kinshipOf).mockReturnValue("shared")
+  vi.mocked(facts.compareFolders).mockReturnValue("shared")
   isFoundAs(/has [1-9]\d* of \d+ rows/)
 })
 

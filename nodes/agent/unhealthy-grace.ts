@@ -14,14 +14,14 @@ import type { EngineReply } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import type { TaskProgress } from "./task-progress.ts"
 
-const reprieve_ms_max = minutes(60)
+const grace_ms_max = minutes(60)
 const lookInterval_ms = seconds(2)
 
 export const isReplicaWithData = ({ task, serviceLabels }: Assignment, mounts: ReadonlyArray<Mount> = []): boolean =>
   isOfProject(serviceLabels) && task.JobIteration === undefined && mountsData(mounts)
 
 /** Decides how long an unhealthy container runs on. The task's status says since when, so that outlasts the daemon. */
-export class Reprieve {
+export class UnhealthyGrace {
   readonly #progress: TaskProgress
   /** How many of the failed checks in a row do not count. */
   #excused: number | undefined
@@ -36,9 +36,9 @@ export class Reprieve {
   extend(now: Instant, { runsCommand, failures, retries }: Extract<EngineReply, { op: "activity" }>): boolean {
     const since = this.#progress.status.Spared?.Since
     if (since === undefined && !runsCommand) return false
-    if (since === undefined) this.#progress.showSparing(toRfc3339(now))
+    if (since === undefined) this.#progress.showSpared(toRfc3339(now))
 
-    const isOverdue = since !== undefined && now - fromRfc3339(since) >= reprieve_ms_max
+    const isOverdue = since !== undefined && now - fromRfc3339(since) >= grace_ms_max
     if (this.#excused === undefined || (runsCommand && !isOverdue)) this.#excused = failures
     this.nextLook = now + lookInterval_ms
     return failures - this.#excused < retries
@@ -46,7 +46,7 @@ export class Reprieve {
 
   /** Returns whether the import that has begun at that time is still spared. */
   extendImport(now: Instant, since: string): boolean {
-    this.nextLook = fromRfc3339(since) + reprieve_ms_max
+    this.nextLook = fromRfc3339(since) + grace_ms_max
     return now < this.nextLook
   }
 
@@ -54,6 +54,6 @@ export class Reprieve {
   end(): void {
     this.#excused = undefined
     this.nextLook = undefined
-    this.#progress.showSparing(undefined)
+    this.#progress.showSpared(undefined)
   }
 }

@@ -13,7 +13,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ReleaseView } from "../../nodes/protocol/status.ts"
 import { checkStateOf } from "../../scheduler/condition/check.ts"
 import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
-import { timeToProve, type Unrest, unrestOf } from "../../scheduler/condition/rest.ts"
+import { type NotConverged, timeToProve, whyNotConverged } from "../../scheduler/condition/rest.ts"
 import { countTasks } from "../watch/task-counts.ts"
 
 export const servicesOf = ({ services }: ClusterStatus, stack: string): ReadonlyArray<Service> =>
@@ -32,7 +32,7 @@ function isUnrunCheck(service: Service, condition: ServiceCondition<Task>): bool
 }
 
 /** Why a stack is not well, or not at rest, as far as the managers know. */
-export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unrest> {
+export function* notConvergedIn(status: ClusterStatus, stack: string): Generator<NotConverged> {
   const services = servicesOf(status, stack)
   const specs = services.map(({ Spec }) => Spec)
   const release = lastReleaseOf(status, stack)
@@ -41,15 +41,15 @@ export function* unrestIn(status: ClusterStatus, stack: string): Generator<Unres
 
   for (const [service, condition] of countTasks({ ...status, services }).conditions) {
     const { Name } = service.Spec
-    const unrest = unrestOf(service, condition, status.nodes, specs)
+    const waitsFor = whyNotConverged(service, condition, status.nodes, specs)
     const isYoung = condition.slots.some(
       (slot) => slot.state === "running" && status.now - runningSince(slot.task) < timeToProve(service, slot),
     )
     // A rollback may still repair it.
-    if (unrest)
+    if (waitsFor)
       yield {
-        text: isStopped(service.Spec) ? `${Name}: it is stopped` : unrest.text,
-        isFinal: unrest.isFinal === true && !isOpen,
+        text: isStopped(service.Spec) ? `${Name}: it is stopped` : waitsFor.text,
+        isFinal: waitsFor.isFinal === true && !isOpen,
       }
     else if (isYoung) yield { text: `${Name}: a task has just started` }
     // Not final: it still gets its turn if the failed service recovers by itself.
@@ -67,7 +67,7 @@ export async function unconfirmedIn(
   engine: Engine,
   status: ClusterStatus,
   stack: string,
-): Promise<ReadonlyArray<Unrest>> {
+): Promise<ReadonlyArray<NotConverged>> {
   const ids = servicesOf(status, stack).map(({ ID }) => ID)
   const running = status.tasks.filter(
     ({ ServiceID, DesiredState, Status }) =>
