@@ -136,9 +136,9 @@ function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstac
 
 const verdicts = ["problem", "known", "accepted", "note"] as const
 /** Only a problem fails the rehearsal. */
-export type Verdict = (typeof verdicts)[number]
+export type FindingVerdict = (typeof verdicts)[number]
 
-export const verdictOf = ({ level, accepted, isKnown }: Finding): Verdict =>
+export const verdictOf = ({ level, accepted, isKnown }: Finding): FindingVerdict =>
   accepted !== undefined ? "accepted" : isKnown ? "known" : level
 
 /** Serious problems, serious notes, minor findings, general advice, and last what a baseline or an acceptance excuses. */
@@ -171,7 +171,7 @@ export const isAdvice = ({ id, facts, severity, level, isDoubtful }: Finding): b
 
 /** Findings of one rule, in words for a person. */
 export interface Statement extends ReturnType<Rule["words"]> {
-  readonly level: Verdict
+  readonly level: FindingVerdict
   readonly findings: readonly [Finding, ...Array<Finding>]
 }
 

@@ -10,7 +10,7 @@ import { parseArgs } from "node:util"
 import { rolldown } from "rolldown"
 import { type PlantedBug, plantedBugs } from "./bugs.ts"
 import { orchestratorBugs } from "./orchestrator-bugs.ts"
-import type { Finding, SearchOptions } from "./search.ts"
+import type { FoundBug, SearchOptions } from "./search.ts"
 
 const { values } = parseArgs({
   options: {
@@ -32,7 +32,7 @@ const options: SearchOptions = {
 
 const isStack = values.property === "stack"
 
-async function search(bug?: PlantedBug): Promise<Finding> {
+async function search(bug?: PlantedBug): Promise<FoundBug> {
   const plant = ({ name, file, right, wrong }: PlantedBug) => ({
     name: "plant",
     transform: {

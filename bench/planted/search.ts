@@ -14,7 +14,7 @@ export interface SearchOptions {
   readonly countsAll: boolean
 }
 
-export interface Finding {
+export interface FoundBug {
   readonly runs: number
   readonly cpu_s: number
   readonly failures: ReadonlyArray<{ readonly what: string; readonly schedule?: chaos.Schedule }>
@@ -77,7 +77,7 @@ function used_s(): number {
   return (user + system) / 1e6
 }
 
-const failures: Array<Finding["failures"][number]> = []
+const failures: Array<FoundBug["failures"][number]> = []
 const goesOn = (schedule: chaos.Schedule): boolean => {
   const { failure } = chaos.runSchedule(schedule, checks, runOptions)
   if (failure) failures.push({ what: `${failure.kind}: ${failure.what.replace(`${failure.kind}, `, "")}`, schedule })
@@ -90,4 +90,4 @@ const { numRuns, errorInstance } = fc.check(fc.property(schedules, goesOn), {
 })
 // A bug may show as early as in the setup, which throws.
 if (errorInstance instanceof TypeError) failures.push({ what: errorInstance.message })
-console.log(JSON.stringify({ runs: numRuns, cpu_s: used_s(), failures } satisfies Finding))
+console.log(JSON.stringify({ runs: numRuns, cpu_s: used_s(), failures } satisfies FoundBug))

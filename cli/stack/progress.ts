@@ -1,6 +1,6 @@
 import { linesOf } from "../../client/output.ts"
 import type { Observation, WatchedService } from "../../client/release/events.ts"
-import { exitCodes, type Verdict } from "../../client/release/exit-codes.ts"
+import { type DeployVerdict, exitCodes } from "../../client/release/exit-codes.ts"
 import { gapInReason } from "../../core/model/check.ts"
 import { descope } from "../../core/model/stack.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -18,7 +18,7 @@ export interface Progress {
   show(service: WatchedService, seen: Observation): void
   /** `isRoutine`: it waits for a dependency with which nothing is wrong. */
   showWait(service: WatchedService, text: string, isRoutine: boolean): void
-  showVerdict(service: WatchedService, verdict: Verdict): void
+  showVerdict(service: WatchedService, verdict: DeployVerdict): void
   showCauses(causes: ReadonlyArray<ShownEvent>): void
   showNote(text: string): void
 }
@@ -62,7 +62,7 @@ export class StackProgress implements Progress {
     this.#showText(service, text)
   }
 
-  showVerdict(service: WatchedService, verdict: Verdict): void {
+  showVerdict(service: WatchedService, verdict: DeployVerdict): void {
     this.#showText(service, resultOfCheck(service, verdict) ?? verdict)
   }
 
@@ -116,7 +116,7 @@ export class ProjectProgress implements Progress {
     this.#set(service, text, isRoutine ? "busy" : "news")
   }
 
-  showVerdict(service: WatchedService, verdict: Verdict): void {
+  showVerdict(service: WatchedService, verdict: DeployVerdict): void {
     const isWell = exitCodes[verdict] === 0
     if (!isWell) this.#hidden.delete(service.name)
     // Only the result line says "converged", since the release may still fail.
@@ -145,7 +145,7 @@ function describeRunning({ condition }: WatchedService): string {
 }
 
 /** "passed", "not run", or "inconclusive" with the reason. */
-function resultOfCheck({ isCheck, reason }: WatchedService, verdict: Verdict): string | undefined {
+function resultOfCheck({ isCheck, reason }: WatchedService, verdict: DeployVerdict): string | undefined {
   if (!isCheck || exitCodes[verdict] !== 0) return undefined
   const gap = gapInReason(reason)
   return gap ? `inconclusive: ${gap}` : reason

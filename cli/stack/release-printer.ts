@@ -1,6 +1,6 @@
 import { linesOf } from "../../client/output.ts"
 import type { OnReleaseEvent, Undoing } from "../../client/release/events.ts"
-import type { Verdict } from "../../client/release/exit-codes.ts"
+import type { DeployVerdict } from "../../client/release/exit-codes.ts"
 import { describeCopy } from "../../core/model/rollback-copy.ts"
 import type { Output } from "./live-lines.ts"
 import { rollbackLines } from "./plan/rollback.ts"
@@ -50,8 +50,8 @@ export function releasePrinter(cli: Output, { stack, progress, hintsFor }: Optio
   }
 }
 
-const notJudged: ReadonlyArray<Verdict> = ["superseded", "unknown", "interrupted"]
-const unfinished: ReadonlyArray<Verdict> = ["interrupted", "timed out", "unknown"]
+const notJudged: ReadonlyArray<DeployVerdict> = ["superseded", "unknown", "interrupted"]
+const unfinished: ReadonlyArray<DeployVerdict> = ["interrupted", "timed out", "unknown"]
 
 const describeUndoing = (stack: string, { restores, steps, copies, migration }: Undoing): ReadonlyArray<string> => [
   ...(restores ? [linesOf(rollbackLines(stack, { Steps: steps, Restores: restores }))] : []),

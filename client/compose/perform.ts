@@ -33,7 +33,7 @@ export interface PerformOptions {
 }
 
 /** What an operation may say instead of that it is done. */
-export type Outcome = string | undefined
+export type OperationNote = string | undefined
 
 /** Asks the engine for one thing, and waits until it is done. */
 export async function perform(
@@ -41,7 +41,7 @@ export async function perform(
   opened: OpenProject,
   operation: Operation,
   options: PerformOptions,
-): Promise<Outcome> {
+): Promise<OperationNote> {
   const { engine } = caller
   const { project } = opened
   const query = { t: options.timeout }
@@ -168,7 +168,7 @@ async function reconnect(
 }
 
 /** What somebody else uses stays. */
-async function removeUnused(act: () => Promise<void>): Promise<Outcome> {
+async function removeUnused(act: () => Promise<void>): Promise<OperationNote> {
   try {
     await act()
     return

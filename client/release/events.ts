@@ -2,7 +2,7 @@ import type { ShownEvent } from "../../nodes/protocol/history.ts"
 import type { ShownRelease, ShownStep } from "../../nodes/protocol/release.ts"
 import type { ServiceCondition } from "../../scheduler/condition/condition.ts"
 import type { Node, Service, Task } from "../types.ts"
-import type { Verdict } from "./exit-codes.ts"
+import type { DeployVerdict } from "./exit-codes.ts"
 
 export type OnSteps = (steps: ReadonlyArray<ShownStep>) => void
 
@@ -45,13 +45,13 @@ export type ReleaseEvent =
       readonly isRoutine: boolean
     }
   /** A later poll may revoke it. */
-  | { readonly type: "service-verdict"; readonly service: WatchedService; readonly verdict: Verdict }
+  | { readonly type: "service-verdict"; readonly service: WatchedService; readonly verdict: DeployVerdict }
   | { readonly type: "undoing"; readonly undoing: Undoing }
   /** New failures in the cluster's history. */
   | { readonly type: "causes"; readonly causes: ReadonlyArray<ShownEvent> }
   | { readonly type: "pull-retried"; readonly name: string }
   /** `report`: lines with its problems, their evidence and what to do. */
-  | { readonly type: "service-failed"; readonly name: string; readonly verdict: Verdict; readonly report: string }
-  | { readonly type: "verdict"; readonly verdict: Verdict; readonly converged: number; readonly services: number }
+  | { readonly type: "service-failed"; readonly name: string; readonly verdict: DeployVerdict; readonly report: string }
+  | { readonly type: "verdict"; readonly verdict: DeployVerdict; readonly converged: number; readonly services: number }
 
 export type OnReleaseEvent = (event: ReleaseEvent) => void

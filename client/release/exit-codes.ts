@@ -14,10 +14,10 @@ export const exitCodes = {
 } as const
 
 /** Outcome of a deploy, for one service or the whole stack. */
-export type Verdict = keyof typeof exitCodes
+export type DeployVerdict = keyof typeof exitCodes
 
 /** The worst comes first. */
-const order: ReadonlyArray<Verdict> = [
+const order: ReadonlyArray<DeployVerdict> = [
   "superseded",
   "failed",
   "rolled back",
@@ -30,7 +30,7 @@ const order: ReadonlyArray<Verdict> = [
 ]
 
 /** Outcome of a stack: the worst of its services'. `completed` only if all have completed. */
-export const worst = (verdicts: ReadonlyArray<Verdict>): Verdict =>
+export const worst = (verdicts: ReadonlyArray<DeployVerdict>): DeployVerdict =>
   order.find((verdict) => verdicts.includes(verdict)) ?? "converged"
 
 /** The services of such a release have converged. */

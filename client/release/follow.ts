@@ -10,13 +10,13 @@ import type { Task } from "../types.ts"
 import { CauseFeed } from "./causes.ts"
 import { type Deadline, type ReleaseCaller, silence_ms_max } from "./deadline.ts"
 import type { OnReleaseEvent } from "./events.ts"
-import { exitCodes, type Verdict } from "./exit-codes.ts"
+import { type DeployVerdict, exitCodes } from "./exit-codes.ts"
 import { FallbackJudge } from "./fallback-judge.ts"
 import { StackView, type ViewedService } from "./stack-view.ts"
 
 /** How a wait has ended for one service. */
 interface Outcome {
-  readonly verdict: Verdict
+  readonly verdict: DeployVerdict
   readonly reason?: string | undefined
 }
 
@@ -43,7 +43,7 @@ interface Watched {
   isCheck?: boolean
   isRetryShown?: boolean
   /** As of the last look. */
-  verdict?: Verdict | undefined
+  verdict?: DeployVerdict | undefined
   reason?: string | undefined
 }
 
@@ -99,17 +99,17 @@ class StackWatch {
     const byId = new Map(verdicts?.map((verdict) => [verdict.ID, verdict]))
 
     for (const watched of this.services) {
-      const { Verdict, Reason } = byId.get(watched.id) ?? removed
+      const { DeployVerdict, Reason } = byId.get(watched.id) ?? removed
       const viewed = this.#view.services.get(watched.id)
-      if (viewed && Verdict !== "superseded") {
+      if (viewed && DeployVerdict !== "superseded") {
         watched.condition = complete(conditionInDeploy(viewed.service, viewed.tasks, look))
         watched.isCheck = isCheck(viewed.service.Spec)
         // Its tasks may still be those of its last run.
-        if (watched.isCheck && !Verdict) this.#reportWait(watched, Reason ?? "checking", true)
-        if (!watched.isCheck && (!Verdict || Verdict !== watched.verdict))
+        if (watched.isCheck && !DeployVerdict) this.#reportWait(watched, Reason ?? "checking", true)
+        if (!watched.isCheck && (!DeployVerdict || DeployVerdict !== watched.verdict))
           await this.#reportProgress(watched, viewed, look)
       }
-      watched.verdict = Verdict
+      watched.verdict = DeployVerdict
       watched.reason = Reason
     }
     for (const watched of this.services)

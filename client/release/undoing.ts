@@ -3,10 +3,10 @@ import * as api from "../api/index.ts"
 import { CliError } from "../errors.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
 import type { OnReleaseEvent, Undoing } from "./events.ts"
-import { failsOnlyChecks, notTheCause, type Verdict } from "./exit-codes.ts"
+import { type DeployVerdict, failsOnlyChecks, notTheCause } from "./exit-codes.ts"
 
 export interface Undone {
-  readonly verdict: Verdict
+  readonly verdict: DeployVerdict
   /** Follows "Release 2 has failed, and". */
   readonly ending: string
 }

@@ -11,7 +11,7 @@ import { CliError, ifAnswered } from "../errors.ts"
 import { linesOf } from "../output.ts"
 import { resetWarnings, volumesIfKnown } from "../volumes.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
-import { exitCodes, failsOnlyChecks, notTheCause, type Verdict, worst } from "./exit-codes.ts"
+import { type DeployVerdict, exitCodes, failsOnlyChecks, notTheCause, worst } from "./exit-codes.ts"
 import type { Followed, FollowOptions } from "./follow.ts"
 import { stackFilter } from "./namespace.ts"
 
@@ -71,7 +71,7 @@ async function conclude(
   specs: ReadonlyArray<ServiceSpec>,
   followed: ReadonlyArray<Followed>,
   release: ShownRelease | undefined,
-): Promise<Verdict> {
+): Promise<DeployVerdict> {
   const { caller } = deadline
   const { explain, explainSkippedJobs } = await import("./failure.ts")
   const mayFail = (name: string): boolean =>

@@ -43,7 +43,7 @@ import { asUnderstood, refusalOf } from "./permission.ts"
 import { FileTimes } from "./preconditions/file-times.ts"
 import { preconditionsOfStart } from "./preconditions/list.ts"
 import { NeededFolders } from "./preconditions/needed-folders.ts"
-import { firstObstacle, firstUnmet, type Launch, type Verdict } from "./preconditions/precondition.ts"
+import { firstObstacle, firstUnmet, type Launch, type PreconditionState } from "./preconditions/precondition.ts"
 import type { MountingTask } from "./predecessor.ts"
 import { StopDelay } from "./stop-delay.ts"
 import { hasRunningSuccessor, type LocalTask, losesItsData } from "./succession.ts"
@@ -605,7 +605,11 @@ export class TaskController implements LocalTask {
   }
 
   /** Does what the verdict of a precondition says. */
-  #follow(now: Instant, verdict: Verdict, proceed: () => EngineCommand | undefined): EngineCommand | undefined {
+  #follow(
+    now: Instant,
+    verdict: PreconditionState,
+    proceed: () => EngineCommand | undefined,
+  ): EngineCommand | undefined {
     switch (verdict.type) {
       case "met":
         return proceed()

@@ -19,22 +19,22 @@ import { isDataDirHeld, makeFolder } from "./files/data-dir.ts"
 import { systemAddress } from "./network/host-address.ts"
 
 /** Result of one check: fine, a warning, or something missing that the daemon needs. */
-export interface Finding {
+export interface HostCheck {
   readonly verdict: "ok" | "warning" | "missing"
   readonly what: string
   /** What to do about it. */
   readonly fix?: string
 }
 
-const ok = (what: string): Finding => ({ verdict: "ok", what })
-const warning = (what: string, fix: string): Finding => ({ verdict: "warning", what, fix })
-const missing = (what: string, fix: string): Finding => ({ verdict: "missing", what, fix })
+const ok = (what: string): HostCheck => ({ verdict: "ok", what })
+const warning = (what: string, fix: string): HostCheck => ({ verdict: "warning", what, fix })
+const missing = (what: string, fix: string): HostCheck => ({ verdict: "missing", what, fix })
 
 /**
  * Checks everything that a daemon with this configuration needs from its host. Creates the data folder and changes
  * nothing else.
  */
-export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<Finding>> =>
+export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<HostCheck>> =>
   Effect.map(
     Effect.all([
       checkEngine(config.engine),
@@ -51,7 +51,7 @@ export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<Fin
 
 const oldestEngine = [20, 10] as const
 
-const checkEngine = (engine: EngineChoice): Effect.Effect<ReadonlyArray<Finding>> => {
+const checkEngine = (engine: EngineChoice): Effect.Effect<ReadonlyArray<HostCheck>> => {
   if (engine.type === "simulated") return Effect.succeed([ok("the engine is simulated")])
   const { socketPath } = engine
   return Effect.match(
@@ -73,7 +73,7 @@ const checkEngine = (engine: EngineChoice): Effect.Effect<ReadonlyArray<Finding>
   )
 }
 
-function engineVersion({ Version, ApiVersion }: Readonly<Record<string, unknown>>): ReadonlyArray<Finding> {
+function engineVersion({ Version, ApiVersion }: Readonly<Record<string, unknown>>): ReadonlyArray<HostCheck> {
   const text = String(Version)
   const [major = 0, minor = 0] = text.split(".").map((part) => Number.parseInt(part, 10))
   const [oldMajor, oldMinor] = oldestEngine
@@ -88,7 +88,7 @@ function engineVersion({ Version, ApiVersion }: Readonly<Record<string, unknown>
   ]
 }
 
-function engineState(info: Readonly<Record<string, unknown>>): ReadonlyArray<Finding> {
+function engineState(info: Readonly<Record<string, unknown>>): ReadonlyArray<HostCheck> {
   const state = objectAt(info, "Swarm").LocalNodeState
   const found = [
     state === undefined || state === "inactive" || state === ""
@@ -118,7 +118,7 @@ function engineState(info: Readonly<Record<string, unknown>>): ReadonlyArray<Fin
 
 const freeBytes_min = 1024 ** 3
 
-function checkDataDir(path: string): ReadonlyArray<Finding> {
+function checkDataDir(path: string): ReadonlyArray<HostCheck> {
   try {
     makeFolder(path)
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK)
@@ -142,7 +142,7 @@ function checkDataDir(path: string): ReadonlyArray<Finding> {
  * Whether the engine sees what this process mounts, as it must the files of secrets. It is asked for a container of an image that cannot exist: it looks
  * at the mounts first.
  */
-export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
+export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<HostCheck>> = Effect.fnUntraced(
   function* ({ engine, dataDir }) {
     if (engine.type === "simulated" || !existsSync(dataDir)) return []
 
@@ -172,7 +172,7 @@ export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<
   },
 )
 
-const checkListeners: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
+const checkListeners: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<HostCheck>> = Effect.fnUntraced(
   function* (config) {
     if (yield* isDataDirHeld(config.dataDir))
       return [ok("the daemon is running, so its ports and sockets are not checked")]
@@ -188,13 +188,13 @@ const checkNodePort = Effect.fnUntraced(function* ({ engine, listenAddr }: Daemo
   return yield* checkPort("other nodes", { ...listenAddr, port: free?.port ?? listenAddr.port })
 })
 
-function checkSqlite(): ReadonlyArray<Finding> {
+function checkSqlite(): ReadonlyArray<HostCheck> {
   const lacking = missingSqlite()
   if (lacking === undefined) return [ok("SQLite is there")]
   return [warning(`${lacking.message}: this host can be a worker, but not a manager`, lacking.remedy)]
 }
 
-const checkPort = (purpose: string, { host, port }: HostPort): Effect.Effect<ReadonlyArray<Finding>> =>
+const checkPort = (purpose: string, { host, port }: HostPort): Effect.Effect<ReadonlyArray<HostCheck>> =>
   Effect.callback((resume) => {
     const where = showHostPort({ host, port })
     const probe = createServer()
@@ -212,7 +212,7 @@ const checkPort = (purpose: string, { host, port }: HostPort): Effect.Effect<Rea
     probe.listen(port, host, () => probe.close(() => resume(Effect.succeed([ok(`${where} is free for ${purpose}`)]))))
   })
 
-const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<Finding>> => {
+const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<HostCheck>> => {
   if (host.type === "tcp") return checkPort("clients", host)
   const { path } = host
   if (!existsSync(path)) return Effect.succeed([ok(`unix://${path} is free for clients`)])
@@ -220,7 +220,7 @@ const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<Finding>> => {
     return Effect.succeed([missing(`${path} exists and is not a socket`, "move it, or choose another --host")])
 
   return Effect.callback((resume) => {
-    const done = (finding: Finding) => resume(Effect.succeed([finding]))
+    const done = (finding: HostCheck) => resume(Effect.succeed([finding]))
     const probe = connect(path)
     probe.on("connect", () => {
       probe.destroy()
@@ -233,7 +233,7 @@ const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<Finding>> => {
   })
 }
 
-function checkAddress(advertised: string | undefined): ReadonlyArray<Finding> {
+function checkAddress(advertised: string | undefined): ReadonlyArray<HostCheck> {
   if (advertised !== undefined) return [ok(`other nodes reach this one at ${advertised}`)]
   const address = systemAddress()
   return [
@@ -243,7 +243,7 @@ function checkAddress(advertised: string | undefined): ReadonlyArray<Finding> {
   ]
 }
 
-const checkNetworks: Effect.Effect<ReadonlyArray<Finding>> = Effect.suspend(() => {
+const checkNetworks: Effect.Effect<ReadonlyArray<HostCheck>> = Effect.suspend(() => {
   const why = missingForOverlay()
   if (why !== undefined) {
     const what = `overlay networks cannot reach other hosts, and published ports hide the client's address: this host lacks ${why.missing}`
@@ -268,7 +268,7 @@ const checkNetworks: Effect.Effect<ReadonlyArray<Finding>> = Effect.suspend(() =
 /** Certificates have dates: a clock that was never set makes every one of them invalid. */
 const earliestClock = Date.parse("2026-01-01T00:00:00Z")
 
-function checkClock(): ReadonlyArray<Finding> {
+function checkClock(): ReadonlyArray<HostCheck> {
   const now = new Date()
   return [
     now.getTime() < earliestClock

@@ -6,7 +6,7 @@ import { checkProblems } from "./checks.ts"
 import { closedPortProblems } from "./closed-ports.ts"
 import { killedProcesses, repeatedCrashes, withKilledProcesses } from "./crashes.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
-import { type ClusterFacts, type Consequence, type Finding, isProblem } from "./facts.ts"
+import { type ClusterFacts, type Consequence, isProblem, type ProblemOrConsequence } from "./facts.ts"
 import { dataProblems } from "./folders.ts"
 import { withLastingOutages } from "./lasting-outages.ts"
 import { managersProblem } from "./managers.ts"
@@ -25,7 +25,7 @@ import { dataOnLostNodes, splitGroups, volumeProblems } from "./volumes.ts"
  */
 export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   const room = new Room(facts.reader)
-  const findings: Array<Finding> = [...dataOnLostNodes(facts)]
+  const findings: Array<ProblemOrConsequence> = [...dataOnLostNodes(facts)]
   const ofContainers: Array<Problem> = []
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))

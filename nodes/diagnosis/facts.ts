@@ -34,9 +34,9 @@ export interface Consequence {
   readonly lastResort?: Problem["LastResort"]
 }
 
-export type Finding = Problem | Consequence
+export type ProblemOrConsequence = Problem | Consequence
 
-export const isProblem = (finding: Finding): finding is Problem => "ID" in finding
+export const isProblem = (finding: ProblemOrConsequence): finding is Problem => "ID" in finding
 
 /** Whether a node can run no new task, although nobody has drained or paused it. */
 export function isOutOfAction({ reader, hosts }: ClusterFacts, nodeId: string): boolean {

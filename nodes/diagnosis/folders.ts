@@ -6,7 +6,7 @@ import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.t
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { about, type ClusterFacts, type Finding, isOutOfAction, ofService } from "./facts.ts"
+import { about, type ClusterFacts, isOutOfAction, ofService, type ProblemOrConsequence } from "./facts.ts"
 
 export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
   [...leftFolders(reader, service), ...cutImports(service, now)].map(({ key, cause, advice }) => ({
@@ -17,7 +17,7 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
   }))
 
 /** For a database that does not start on an empty folder, or on a copy. */
-export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): Finding {
+export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): ProblemOrConsequence {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
   const nodeId = lastFolderNode(facts.reader, task) ?? ""

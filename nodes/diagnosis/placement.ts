@@ -16,7 +16,7 @@ import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { acceptsNode } from "../../scheduler/volumes/binding.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { type Remedy, repairedBy } from "./commands.ts"
-import { about, type ClusterFacts, type Finding, isOpen, isOutOfAction, ofService } from "./facts.ts"
+import { about, type ClusterFacts, isOpen, isOutOfAction, ofService, type ProblemOrConsequence } from "./facts.ts"
 import { describeObstacle } from "./obstacles.ts"
 import { rollbackFor } from "./rollback.ts"
 import type { Room } from "./room.ts"
@@ -47,7 +47,7 @@ export function* examinePlacement(
   room: Room,
   service: Service,
   tasks: ReadonlyArray<Task>,
-): Work<ReadonlyArray<Finding>> {
+): Work<ReadonlyArray<ProblemOrConsequence>> {
   const search = yield* searchFor(facts, room, service, tasks)
   const { request, candidates } = search
   const fitting = candidates.filter(({ failed }) => failed.length === 0)
@@ -130,7 +130,11 @@ const unexplained = (search: Search): Problem => ({
 })
 
 /** Nodes would fit, but each is lost, drained or paused. */
-function closedNodes(facts: ClusterFacts, search: Search, fitting: ReadonlyArray<Candidate>): ReadonlyArray<Finding> {
+function closedNodes(
+  facts: ClusterFacts,
+  search: Search,
+  fitting: ReadonlyArray<Candidate>,
+): ReadonlyArray<ProblemOrConsequence> {
   const { service } = search
   const name = service.Spec.Name
   const wanted = fitting.some(({ hasData }) => hasData) ? fitting.filter(({ hasData }) => hasData) : fitting

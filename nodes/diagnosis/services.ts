@@ -16,7 +16,14 @@ import { hostOf } from "../../scheduler/volumes/records.ts"
 import { containerName } from "../agent/container-request.ts"
 import { taskName } from "../manager/history/why-task.ts"
 import type { Problem } from "../protocol/problem.ts"
-import { about, type ClusterFacts, type Consequence, type Finding, isOutOfAction, ofService } from "./facts.ts"
+import {
+  about,
+  type ClusterFacts,
+  type Consequence,
+  isOutOfAction,
+  ofService,
+  type ProblemOrConsequence,
+} from "./facts.ts"
 import { failingService } from "./failures.ts"
 import { examineFolderWait, heldStarts } from "./folders.ts"
 import { composeCommandFor, jobProblems } from "./jobs.ts"
@@ -30,7 +37,11 @@ const tiedTasks_max = 20
 /** Few images take longer to pull. */
 const preparing_ms_max = minutes(10)
 
-export function* examineService(facts: ClusterFacts, room: Room, service: Service): Work<ReadonlyArray<Finding>> {
+export function* examineService(
+  facts: ClusterFacts,
+  room: Room,
+  service: Service,
+): Work<ReadonlyArray<ProblemOrConsequence>> {
   const { reader, now } = facts
   const kind = kindOf(service.Spec)
   if (kind === "triggered-job") return [...jobProblems(facts, service), ...(yield* examineRun(facts, room, service))]
@@ -64,7 +75,7 @@ export function* examineService(facts: ClusterFacts, room: Room, service: Servic
 }
 
 /** What keeps the current run of a job with triggers from starting, or from being seen to end. */
-function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<ReadonlyArray<Finding>> {
+function* examineRun(facts: ClusterFacts, room: Room, job: Service): Work<ReadonlyArray<ProblemOrConsequence>> {
   const task = job.Runs?.Current && taskOfRun(facts.reader, job)
   if (task === undefined) return []
   if (task.NodeID && mayBeAlive(task) && isOutOfAction(facts, task.NodeID)) {
@@ -150,7 +161,7 @@ function* examinePending(
   room: Room,
   service: Service,
   tasks: ReadonlyArray<Task>,
-): Work<ReadonlyArray<Finding>> {
+): Work<ReadonlyArray<ProblemOrConsequence>> {
   const pending = tasks.filter(({ Status }) => Status.State === "pending" && Status.Err)
   const isTied = ({ NodeID, WaitsFor }: Task): boolean => Boolean(NodeID || WaitsFor)
   const free = pending.filter((task) => !isTied(task))

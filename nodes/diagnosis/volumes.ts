@@ -22,11 +22,11 @@ import {
   about,
   type ClusterFacts,
   type Consequence,
-  type Finding,
   isOpen,
   isOutOfAction,
   named,
   ofService,
+  type ProblemOrConsequence,
 } from "./facts.ts"
 
 /** Services that run without their data or have lost it, and moves that get no further. */
@@ -132,7 +132,7 @@ export function examineVolumeWait(
   facts: ClusterFacts,
   service: Service,
   task: Task,
-): ReadonlyArray<Finding> | undefined {
+): ReadonlyArray<ProblemOrConsequence> | undefined {
   const { reader } = facts
   const { Name } = service.Spec
   const own = (Cause: string, Advice: string): ReadonlyArray<Problem> => [

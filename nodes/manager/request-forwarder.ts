@@ -6,7 +6,7 @@ import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { Timers } from "../../core/timers.ts"
-import type { Outcome } from "../protocol/envelope.ts"
+import type { RequestOutcome } from "../protocol/envelope.ts"
 import type { ManagerOutput } from "./io.ts"
 import { readerOf } from "./reads.ts"
 import { type PendingRequest, tooBusy } from "./requests.ts"
@@ -105,7 +105,7 @@ export class RequestForwarder {
     return this.#sendMore(now)
   }
 
-  receive(now: Instant, from: string, id: string, outcome: Outcome): ReadonlyArray<ManagerOutput> {
+  receive(now: Instant, from: string, id: string, outcome: RequestOutcome): ReadonlyArray<ManagerOutput> {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return []
     if (outcome.type === "answered") return [this.#answer(waiting, outcome.answer), ...this.#sendMore(now)]

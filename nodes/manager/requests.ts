@@ -6,7 +6,7 @@ import { sizeOf } from "../../core/store/size.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { Work } from "../../core/work.ts"
-import type { Outcome } from "../protocol/envelope.ts"
+import type { RequestOutcome } from "../protocol/envelope.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { executeRequest } from "./controlapi/handle-request.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
@@ -74,7 +74,7 @@ const answerTooLarge = rpcError(
 )
 
 /** The reply to the manager that forwarded the request. */
-export const forwardedOutcome = ({ id }: PendingRequest, manager: string, outcome: Outcome): ManagerOutput => ({
+export const forwardedOutcome = ({ id }: PendingRequest, manager: string, outcome: RequestOutcome): ManagerOutput => ({
   type: "send",
   to: manager,
   envelope: { kind: "forwarded", id, outcome },

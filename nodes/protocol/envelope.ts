@@ -11,7 +11,7 @@ export type Envelope =
   | { readonly kind: "raft"; readonly member: MemberId; readonly message: Message }
   /** A client request from a follower to the leader, repeated until it is answered. `id` is unique for ever. */
   | { readonly kind: "forward"; readonly id: string; readonly request: ControlRequest }
-  | { readonly kind: "forwarded"; readonly id: string; readonly outcome: Outcome }
+  | { readonly kind: "forwarded"; readonly id: string; readonly outcome: RequestOutcome }
   | { readonly kind: "logs"; readonly message: LogMessage }
   /** From a new manager to every node that may lead: it is ready to join the consensus group. Repeated until it has a vote. `addr`: "ip:port". */
   | { readonly kind: "join"; readonly member: MemberId; readonly addr: string }
@@ -25,7 +25,9 @@ export type Envelope =
   | { readonly kind: "fetched"; readonly answer: Fetched }
 
 /** `undone`: the manager does not lead, or its queue is full. */
-export type Outcome = { readonly type: "answered"; readonly answer: Answer<unknown> } | { readonly type: "undone" }
+export type RequestOutcome =
+  | { readonly type: "answered"; readonly answer: Answer<unknown> }
+  | { readonly type: "undone" }
 
 /** Whether an envelope is for the agent of its receiver; the others are for the manager. */
 export const isForAgent = (envelope: Envelope): envelope is Extract<Envelope, { readonly kind: "dispatch" }> =>

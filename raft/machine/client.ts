@@ -10,7 +10,7 @@ export interface ClientPlatform {
   after(delay_ms: number, act: () => void): () => void
 }
 
-export type Outcome =
+export type CallOutcome =
   | { readonly type: "result"; readonly result: CallResult }
   /** It had no effect and never will. */
   | { readonly type: "not applied"; readonly reason: string }
@@ -24,7 +24,7 @@ interface Session {
 
 interface Pending {
   readonly call: Call
-  readonly done: (outcome: Outcome) => void
+  readonly done: (outcome: CallOutcome) => void
   /** Attempts without an answer. */
   readonly attempts: Map<number, Question>
   /** Attempts that may have applied the command. */
@@ -64,7 +64,7 @@ export class Client {
   }
 
   /** Calls `done` once. Returns a function that gives up before the deadline. */
-  call(call: Call, timeout_ms: number, done: (outcome: Outcome) => void): (reason: string) => void {
+  call(call: Call, timeout_ms: number, done: (outcome: CallOutcome) => void): (reason: string) => void {
     const giveUp = (reason: string): void => this.#giveUp(pending, reason)
     const pending: Pending = {
       call,
@@ -174,7 +174,7 @@ export class Client {
     this.#end(pending, { type: pending.doubts > 0 ? "unknown" : "not applied", reason })
   }
 
-  #end(pending: Pending, outcome: Outcome): void {
+  #end(pending: Pending, outcome: CallOutcome): void {
     if (!this.#active.delete(pending) && !this.#waiting.delete(pending)) return
     pending.cancelRetry()
     pending.cancelDeadline()

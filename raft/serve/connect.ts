@@ -1,4 +1,4 @@
-import { Client, type Outcome } from "../machine/client.ts"
+import { type CallOutcome, Client } from "../machine/client.ts"
 import { type AnyMachine, type CallArguments, checkMachine } from "../machine/definition.ts"
 import { checkOptions, checkPositive } from "../machine/options.ts"
 import { type Call, copyCall } from "../machine/perform.ts"
@@ -91,7 +91,7 @@ export function connect<M extends AnyMachine>(machine: M, options: ConnectOption
   for (const [id, url] of urls) links.set(id, new Link({ url: new URL(clientPath(id), url), secret, ca, receive }))
   let isClosed = false
 
-  function start(call: Call, timeout_ms: number, signal: AbortSignal | undefined): Promise<Outcome> {
+  function start(call: Call, timeout_ms: number, signal: AbortSignal | undefined): Promise<CallOutcome> {
     if (isClosed) return Promise.resolve({ type: "not applied", reason: "the connection is closed" })
     if (signal?.aborted) return Promise.resolve({ type: "not applied", reason: "the call was aborted" })
     return new Promise((resolve) => {
@@ -104,7 +104,7 @@ export function connect<M extends AnyMachine>(machine: M, options: ConnectOption
     })
   }
 
-  function unwrap(name: string, outcome: Outcome): unknown {
+  function unwrap(name: string, outcome: CallOutcome): unknown {
     if (outcome.type === "result") {
       if (outcome.result.ok) return outcome.result.value
       throw new MachineError(outcome.result.message)

@@ -1,5 +1,5 @@
 import { shownLine } from "../../core/shown-text.ts"
-import type { Verdict } from "../finding.ts"
+import type { FindingVerdict } from "../finding.ts"
 import { type Severity, severities } from "../findings/rule.ts"
 import type { Location } from "../stack/locate.ts"
 
@@ -19,7 +19,7 @@ export interface ReportDocument {
 }
 
 export interface Item {
-  readonly verdict: Verdict | "passed"
+  readonly verdict: FindingVerdict | "passed"
   /** Tests have none: a failed test always counts. */
   readonly severity?: Severity
   /** The ID of the rule that has found it. */

@@ -1,4 +1,4 @@
-import type { Outcome } from "../../raft/machine/client.ts"
+import type { CallOutcome } from "../../raft/machine/client.ts"
 import { type AnyMachine, isQuery } from "../../raft/machine/definition.ts"
 import { freezeState } from "../../raft/machine/json.ts"
 import { type Call, type CallResult, copyCall, perform } from "../../raft/machine/perform.ts"
@@ -41,7 +41,7 @@ export class CallHistory {
   }
 
   /** Returns the function that ends the call. */
-  begin(client: string, what: Call): (outcome: Outcome) => void {
+  begin(client: string, what: Call): (outcome: CallOutcome) => void {
     const operation: Operation = { client, what, call: ++this.#order, end: undefined, result: undefined }
     this.#operations.add(operation)
     return (outcome) => {

@@ -1,4 +1,4 @@
-import type { Outcome } from "../../raft/machine/client.ts"
+import type { CallOutcome } from "../../raft/machine/client.ts"
 import {
   type AnyMachine,
   type CommandCall,
@@ -129,7 +129,7 @@ export class MachineTarget<M extends AnyMachine> implements Target, MachineRun<M
     runUntil(() => this.#isIdle(), timeout_ms * this.#schedule.steps.length)
     for (const { id, name } of this.#group.hosts) {
       const end = this.#history.begin(`at ${name}`, [wholeState])
-      let last: Outcome | undefined
+      let last: CallOutcome | undefined
       this.#group.connect(id).client.call([wholeState], lastRead_ms, (outcome) => {
         last = outcome
         end(outcome)

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Client, type Outcome } from "../../raft/machine/client.ts"
+import { type CallOutcome, Client } from "../../raft/machine/client.ts"
 import { Driver } from "../../raft/machine/driver.ts"
 import { parseAnswer, parseRequest, type Reply, type Request } from "../../raft/machine/protocol.ts"
 import { MemoryLogStorage } from "../../raft/storage/memory.ts"
@@ -11,7 +11,7 @@ const result = { type: "result", result: { ok: true, value: 1 } } as const
 function connected() {
   const queue = new EventQueue(0)
   const sent: Array<Request & { readonly to: number }> = []
-  const outcomes: Array<Outcome> = []
+  const outcomes: Array<CallOutcome> = []
   const client = new Client(counter, [1, 2, 3], 1, {
     send: (to, request) => sent.push({ ...request, to }),
     after(delay_ms, act) {

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
 import type { Dockerd } from "../dockerd.ts"
 import { startFleet } from "../fleet.ts"
-import { describeAnswer, type Outcome, type Sample, taskCount, writeStack } from "./stacks.ts"
+import { describeAnswer, type Sample, type StackOutcome, taskCount, writeStack } from "./stacks.ts"
 
 /** Long enough for a database's first start and a few health checks. */
 const settle_ms = 120_000
@@ -13,7 +13,7 @@ const underway = /^(Preparing|Ready|Starting)/m
 export async function recordStacks(
   stacks: ReadonlyArray<Sample>,
   loadImages: (engine: Dockerd) => Promise<unknown>,
-): Promise<Readonly<Record<string, Outcome>>> {
+): Promise<Readonly<Record<string, StackOutcome>>> {
   const fleet = await startFleet({
     managers: 1,
     workers: 0,
@@ -47,7 +47,7 @@ export async function recordStacks(
     }
     await pause(settle_ms)
 
-    const outcomes: Record<string, Outcome> = {}
+    const outcomes: Record<string, StackOutcome> = {}
     for (const { name, services, port } of stacks) {
       const states = statesOf(name)
       if (underway.test(states)) throw new Error(`${name} has not settled: ${states}`)

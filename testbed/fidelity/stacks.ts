@@ -24,7 +24,7 @@ export interface Sample {
   readonly project?: { readonly folder: string; readonly sections: object }
 }
 
-export interface Outcome {
+export interface StackOutcome {
   readonly verdict: "runs" | "fails"
   /** To GET / at the published port: the status, with the body if that is one line; or "none". */
   readonly answer?: string

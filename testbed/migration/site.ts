@@ -14,7 +14,7 @@ export interface SiteHost {
   readonly daemon: NodeProcess
 }
 
-export interface Outcome {
+export interface CommandOutcome {
   /** Null: it was killed. */
   readonly exitCode: number | null
   readonly output: string
@@ -83,7 +83,7 @@ export class Site {
     await eventually("the stacks run", converged, { every_ms: 500 })
   }
 
-  migrate(args: ReadonlyArray<string>, options?: RunOptions): Promise<Outcome> {
+  migrate(args: ReadonlyArray<string>, options?: RunOptions): Promise<CommandOutcome> {
     const nodes = this.hosts.flatMap(({ engine, daemon }) => [
       "--node",
       `${daemon.name}=unix://${engine.socketPath},unix://${daemon.socketPath}`,
@@ -92,7 +92,7 @@ export class Site {
   }
 
   /** The drydock command. */
-  run(args: ReadonlyArray<string>, { killAt, echo }: RunOptions = {}): Promise<Outcome> {
+  run(args: ReadonlyArray<string>, { killAt, echo }: RunOptions = {}): Promise<CommandOutcome> {
     const child = spawn(process.execPath, [main, ...args], { cwd: this.folder, stdio: ["ignore", "pipe", "pipe"] })
     let output = ""
     for (const stream of [child.stdout, child.stderr])

@@ -1,5 +1,5 @@
 import { copyFailure, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
-import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /** Holds a job's container until the copies that its rollback asks for are made. After a restart it asks for all again. */
 export class CopiesFirst implements Precondition {
@@ -7,7 +7,7 @@ export class CopiesFirst implements Precondition {
   #isCopying = false
   #error: string | undefined
 
-  check({ volumes, assignment: { task }, containerId }: Launch): Verdict {
+  check({ volumes, assignment: { task }, containerId }: Launch): PreconditionState {
     const copy = task.CopyFirst?.[this.#made]
     if (copy === undefined) return met
 

@@ -7,7 +7,7 @@ import type { FolderWriter } from "../../engine/volumes.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { serviceSpecOf } from "../service-spec.ts"
 import type { VolumeController } from "../volumes/controller.ts"
-import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /** Holds a database's first start on a host folder while another container of that database, such as compose's, writes there. */
 export class FirstStart implements Precondition {
@@ -16,7 +16,7 @@ export class FirstStart implements Precondition {
   #isLooking = false
   #obstacle: string | undefined
 
-  check({ volumes, assignment }: Launch): Verdict {
+  check({ volumes, assignment }: Launch): PreconditionState {
     const use = this.#nextFolder(assignment)
     if (volumes === undefined || use === undefined) return met
     if (!this.#isLooking) this.#look(volumes, assignment.task.ID, serviceSpecOf(assignment), use)

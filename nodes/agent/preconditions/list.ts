@@ -5,7 +5,7 @@ import { FirstStart } from "./first-start.ts"
 import { MountCheck } from "./mount-check.ts"
 import { NeededFolders } from "./needed-folders.ts"
 import { freeNetworkNames } from "./network-names.ts"
-import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 import { Together } from "./together.ts"
 
 /** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
@@ -21,14 +21,14 @@ export const preconditionsOfStart = (fileTimes: FileTimes): ReadonlyArray<Precon
 ]
 
 const fencedPredecessors: Precondition = {
-  check(launch: Launch): Verdict {
+  check(launch: Launch): PreconditionState {
     const awaited = unfencedPredecessors(launch.task, launch)
     return awaited.length === 0 ? met : { type: "wait", awaited }
   },
 }
 
 const preStartSteps: Precondition = {
-  check(launch: Launch): Verdict {
+  check(launch: Launch): PreconditionState {
     const { hooks } = launch
     if (hooks === undefined || hooks.steps.hasSucceeded) return met
     const command = hooks.beforeStart(launch)

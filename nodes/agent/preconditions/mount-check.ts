@@ -1,7 +1,7 @@
 import { writtenSources } from "../../../scheduler/data/sharing.ts"
 import { waitsForPredecessor } from "../predecessor.ts"
 import type { PendingStart } from "../volumes/guard-job.ts"
-import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /** Holds a task's container until its predecessors have stopped, and its volumes are shown to be its data. */
 export class MountCheck implements Precondition {
@@ -9,7 +9,7 @@ export class MountCheck implements Precondition {
   /** Why the task waits, if that is for another writer. */
   #obstacle: string | undefined
 
-  check(launch: Launch): Verdict {
+  check(launch: Launch): PreconditionState {
     if (!this.#passes(launch)) return { type: "wait" }
     this.#obstacle = undefined
     return met

@@ -1,6 +1,6 @@
 import { checkoutOf } from "../../../core/model/in-place.ts"
 import type { VolumeController } from "../volumes/controller.ts"
-import { type Launch, met, type Precondition, type Verdict } from "./precondition.ts"
+import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /**
  * Looks at a task's checkout and data folders just before the engine would create them. A service waits for its checkout.
@@ -12,7 +12,7 @@ export class NeededFolders implements Precondition {
   #isLooking = false
   #isBlank = false
 
-  check({ volumes, assignment }: Pick<Launch, "volumes" | "assignment">): Verdict {
+  check({ volumes, assignment }: Pick<Launch, "volumes" | "assignment">): PreconditionState {
     const { task, serviceLabels, neededFolders = [] } = assignment
     const checkout = checkoutOf(serviceLabels)?.Folder
     const name = [...(checkout ? [checkout] : []), ...neededFolders][this.#found]

@@ -28,7 +28,7 @@ export interface Launch extends MountingTask {
   readonly volumes: VolumeController | undefined
 }
 
-export type Verdict =
+export type PreconditionState =
   | { readonly type: "met" }
   /** The engine has to do this first. */
   | { readonly type: "command"; readonly command: EngineCommand }
@@ -38,17 +38,17 @@ export type Verdict =
   | { readonly type: "wait"; readonly awaited?: ReadonlyArray<string> }
   | { readonly type: "fail"; readonly reason: string }
 
-export const met: Verdict = { type: "met" }
+export const met: PreconditionState = { type: "met" }
 
 /** Something that must hold before a container starts. It is asked again and again, so it remembers the work that it has begun. */
 export interface Precondition {
-  check(launch: Launch): Verdict
+  check(launch: Launch): PreconditionState
   /** What is known to be in the way, for the task's status. Asking begins no work. */
   obstacle?(launch: Launch): string | undefined
 }
 
 /** The verdict of the first one that is not met. The later ones begin no work. */
-export function firstUnmet(list: ReadonlyArray<Precondition>, launch: Launch): Verdict {
+export function firstUnmet(list: ReadonlyArray<Precondition>, launch: Launch): PreconditionState {
   for (const precondition of list) {
     const verdict = precondition.check(launch)
     if (verdict.type !== "met") return verdict

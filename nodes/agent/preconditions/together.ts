@@ -1,4 +1,4 @@
-import { firstObstacle, firstUnmet, type Launch, type Precondition, type Verdict } from "./precondition.ts"
+import { firstObstacle, firstUnmet, type Launch, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /**
  * Checks that remember what they have found, and must all hold at once. An obstacle can last for days, during which
@@ -14,7 +14,7 @@ export class Together implements Precondition {
     this.#round = newRound()
   }
 
-  check(launch: Launch): Verdict {
+  check(launch: Launch): PreconditionState {
     const verdict = firstUnmet(this.#round, launch)
     this.#hadObstacle ||= this.obstacle(launch) !== undefined
     if (verdict.type !== "met" || !this.#hadObstacle) return verdict

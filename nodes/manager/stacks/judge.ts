@@ -16,7 +16,7 @@ import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
 
-export interface Outcome {
+export interface ServiceOutcome {
   readonly verdict: NonNullable<ServiceVerdict["Verdict"]>
   readonly reason?: string | undefined
 }
@@ -175,7 +175,7 @@ export class Judge<Task extends JudgedTask> {
   }
 
   /** A service that is only slow, such as a long migration, has no time limit. */
-  timeOut({ now }: Look, deadline: Instant | undefined): Outcome | undefined {
+  timeOut({ now }: Look, deadline: Instant | undefined): ServiceOutcome | undefined {
     const since = this.#degradedSince
     if (since === undefined || deadline === undefined || now < deadline) return undefined
     if (since > deadline && now - since < degraded_ms_max) return undefined

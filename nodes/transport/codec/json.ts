@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
-import type { Envelope, Outcome } from "../../protocol/envelope.ts"
+import type { Envelope, RequestOutcome } from "../../protocol/envelope.ts"
 import { agentMessage, isDiskReport } from "./agent-message.ts"
 import { decodeFetch } from "./fetch.ts"
 import { decodeRedirect, isAddress } from "./redirect.ts"
@@ -69,12 +69,12 @@ export function fromJson(kind: JsonEnvelope["kind"], json: unknown): JsonEnvelop
   }
 }
 
-function outcomeToJson(outcome: Outcome): unknown {
+function outcomeToJson(outcome: RequestOutcome): unknown {
   if (outcome.type === "undone") return { undone: true }
   return Result.isSuccess(outcome.answer) ? { value: outcome.answer.success } : { error: outcome.answer.failure }
 }
 
-function outcomeFromJson(json: unknown): Outcome | undefined {
+function outcomeFromJson(json: unknown): RequestOutcome | undefined {
   if (!isRecord(json)) return undefined
   if (json.undone === true) return { type: "undone" }
   const { error } = json

@@ -15,9 +15,9 @@ import {
   type RunOf,
   type RunOptions,
   type RunResult,
+  type RunVerdict,
   runOptionNames,
   runSchedule,
-  type Verdict,
   withAfterRun,
 } from "./run-schedule.ts"
 import type { Schedule, WrittenSchedule } from "./schedule.ts"
@@ -127,7 +127,7 @@ export function requirePassed<Outcome extends Explainable>(outcome: Outcome, sch
 type Steps = { readonly steps: ReadonlyArray<unknown> }
 
 /** What a failure's message needs of a run. */
-interface Explainable extends Verdict {
+interface Explainable extends RunVerdict {
   readonly steps: ReadonlyArray<string>
   readonly run: ChaosRun
 }

@@ -81,7 +81,7 @@ export function runSchedule<S extends WrittenSchedule>(
   }
 }
 
-export type Verdict = Pick<RunResult<WrittenSchedule>, "failure" | "reached">
+export type RunVerdict = Pick<RunResult<WrittenSchedule>, "failure" | "reached">
 
 /** Runs the target's schedule, and the checks after every event. */
 export function runChecks<Run extends ChaosRun>(
@@ -89,7 +89,7 @@ export function runChecks<Run extends ChaosRun>(
   run: Run,
   checks: ReadonlyArray<Check<Run>>,
   maxEvents = defaultMaxEvents,
-): Verdict {
+): RunVerdict {
   target.queue.maxEvents = maxEvents
   const watchers = checks.map((check) => ({ name: check.name, watcher: check.watch(run, target) }))
   const judge = new Judge(target)

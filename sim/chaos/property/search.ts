@@ -5,7 +5,7 @@ import { integer } from "../../actions/fields.ts"
 import type { Failure } from "../suite.ts"
 import type { FastCheck } from "./arbitraries.ts"
 import { type Check, CheckMisuse } from "./check.ts"
-import type { Verdict } from "./run-schedule.ts"
+import type { RunVerdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
 import { StatusLine } from "./status-line.ts"
 
@@ -35,7 +35,7 @@ const describeSpan = (span: Millis): string =>
   span < 120_000 ? `${Math.round(span / 1_000)} s` : `${Math.round(span / 60_000)} min`
 
 /** What the runs of one property have found so far. */
-export class Search<Outcome extends Verdict> {
+export class Search<Outcome extends RunVerdict> {
   /** The last run that failed, which is the smallest. */
   failed: (Outcome & { readonly failure: Failure }) | undefined
   readonly #reached: Map<string, number>

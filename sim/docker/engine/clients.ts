@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
-import type { Outcome, Reply } from "./engine-request.ts"
+import type { Reply, ReplyOrError } from "./engine-request.ts"
 
 export const engineDown: Answer<never> = refuse(500, "the engine is down")
 
@@ -16,7 +16,7 @@ export class EngineClients {
     return this.#requests
   }
 
-  reply(number: number, outcome: Outcome): void {
+  reply(number: number, outcome: ReplyOrError): void {
     const answer = this.#asking.get(number)
     this.#asking.delete(number)
     answer?.(typeof outcome === "string" ? refuse(500, outcome) : Result.succeed(outcome))

@@ -99,4 +99,4 @@ export type Reply<Op = unknown> = (Results | { readonly op: Exclude<EngineReques
 }
 
 /** A reply, or an error in Docker's words. */
-export type Outcome = Reply | string
+export type ReplyOrError = Reply | string

@@ -3,7 +3,7 @@ import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Layer } from "../files/layer.ts"
 import { archiveOf, layerOf, sizeOf } from "../files/layer-archive.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
-import type { Outcome } from "./engine-request.ts"
+import type { ReplyOrError } from "./engine-request.ts"
 import { imageOf, sha256 } from "./image.ts"
 import type { ImageOutcome, ImageRequest } from "./image-request.ts"
 import type { ImageStore } from "./image-store.ts"
@@ -49,7 +49,7 @@ export class ImageRequestHandler {
     this.#engine = engine
   }
 
-  handle(now: Instant, request: ImageRequest): Outcome {
+  handle(now: Instant, request: ImageRequest): ReplyOrError {
     const { images, outbox } = this.#engine
     if (request.op === "pull") return this.pull(now, request.image, request.auth) ?? { op: "pull" }
     this.#noteNames(request)

@@ -4,11 +4,11 @@ import type { EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
 import type { AttachmentRequest } from "../../../nodes/protocol/dispatcher.ts"
 import type { SimulatedContainer } from "./container.ts"
-import type { Outcome } from "./engine-request.ts"
+import type { ReplyOrError } from "./engine-request.ts"
 
 export type EngineOutput =
   | { readonly type: "event"; readonly event: EngineEvent }
-  | { readonly type: "reply"; readonly number: number; readonly outcome: Outcome }
+  | { readonly type: "reply"; readonly number: number; readonly outcome: ReplyOrError }
   /** For the agent: all addresses on overlay networks that standalone containers need. */
   | { readonly type: "attachments"; readonly requests: ReadonlyArray<AttachmentRequest> }
   /** For observers: a line of `docker events`. */
@@ -28,7 +28,7 @@ export class Outbox {
     this.#outputs.splice(exit < 0 ? this.#outputs.length : exit, 0, { type: "event", event })
   }
 
-  reply(number: number, outcome: Outcome): void {
+  reply(number: number, outcome: ReplyOrError): void {
     this.#outputs.push({ type: "reply", number, outcome })
   }
 

@@ -8,7 +8,7 @@ import { type AttachmentRequest, attachTimedOut, type RefusedAttachment } from "
 import { hostnameOf, isUp, type SimulatedContainer } from "./container.ts"
 import type { Containers } from "./containers.ts"
 import { missingNetwork } from "./endpoints.ts"
-import type { Outcome } from "./engine-request.ts"
+import type { ReplyOrError } from "./engine-request.ts"
 import type { EndpointAddress } from "./networks.ts"
 import type { Outbox } from "./outbox.ts"
 
@@ -65,8 +65,8 @@ export class OverlayAttachments {
   attach(
     container: SimulatedContainer,
     networks: ReadonlyArray<ContainerNetwork>,
-    proceed: (attached: Attached) => Outcome,
-  ): () => Outcome | undefined {
+    proceed: (attached: Attached) => ReplyOrError,
+  ): () => ReplyOrError | undefined {
     const { random, now, wakeAt } = this.#engine
     const addresses = new Map<string, EndpointAddress>()
     const asked: Array<Pending> = []

@@ -12,7 +12,7 @@ import type { ContainerLifecycle } from "./container-lifecycle.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { ContainerServers } from "./container-servers.ts"
 import type { Containers } from "./containers.ts"
-import type { EngineRequest, Outcome } from "./engine-request.ts"
+import type { EngineRequest, ReplyOrError } from "./engine-request.ts"
 import type { Execs } from "./exec.ts"
 import type { EngineFault } from "./fault.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
@@ -41,7 +41,7 @@ interface EngineParts {
 }
 
 /** The outcome of a request that takes time: undefined until there is one. */
-type Pending = () => Outcome | undefined
+type Pending = () => ReplyOrError | undefined
 
 /** Carries out requests, and replies to each. */
 export class RequestHandler {
@@ -72,8 +72,8 @@ export class RequestHandler {
   }
 
   execute(now: Instant, request: EngineRequest & { readonly op: "pull" | "create" | "remove" }): EngineReply | string
-  execute(now: Instant, request: EngineRequest): Outcome | Pending
-  execute(now: Instant, request: EngineRequest): Outcome | Pending {
+  execute(now: Instant, request: EngineRequest): ReplyOrError | Pending
+  execute(now: Instant, request: EngineRequest): ReplyOrError | Pending {
     const { containers, runtime, execs, lifecycle, imageRequests } = this.#engine
     switch (request.op) {
       case "create":
@@ -167,8 +167,8 @@ export class RequestHandler {
   #whenAttached(
     now: Instant,
     { containerId, networks }: { readonly containerId: string; readonly networks?: ReadonlyArray<ContainerNetwork> },
-    act: (now: Instant, overlays?: Attached) => Outcome,
-  ): Outcome | Pending {
+    act: (now: Instant, overlays?: Attached) => ReplyOrError,
+  ): ReplyOrError | Pending {
     const { containers, lifecycle, attachments } = this.#engine
     const container = containers.get(containerId)
     if (container?.Settings === undefined) return act(now)
@@ -182,7 +182,7 @@ export class RequestHandler {
   }
 
   /** The agent learns when a client starts the container of a task. */
-  #start(now: Instant, containerId: string, overlays?: Attached): Outcome {
+  #start(now: Instant, containerId: string, overlays?: Attached): ReplyOrError {
     const { containers, lifecycle, outbox } = this.#engine
     const before = containers.get(containerId)
     const isIdleTask = before !== undefined && before.Settings === undefined && !isUp(before.State)
@@ -191,7 +191,7 @@ export class RequestHandler {
     return outcome
   }
 
-  #stopped(id: string): Outcome | undefined {
+  #stopped(id: string): ReplyOrError | undefined {
     const state = this.#engine.containers.get(id)?.State
     if (state && isUp(state)) return undefined
     return { op: "stop", exitCode: state?.ExitCode ?? this.#engine.lifecycle.exitCodes.get(id) ?? 0 }
@@ -207,7 +207,7 @@ export class RequestHandler {
     return new FileSystem([{ path: "/", tree: this.#engine.disks.host }], () => now)
   }
 
-  #create(now: Instant, request: Extract<EngineRequest, { readonly op: "create" }>): Outcome {
+  #create(now: Instant, request: Extract<EngineRequest, { readonly op: "create" }>): ReplyOrError {
     const { lifecycle, disks } = this.#engine
     for (const [source, archive] of Object.entries(request.files ?? {})) {
       const path = bytesOf(source)

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { checkHost, type Finding } from "../../../nodes/daemon/check.ts"
+import { checkHost, type HostCheck } from "../../../nodes/daemon/check.ts"
 import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 
 let folder = ""
@@ -18,7 +18,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-const check = (config: Partial<DaemonConfig> = {}): Promise<ReadonlyArray<Finding>> =>
+const check = (config: Partial<DaemonConfig> = {}): Promise<ReadonlyArray<HostCheck>> =>
   Effect.runPromise(
     checkHost({
       dataDir: join(folder, "data"),
@@ -46,7 +46,7 @@ const engine = async (info: object, version = "20.10.24"): Promise<DaemonConfig[
   return { type: "docker", socketPath }
 }
 
-const missing = (findings: ReadonlyArray<Finding>) =>
+const missing = (findings: ReadonlyArray<HostCheck>) =>
   findings.filter(({ verdict }) => verdict === "missing").map(({ what, fix }) => `${what} -> ${fix}`)
 
 describe("what a host needs", () => {

@@ -4,9 +4,11 @@ import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { Cluster, FetchError } from "../../../sim/index.ts"
 import { blindStacks } from "../../../testbed/fidelity/blind-stacks.ts"
-import { describeAnswer, type Outcome, stacks, taskCount, writeStack } from "../../../testbed/fidelity/stacks.ts"
+import { describeAnswer, type StackOutcome, stacks, taskCount, writeStack } from "../../../testbed/fidelity/stacks.ts"
 
-const recorded: Readonly<Record<string, Outcome>> = JSON.parse(readFileSync("testbed/fidelity/recorded.json", "utf8"))
+const recorded: Readonly<Record<string, StackOutcome>> = JSON.parse(
+  readFileSync("testbed/fidelity/recorded.json", "utf8"),
+)
 
 /** The stacks whose outcome the simulation cannot know, with the words in which it says so. */
 const unknowable: Readonly<Record<string, string>> = {

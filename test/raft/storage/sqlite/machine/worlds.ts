@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { WebSocket, WebSocketServer } from "ws"
 import type { RaftStatus } from "../../../../../raft/index.ts"
-import type { Outcome } from "../../../../../raft/machine/client.ts"
+import type { CallOutcome } from "../../../../../raft/machine/client.ts"
 import type { Call } from "../../../../../raft/machine/perform.ts"
 import {
   connect,
@@ -52,7 +52,7 @@ export const simulatedWorld: CreateWorld = async (members, sessions) => {
     if (isOpen) setImmediate(pass)
   }
   pass()
-  const unwrap = (outcome: Outcome): unknown => {
+  const unwrap = (outcome: CallOutcome): unknown => {
     if (outcome.type !== "result") return outcome.type
     return outcome.result.ok ? outcome.result.value : `throws ${outcome.result.message}`
   }
@@ -60,7 +60,7 @@ export const simulatedWorld: CreateWorld = async (members, sessions) => {
     async connect(first = 1) {
       const link = group.connect(first)
       const call: TestClient["call"] = (what, timeout_ms = patient_ms) =>
-        new Promise<Outcome>((resolve) => link.client.call(what, timeout_ms, resolve)).then(unwrap)
+        new Promise<CallOutcome>((resolve) => link.client.call(what, timeout_ms, resolve)).then(unwrap)
       return Object.assign(link, { call })
     },
     stop: async (id) => group.host(id).crash(),
