@@ -1,6 +1,6 @@
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
-import { runOnceLabel } from "../../core/model/carried/dependencies.ts"
 import { sourcesLabel } from "../../core/model/in-place.ts"
+import { runOnceLabel } from "../../core/model/label-values/dependencies.ts"
 import { copiedLabel } from "../../core/model/own-labels.ts"
 import { filesLabel } from "../../core/model/project-files.ts"
 import { imageNameLabel } from "../../core/model/project-labels.ts"

@@ -1,5 +1,5 @@
 import type { BuiltDeployment } from "../../client/deploy/deployment.ts"
-import { writeCosts } from "../../scheduler/volumes/kept/write-costs.ts"
+import { writeCosts } from "../../scheduler/volumes/project-files/write-costs.ts"
 import type { Row } from "../stack/plan/rows.ts"
 
 /** A path gets written between two deploys, and nothing records who has read about it. So each plan says it. */

@@ -1,8 +1,8 @@
 import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { familiarImage } from "../../core/image-name.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import type { PortConfig } from "../../core/model/index.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
 

@@ -1,6 +1,5 @@
 // Turns the services with the label drydock.check into what the managers run as checks.
 
-import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import {
   asksForCheck,
   type CheckKind,
@@ -11,6 +10,7 @@ import {
   dependsOnCheckError,
 } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { RestartPolicy } from "../../core/model/task-spec.ts"
 import { labelValueError } from "../../core/model/user-labels.ts"

@@ -24,7 +24,7 @@ import {
 } from "./nodes.ts"
 import { mergeMappings, unique } from "./passes.ts"
 
-/** The same as in core/model/carried/init-step.ts. */
+/** The same as in core/model/label-values/init-step.ts. */
 const inherited = `profiles depends_on environment env_file working_dir volumes secrets configs extra_hosts dns dns_opt
   dns_search network_mode networks logging`.split(/\s+/)
 const inheritedWithImage = ["user", "platform", "pull_policy"]

@@ -1,9 +1,9 @@
 // What the leader remembers of a job with triggers. All times are by its wall clock.
 
 import type { Instant, Millis } from "../instant.ts"
-import { isRetired, triggersOf } from "./carried/triggers.ts"
 import type { Labels } from "./common.ts"
 import type { Incident } from "./history.ts"
+import { isRetired, triggersOf } from "./label-values/triggers.ts"
 import { isStopped } from "./lifecycle.ts"
 
 export interface JobRuns {

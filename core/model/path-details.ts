@@ -1,5 +1,5 @@
 import { bool, listOf, struct, type TypeOf, text } from "../go/json/types.ts"
-import { JsonLabel } from "./carried/json-label.ts"
+import { JsonLabel } from "./label-values/json-label.ts"
 import { treatmentLabel } from "./project-files.ts"
 import type { ServiceSpec } from "./service.ts"
 

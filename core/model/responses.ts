@@ -1,4 +1,3 @@
-import type { Hold } from "./carried/dependencies.ts"
 import type {
   ClusterSpec,
   Endpoint,
@@ -14,6 +13,7 @@ import type {
   Version,
 } from "./index.ts"
 import type { JobRuns } from "./job-runs.ts"
+import type { Hold } from "./label-values/dependencies.ts"
 
 /* Objects as the Engine API returns them, where that differs from how the store keeps them. */
 

@@ -1,10 +1,10 @@
 // The kinds of services, and the rules that differ between them. A kind is derived from the spec, and is never stored.
 // docs/reference/project-reference.md has this table for users.
 
-import { dependenciesOf, isRunOnce } from "./carried/dependencies.ts"
-import { hasTriggers } from "./carried/triggers.ts"
 import { checkKindOf } from "./check.ts"
 import { isJobMode, modeOf } from "./defaults.ts"
+import { dependenciesOf, isRunOnce } from "./label-values/dependencies.ts"
+import { hasTriggers } from "./label-values/triggers.ts"
 import { oneOffLabel } from "./lifecycle.ts"
 import type { ServiceSpec } from "./service.ts"
 

@@ -16,12 +16,12 @@ import {
   word,
 } from "../go/json/types.ts"
 import { membersWithin } from "../go/json/walk.ts"
-import type { Hold } from "./carried/dependencies.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
 import type { FolderHome } from "./folders.ts"
 import type { Deploy } from "./history.ts"
 import type { JobRuns } from "./job-runs.ts"
+import type { Hold } from "./label-values/dependencies.ts"
 import type { RollbackCopy } from "./rollback-copy.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 

@@ -1,6 +1,6 @@
-import { hooksOf } from "./carried/hooks.ts"
 import type { Meta } from "./common.ts"
 import type { FileListing, FileTimes } from "./file-times.ts"
+import { hooksOf } from "./label-values/hooks.ts"
 import { filesImageOf } from "./project-files.ts"
 import type { TaskSpec } from "./task-spec.ts"
 

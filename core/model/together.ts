@@ -2,9 +2,9 @@
 
 import { cleanPath } from "../go/path.ts"
 import { parseAddress } from "../ip.ts"
-import { containerKeysOf, hostIpsOf } from "./carried/container-keys.ts"
 import { isCheck } from "./check.ts"
 import { modeOf, replicasOf } from "./defaults.ts"
+import { containerKeysOf, hostIpsOf } from "./label-values/container-keys.ts"
 import { type MountUse, usesOf } from "./mounts.ts"
 import { isOfProject } from "./project-labels.ts"
 import type { ServiceSpec } from "./service.ts"

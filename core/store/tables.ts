@@ -1,4 +1,3 @@
-import { dependenciesOf } from "../model/carried/dependencies.ts"
 import { isKnownDatabase } from "../model/databases.ts"
 import { historyGroup } from "../model/history.ts"
 import type {
@@ -16,6 +15,7 @@ import type {
   Task,
 } from "../model/index.ts"
 import { originKey } from "../model/kept-volumes.ts"
+import { dependenciesOf } from "../model/label-values/dependencies.ts"
 import { slotLabelPrefix } from "../model/migration-labels.ts"
 import type { ImageRecord } from "../model/shipped-image.ts"
 import { type ReleaseRecord, stackNameOf } from "../model/stack.ts"

@@ -1,7 +1,7 @@
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { checkKindOfTask } from "../../core/model/check.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"

@@ -1,6 +1,6 @@
 import { escapeSequence } from "../../core/escape-sequence.ts"
-import { hooksOf } from "../../core/model/carried/hooks.ts"
 import { detail_max, type Incident } from "../../core/model/history.ts"
+import { hooksOf } from "../../core/model/label-values/hooks.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
 import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"

@@ -1,5 +1,4 @@
 import { hours } from "../../core/instant.ts"
-import { isRetired, triggersOf } from "../../core/model/carried/triggers.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
 import {
   type EndedRun,
@@ -9,6 +8,7 @@ import {
   minuteText,
   pauseOf,
 } from "../../core/model/job-runs.ts"
+import { isRetired, triggersOf } from "../../core/model/label-values/triggers.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"

@@ -1,9 +1,9 @@
 // The problem of last resort: a service has been down for long, and no other problem says why.
 
 import { earliest, fromRfc3339, type Instant, minutes, nanosToMillis } from "../../core/instant.ts"
-import { describeHold, isRunOnce } from "../../core/model/carried/dependencies.ts"
-import { hooksOf } from "../../core/model/carried/hooks.ts"
 import { minuteText } from "../../core/model/job-runs.ts"
+import { describeHold, isRunOnce } from "../../core/model/label-values/dependencies.ts"
+import { hooksOf } from "../../core/model/label-values/hooks.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"

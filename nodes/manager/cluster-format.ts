@@ -1,6 +1,6 @@
 import { type ApiError, apiError } from "../../core/errors.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { type Feature, features, releaseFor, releaseOf, supports } from "../../core/model/features.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
 import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {

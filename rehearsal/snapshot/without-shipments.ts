@@ -1,5 +1,5 @@
-import { hooksLabel, hooksOf } from "../../core/model/carried/hooks.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
+import { hooksLabel, hooksOf } from "../../core/model/label-values/hooks.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { filesImageOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"

@@ -8,7 +8,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { collect, each, type Work } from "../../core/work.ts"
 import type { NodeAttributes } from "../placement/constraint.ts"
-import { dataOfPath } from "../volumes/kept/mounts.ts"
+import { dataOfPath } from "../volumes/project-files/mounts.ts"
 import { type ClusterVolumes, type ShownVolume, showVolume, unrecordedVolumes } from "../volumes/view.ts"
 
 type DeclaresVolume = (spec: ServiceSpec, target: string) => boolean

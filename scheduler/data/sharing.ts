@@ -30,7 +30,7 @@ import {
   liveUsers,
 } from "../volumes/binding.ts"
 import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
-import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/kept/mounts.ts"
+import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/project-files/mounts.ts"
 import { isOwnData } from "./holdings.ts"
 
 /** `docker stack deploy` does not say what its file has, but creates its services within this time. */

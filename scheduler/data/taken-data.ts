@@ -1,7 +1,7 @@
 // Compares the mounts of services before and after a change, and finds the data that they would no longer see.
 
 import { cleanPath } from "../../core/go/path.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import { dataFoldersOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"

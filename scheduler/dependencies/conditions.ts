@@ -1,7 +1,12 @@
-import { type Dependency, dependenciesOf, otherServices, type Wait } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { isSpared } from "../../core/model/health.ts"
+import {
+  type Dependency,
+  dependenciesOf,
+  otherServices,
+  type Wait,
+} from "../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

@@ -1,6 +1,6 @@
-import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { sourcesLabel } from "../../core/model/in-place.ts"
+import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Applied } from "../../core/store/change.ts"

@@ -1,6 +1,12 @@
-import { dependenciesOf, describeHold, type Hold, isRunOnce, type Wait } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import type { Version } from "../../core/model/common.ts"
+import {
+  dependenciesOf,
+  describeHold,
+  type Hold,
+  isRunOnce,
+  type Wait,
+} from "../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Service, UpdateStatus } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"

@@ -1,6 +1,6 @@
-import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { haveOtherSources, sourcesLabel } from "../../core/model/in-place.ts"
+import { isRunOnce, runOnceLabel } from "../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import { rollbackLabel } from "../../core/model/rollback-label.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

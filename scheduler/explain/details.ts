@@ -1,5 +1,5 @@
-import { describeNeed } from "../../core/model/carried/needs.ts"
 import { releaseFor } from "../../core/model/features.ts"
+import { describeNeed } from "../../core/model/label-values/needs.ts"
 import { type Constraint, nodeMatches } from "../placement/constraint.ts"
 import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"

@@ -1,5 +1,5 @@
-import { hostIpsOf } from "../../core/model/carried/container-keys.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { hostIpsOf } from "../../core/model/label-values/container-keys.ts"
 import { isDockerSocket, mountsOf } from "../../core/model/mounts.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isOfProject } from "../../core/model/project-labels.ts"

@@ -1,8 +1,8 @@
 // The rules for the runs of a job with triggers. Nothing here writes: job-timer.ts and runs.ts carry the answers out.
 
 import { type Instant, minutes } from "../../core/instant.ts"
-import { triggersOf } from "../../core/model/carried/triggers.ts"
 import { type EndedRun, type JobRun, type MissedRun, pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
+import { triggersOf } from "../../core/model/label-values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

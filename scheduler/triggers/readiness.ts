@@ -1,8 +1,8 @@
 // Whether the services that a job needs can serve it.
 
-import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../core/model/carried/triggers.ts"
 import { isSpared } from "../../core/model/health.ts"
+import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../core/model/label-values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"

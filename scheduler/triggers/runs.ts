@@ -1,8 +1,8 @@
 // The writes that start, end and cancel a run of a job with triggers. A run is one iteration with one task.
 
 import type { Instant } from "../../core/instant.ts"
-import { triggersOf } from "../../core/model/carried/triggers.ts"
 import { type EndedRun, failedRunOf, type JobRun, type JobRuns, type MissedRun } from "../../core/model/job-runs.ts"
+import { triggersOf } from "../../core/model/label-values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"

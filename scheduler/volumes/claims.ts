@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
-import { dependenciesOf } from "../../core/model/carried/dependencies.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
@@ -10,7 +10,7 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { expand } from "../../core/task-template.ts"
-import { keepsVolumes, keptMounts, mountsVolume } from "./kept/mounts.ts"
+import { keepsVolumes, keptMounts, mountsVolume } from "./project-files/mounts.ts"
 
 /** A mount of a volume that can have a home: it is plain and local, and named by the spec or by a record. */
 export interface Claim {

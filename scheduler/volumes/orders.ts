@@ -10,8 +10,8 @@ import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { folderOrders } from "./folder-orders.ts"
 import { importOrder } from "./imports.ts"
-import { mergeOrder } from "./kept/strays.ts"
 import { lacksHome } from "./other-copies.ts"
+import { mergeOrder } from "./project-files/strays.ts"
 import { copyOn, expectedCopy, hostOf } from "./records.ts"
 
 /** All that a node has to do about volumes. It follows from the records alone, so every leader orders the same. */

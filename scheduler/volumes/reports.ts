@@ -5,10 +5,10 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { applyImportReport } from "./imports.ts"
-import { applyMerge, mergeId } from "./kept/strays.ts"
 import { applyToMove } from "./move-reports.ts"
 import { copyLookId, guardId, heldSince } from "./orders.ts"
 import { noteCopy } from "./other-copies.ts"
+import { applyMerge, mergeId } from "./project-files/strays.ts"
 import {
   ageOf,
   changeVolume,

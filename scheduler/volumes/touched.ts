@@ -5,7 +5,7 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { each, itemsPerYield, scan, type Work } from "../../core/work.ts"
 import type { CycleInput } from "../loop.ts"
 import { claimsOfTask, hasPlainVolume, mayHaveClaims } from "./claims.ts"
-import { keepsVolumes } from "./kept/mounts.ts"
+import { keepsVolumes } from "./project-files/mounts.ts"
 import { isBeforeStop } from "./records.ts"
 
 /** Whether a loop has to look at all volumes: it is new, or the cluster has just got homes or another default. */

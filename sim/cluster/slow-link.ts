@@ -1,7 +1,7 @@
 import type { Envelope } from "../../nodes/protocol/envelope.ts"
 import { sizeOfEnvelope } from "../../nodes/transport/codec/refusal.ts"
+import { Outbox } from "../../nodes/transport/connection/outbox.ts"
 import { wireLimits } from "../../nodes/transport/limits.ts"
-import { Outbox } from "../../nodes/transport/link/outbox.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 
 interface Body {

@@ -2,10 +2,10 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { hostTarget } from "../../client/stack-target.ts"
 import { convertStack, droppedText, ignoredText, loadProject, renderErrors, stackOf } from "../../compose/index.ts"
-import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
-import { needsOf } from "../../core/model/carried/needs.ts"
-import { allowances, labelsFor, type Offer } from "../../core/model/carried/offer.ts"
 import { offeredFeatures } from "../../core/model/features.ts"
+import { containerKeysOf } from "../../core/model/label-values/container-keys.ts"
+import { needsOf } from "../../core/model/label-values/needs.ts"
+import { allowances, labelsFor, type Offer } from "../../core/model/label-values/offer.ts"
 
 const readFile = (path: string) =>
   path === "/shop/profile.json"

@@ -2,11 +2,11 @@
 // images, numbers and the names of objects.
 
 import { displayName } from "../../../core/image-name.ts"
-import { containerLabel } from "../../../core/model/carried/container-keys.ts"
-import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
-import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { sourcesLabel } from "../../../core/model/in-place.ts"
 import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
+import { containerLabel } from "../../../core/model/label-values/container-keys.ts"
+import { dependsOnLabel, runOnceLabel } from "../../../core/model/label-values/dependencies.ts"
+import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { anchorFolder, useOf } from "../../../core/model/mounts.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"

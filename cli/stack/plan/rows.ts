@@ -1,8 +1,8 @@
 // The plan of a deploy or a rollback, from the managers' preview of it.
 
-import { hasTriggers, triggersOf } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import { hasTriggers, triggersOf } from "../../../core/model/label-values/triggers.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"

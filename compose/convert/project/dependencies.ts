@@ -1,3 +1,4 @@
+import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import {
   type Condition,
   type Dependency,
@@ -5,9 +6,8 @@ import {
   dependsOnLabel,
   reportStartLabel,
   runOnceLabel,
-} from "../../../core/model/carried/dependencies.ts"
-import { hasTriggers } from "../../../core/model/carried/triggers.ts"
-import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
+} from "../../../core/model/label-values/dependencies.ts"
+import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
 import type { ServiceMode, ServiceSpec } from "../../../core/model/service.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import type { Project } from "../../spec/types.ts"

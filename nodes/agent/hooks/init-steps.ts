@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import type { InitStep } from "../../../core/model/carried/hooks.ts"
-import { initStepSpec } from "../../../core/model/carried/init-step.ts"
+import type { InitStep } from "../../../core/model/label-values/hooks.ts"
+import { initStepSpec } from "../../../core/model/label-values/init-step.ts"
 import { loginFor } from "../../../core/model/logins.ts"
 import { useOf } from "../../../core/model/mounts.ts"
 import {

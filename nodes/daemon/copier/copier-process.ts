@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process"
 import { Duplex } from "node:stream"
 import { fileURLToPath } from "node:url"
+import { openWindow } from "../../transport/connection/stream.ts"
 import { joinStreams } from "../../transport/join-streams.ts"
-import { openWindow } from "../../transport/link/stream.ts"
 import { type CopierReply, type CopierRequest, streamDescriptor } from "./protocol.ts"
 
 /** A child process with one end of a copy, connected to a stream to the other node. */

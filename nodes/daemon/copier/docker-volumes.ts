@@ -6,7 +6,7 @@ import { stagedName } from "../../../core/model/volume-import.ts"
 import { judgeCopy, leadsTo, markToWrite } from "../../../core/model/volume-mark.ts"
 import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
-import { mergeStray } from "../../engine/kept/strays.ts"
+import { mergeStray } from "../../engine/project-files/strays.ts"
 import {
   type MarksListed,
   receiveError,

@@ -2,7 +2,7 @@ import fs from "node:fs"
 import { join } from "node:path"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import { manifestFile } from "../../engine/kept/manifest.ts"
+import { manifestFile } from "../../engine/project-files/manifest.ts"
 import { flushFolder } from "../files/flush.ts"
 import { writeAndFlush } from "../files/private-file.ts"
 

@@ -1,7 +1,7 @@
 import fs from "node:fs"
 import { piecesOf } from "../../../core/files/pieces.ts"
-import { manifestFile } from "../../engine/kept/manifest.ts"
-import { packAside } from "../../engine/kept/set-aside.ts"
+import { manifestFile } from "../../engine/project-files/manifest.ts"
+import { packAside } from "../../engine/project-files/set-aside.ts"
 import type { PassProgress } from "../../engine/volumes.ts"
 import {
   batch_blocks,

@@ -2,8 +2,14 @@ import { type Dirent, existsSync, readdirSync, statSync } from "node:fs"
 import { networkInterfaces } from "node:os"
 import { delimiter, dirname, join } from "node:path"
 import { parseAddress } from "../../../core/ip.ts"
-import { type Allowance, amdDriver, labelsFor, offerLabels, withoutOffer } from "../../../core/model/carried/offer.ts"
 import { offeredFeatures } from "../../../core/model/features.ts"
+import {
+  type Allowance,
+  amdDriver,
+  labelsFor,
+  offerLabels,
+  withoutOffer,
+} from "../../../core/model/label-values/offer.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { listAt, objectAt } from "../../api/json.ts"

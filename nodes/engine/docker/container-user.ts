@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { unpack } from "../../../core/tar/tar.ts"
-import type { Owner } from "../kept/volume-files.ts"
+import type { Owner } from "../project-files/volume-files.ts"
 import type { DockerClient } from "./client.ts"
 import { type EngineError, engineError } from "./error.ts"
 

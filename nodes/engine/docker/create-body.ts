@@ -1,6 +1,11 @@
-import { containerKeysOf, exposeLabel, hostIpsOf, unmaskedPaths } from "../../../core/model/carried/container-keys.ts"
 import type { DnsConfig, Privileges } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
+import {
+  containerKeysOf,
+  exposeLabel,
+  hostIpsOf,
+  unmaskedPaths,
+} from "../../../core/model/label-values/container-keys.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
-import type { OpenDisk } from "../kept/volume-disk.ts"
+import type { OpenDisk } from "../project-files/volume-disk.ts"
 import type { ContainerListItem } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"

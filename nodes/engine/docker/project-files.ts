@@ -7,9 +7,9 @@ import { isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model
 import { filesImageOf, type UpcomingFiles } from "../../../core/model/project-files.ts"
 import { orReport } from "../../../core/or-report.ts"
 import type { ContainerRequest, EngineEvent } from "../engine.ts"
-import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../kept/copies.ts"
-import { readManifest } from "../kept/manifest.ts"
-import { readRelease, takeRelease } from "../kept/merge.ts"
+import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../project-files/copies.ts"
+import { readManifest } from "../project-files/manifest.ts"
+import { readRelease, takeRelease } from "../project-files/merge.ts"
 import {
   type CopyMount,
   copiesOf,
@@ -19,9 +19,9 @@ import {
   namedMounts,
   reportedVolume,
   withMounts,
-} from "../kept/mounts.ts"
-import { retime } from "../kept/retime.ts"
-import type { OpenDisk, VolumeDisk } from "../kept/volume-disk.ts"
+} from "../project-files/mounts.ts"
+import { retime } from "../project-files/retime.ts"
+import type { OpenDisk, VolumeDisk } from "../project-files/volume-disk.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import { containerUser } from "./container-user.ts"

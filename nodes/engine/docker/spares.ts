@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import type { Manifest } from "../kept/manifest.ts"
+import type { Manifest } from "../project-files/manifest.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 import { taskLabel } from "./networks.ts"

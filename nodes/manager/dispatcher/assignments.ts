@@ -11,7 +11,7 @@ import { neededFolders, newDataFolders } from "../../../scheduler/data/folders.t
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { withInherited } from "../../../scheduler/volumes/inherited.ts"
-import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
+import { volumesToMount } from "../../../scheduler/volumes/project-files/mounts.ts"
 import type { Assignment, ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
 import { assignedRevision, isEndedByAgent, tasksDigest } from "../../protocol/task-digest.ts"
 import { hasVersionWorked } from "../stacks/task-versions.ts"

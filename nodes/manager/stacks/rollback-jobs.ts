@@ -2,9 +2,9 @@
 // must not. Both fill a volume for others, so only the label tells them apart for certain. A job without
 // it runs only after its output was copied: see scheduler/data/rollback-copies.ts.
 
-import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { sourcesLabel } from "../../../core/model/in-place.ts"
+import { dependenciesOf } from "../../../core/model/label-values/dependencies.ts"
 import { type RollbackChoice, rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {

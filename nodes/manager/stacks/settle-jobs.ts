@@ -1,7 +1,7 @@
 // Applies the rule of rollback-jobs.ts to the store.
 
-import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
+import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
 import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
@@ -9,7 +9,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { collect, type Work } from "../../../core/work.ts"
 import { outputsOf } from "../../../scheduler/data/job-outputs.ts"
 import { copiesBefore } from "../../../scheduler/data/rollback-copies.ts"
-import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
+import { dataOfPath } from "../../../scheduler/volumes/project-files/mounts.ts"
 import type { RollbackNote } from "../../protocol/release.ts"
 import { hasNewRun, skipRun } from "./migrations.ts"
 import { specWork } from "./plan-services.ts"

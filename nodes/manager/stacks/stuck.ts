@@ -1,5 +1,5 @@
-import { hasTriggers } from "../../../core/model/carried/triggers.ts"
 import { isCheck } from "../../../core/model/check.ts"
+import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"

@@ -1,9 +1,9 @@
 // What an automatic rollback returns to, and what it leaves alone.
 
 import * as Result from "effect/Result"
-import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { describeCheckout, isSameCheckout } from "../../../core/model/in-place.ts"
+import { isRunOnce } from "../../../core/model/label-values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"

@@ -3,7 +3,7 @@ import { sharedPathLabel, sharedPathOf } from "../../../core/model/kept-volumes.
 import { filesImageOf } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
-import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
+import { dataOfPath } from "../../../scheduler/volumes/project-files/mounts.ts"
 
 /** All versions of a path's files have one repository. */
 const repositoryOf = (mount: Mount): string | undefined => filesImageOf(mount)?.split(":")[0]

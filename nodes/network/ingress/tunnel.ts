@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream"
-import { visitorType } from "../../transport/link/stream-quota.ts"
+import { visitorType } from "../../transport/connection/stream-quota.ts"
 import type { IngressTarget } from "./routes.ts"
 
 /** The header that opens a tunnel. */

@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import { openWindow } from "../../transport/link/stream.ts"
+import { openWindow } from "../../transport/connection/stream.ts"
 import { reportConnectionError } from "../connection-errors.ts"
 import type { WantedHost } from "../host/state.ts"
 import { Frames } from "../ingress/datagram-frames.ts"

@@ -1,6 +1,6 @@
+import type { FrameSocket } from "../connection/frame-socket.ts"
 import type { Identity } from "../credentials.ts"
 import { wireLimits } from "../limits.ts"
-import type { FrameSocket } from "../link/frame-socket.ts"
 import type { Hello } from "./hello.ts"
 
 /** An authenticated connection to a peer. */

@@ -1,6 +1,6 @@
 import type { Envelope } from "../../protocol/envelope.ts"
+import type { Link } from "../connection/link.ts"
 import { wireLimits } from "../limits.ts"
-import type { Link } from "../link/link.ts"
 import { Backoff } from "./dialer.ts"
 
 interface Live {

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net"
 import type { WebSocket } from "ws"
+import type { FrameSocket, FrameSocketEvents } from "../connection/frame-socket.ts"
 import { wireLimits } from "../limits.ts"
-import type { FrameSocket, FrameSocketEvents } from "../link/frame-socket.ts"
 
 /** WebSocket subprotocol, with the version of the frame format. */
 export const subprotocol = "drydock.1"

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net"
 import type { TLSSocket } from "node:tls"
+import { RateLimiter } from "../connection/rate-limiter.ts"
 import { wireLimits } from "../limits.ts"
-import { RateLimiter } from "../link/rate-limiter.ts"
 
 /** A connection: first TCP, then TLS, then (with a certificate) a node's. */
 interface Entry {

@@ -5,7 +5,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { writtenSources } from "../../data/sharing.ts"
-import { hasAnonymousData } from "../../volumes/kept/mounts.ts"
+import { hasAnonymousData } from "../../volumes/project-files/mounts.ts"
 
 /**
  * The template with which a task is compared. Projects of 0.5.0 mount all shipped files read-only, and a database is

@@ -1,9 +1,9 @@
 // A visitor requests a site in the cluster that the faults have left, and an operator asks `why`. They have to agree.
 
 import { type Millis, millisToNanos, minutes, seconds } from "../../../core/instant.ts"
-import { dependsOnLabel } from "../../../core/model/carried/dependencies.ts"
-import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { dependsOnLabel } from "../../../core/model/label-values/dependencies.ts"
+import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 import type { Cluster } from "../../cluster/cluster.ts"

@@ -1,5 +1,5 @@
 import { atLeast } from "../../../core/api-version.ts"
-import { containerKeysOf } from "../../../core/model/carried/container-keys.ts"
+import { containerKeysOf } from "../../../core/model/label-values/container-keys.ts"
 import { rotatedLog } from "../../../core/model/project-labels.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"

@@ -7,8 +7,8 @@ import { useOf } from "../../../core/model/mounts.ts"
 import { filesFolder, filesImageOf } from "../../../core/model/project-files.ts"
 import { complete } from "../../../core/work.ts"
 import type { ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
-import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../../nodes/engine/kept/copies.ts"
-import { applyRelease } from "../../../nodes/engine/kept/merge.ts"
+import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../../nodes/engine/project-files/copies.ts"
+import { applyRelease } from "../../../nodes/engine/project-files/merge.ts"
 import {
   copyLabel,
   copyMounts,
@@ -16,9 +16,9 @@ import {
   namedMounts,
   reportedVolume,
   withMounts,
-} from "../../../nodes/engine/kept/mounts.ts"
-import { retime } from "../../../nodes/engine/kept/retime.ts"
-import { checkCopy, mayLearnMore } from "../../../nodes/engine/kept/writes.ts"
+} from "../../../nodes/engine/project-files/mounts.ts"
+import { retime } from "../../../nodes/engine/project-files/retime.ts"
+import { checkCopy, mayLearnMore } from "../../../nodes/engine/project-files/writes.ts"
 import type { Disks } from "../files/disks.ts"
 import { SystemError } from "../files/error.ts"
 import { userOf } from "../files/users.ts"

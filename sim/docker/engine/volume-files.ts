@@ -1,6 +1,6 @@
 import { type Attributes, type Entry, file, folder, symlink } from "../../../core/files/entry.ts"
 import type { Work } from "../../../core/work.ts"
-import type { FileFacts, VolumeFiles } from "../../../nodes/engine/kept/volume-files.ts"
+import type { FileFacts, VolumeFiles } from "../../../nodes/engine/project-files/volume-files.ts"
 import type { Disks } from "../files/disks.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileTree } from "../files/file-tree.ts"

@@ -6,9 +6,9 @@ import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "
 import type { MovePeer } from "../../../core/model/volume-orders.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { complete } from "../../../core/work.ts"
-import { manifestFile } from "../../../nodes/engine/kept/manifest.ts"
-import { packAside, unpackAside } from "../../../nodes/engine/kept/set-aside.ts"
-import { mergeStray } from "../../../nodes/engine/kept/strays.ts"
+import { manifestFile } from "../../../nodes/engine/project-files/manifest.ts"
+import { packAside, unpackAside } from "../../../nodes/engine/project-files/set-aside.ts"
+import { mergeStray } from "../../../nodes/engine/project-files/strays.ts"
 import {
   type FolderJob,
   type Inspected,

@@ -1,8 +1,8 @@
 // Controllers of one node, with an engine and volumes whose answers the test gives.
 
-import { hooksLabel } from "../../../core/model/carried/hooks.ts"
-import { allowances, labelsFor } from "../../../core/model/carried/offer.ts"
 import { offeredFeatures } from "../../../core/model/features.ts"
+import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
+import { allowances, labelsFor } from "../../../core/model/label-values/offer.ts"
 import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
 import { policies } from "../../../core/store/policy.ts"
 import { taskIdLabel, taskNameLabel } from "../../../nodes/agent/container-request.ts"

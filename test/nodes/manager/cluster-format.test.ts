@@ -8,7 +8,7 @@ import { formatError, promotionError, raiseFormat } from "../../../nodes/manager
 import { handleRequest } from "../../../nodes/manager/controlapi/handle-request.ts"
 import { HistoryRecorder } from "../../../nodes/manager/history/recorder.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
-import { dialectOf } from "../../../nodes/transport/releases/dialect.ts"
+import { dialectOf } from "../../../nodes/transport/older-nodes/dialect.ts"
 import { withVolume } from "../../sim/volumes/helper.ts"
 import { deployed } from "./history/helper.ts"
 

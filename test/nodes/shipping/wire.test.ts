@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { fetchOutcomes } from "../../../nodes/protocol/shipping.ts"
 import { decodeEnvelope, encodeEnvelope } from "../../../nodes/transport/codec/envelope.ts"
-import { Outbox } from "../../../nodes/transport/link/outbox.ts"
+import { Outbox } from "../../../nodes/transport/connection/outbox.ts"
 
 const decoded = (envelope: Envelope) => decodeEnvelope(encodeEnvelope(envelope), 2 ** 21)
 

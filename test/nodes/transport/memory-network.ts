@@ -1,7 +1,7 @@
 import { drydockVersion } from "../../../core/version.ts"
+import type { FrameSocket, FrameSocketEvents } from "../../../nodes/transport/connection/frame-socket.ts"
+import type { LinkTiming } from "../../../nodes/transport/connection/link.ts"
 import type { Identity } from "../../../nodes/transport/credentials.ts"
-import type { FrameSocket, FrameSocketEvents } from "../../../nodes/transport/link/frame-socket.ts"
-import type { LinkTiming } from "../../../nodes/transport/link/link.ts"
 import { LinkTable } from "../../../nodes/transport/links/link-table.ts"
 import type { LinksHandlers, RemovedPeer } from "../../../nodes/transport/links/links.ts"
 

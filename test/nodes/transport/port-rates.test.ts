@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { RateLimiter, TokenBucket } from "../../../nodes/transport/link/rate-limiter.ts"
+import { RateLimiter, TokenBucket } from "../../../nodes/transport/connection/rate-limiter.ts"
 import { networkOf } from "../../../nodes/transport/server/connection-limiter.ts"
 
 describe("Whom attempts are counted for", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { SendWindow } from "../../../nodes/transport/link/send-window.ts"
+import { SendWindow } from "../../../nodes/transport/connection/send-window.ts"
 
 /** Sends for 20 virtual seconds into a buffer without a limit. The peer reads its socket once in `turn_ms`. */
 function transfer({

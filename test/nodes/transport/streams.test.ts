@@ -2,7 +2,7 @@ import { Duplex } from "node:stream"
 import { setImmediate as turn } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { decodeFrame } from "../../../nodes/transport/codec/frame.ts"
-import { Streams } from "../../../nodes/transport/link/streams.ts"
+import { Streams } from "../../../nodes/transport/connection/streams.ts"
 
 function linked(release: string) {
   const near = new Streams({ odd: true, release, ready: () => {}, opened: () => {} })

@@ -1,6 +1,6 @@
 import { join } from "node:path"
 import { textOf } from "../../../core/files/bytes.ts"
-import type { VolumeFiles } from "../../../nodes/engine/kept/volume-files.ts"
+import type { VolumeFiles } from "../../../nodes/engine/project-files/volume-files.ts"
 import { answersTo, editCheckout, owner, uploadFlags } from "../../../testbed/beside-compose/checkout.ts"
 import { ownFolder } from "../../../testbed/beside-compose/compose-file.ts"
 import type { Observation } from "../../../testbed/beside-compose/judge.ts"

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { DiskFiles } from "../../../../nodes/daemon/copier/disk-files.ts"
-import { changeManifest, manifestFile, readManifest } from "../../../../nodes/engine/kept/manifest.ts"
+import { changeManifest, manifestFile, readManifest } from "../../../../nodes/engine/project-files/manifest.ts"
 import { until } from "../../../support/eventually.ts"
 
 function volume() {

@@ -1,10 +1,10 @@
 import * as Result from "effect/Result"
 import fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
-import { containerLabel } from "../../../../core/model/carried/container-keys.ts"
-import { dependsOnLabel } from "../../../../core/model/carried/dependencies.ts"
-import { hooksLabel } from "../../../../core/model/carried/hooks.ts"
 import type { Labels } from "../../../../core/model/common.ts"
+import { containerLabel } from "../../../../core/model/label-values/container-keys.ts"
+import { dependsOnLabel } from "../../../../core/model/label-values/dependencies.ts"
+import { hooksLabel } from "../../../../core/model/label-values/hooks.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
 
 const on = (Service: string) => ({ "drydock.depends-on": JSON.stringify([{ Service, Condition: "service_started" }]) })

@@ -7,7 +7,7 @@ import { Cluster } from "../../../../sim/index.ts"
 
 const planted = vi.hoisted(() => ({ hasOneQueue: false }))
 
-vi.mock(import("../../../../nodes/transport/link/traffic-classes.ts"), async (load) => {
+vi.mock(import("../../../../nodes/transport/connection/traffic-classes.ts"), async (load) => {
   const { classOf, repetitionKey } = await load()
   return {
     classOf: (envelope, bytes) => (planted.hasOneQueue && envelope.kind !== "raft" ? "bulk" : classOf(envelope, bytes)),
