@@ -5,7 +5,7 @@ import type { Node } from "../client/types.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { RequestError, TimeoutError } from "../sim/cluster/errors.ts"
 import { Simulation } from "../sim/cluster/simulation.ts"
-import { standInCheck } from "../sim/docker/engine/stand-in.ts"
+import { standInCheck } from "../sim/docker/engine/containers/stand-in.ts"
 
 export interface Simulated {
   readonly refusals: ReadonlyArray<string>

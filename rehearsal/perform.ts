@@ -5,7 +5,7 @@ import type { ContainerSpec } from "../core/model/container-spec.ts"
 import type { ServiceSpec } from "../core/model/index.ts"
 import { perform as performAction } from "../sim/actions/table.ts"
 import type { Simulation } from "../sim/cluster/simulation.ts"
-import type { ImageBehaviour } from "../sim/docker/engine/image-behaviour.ts"
+import type { ImageBehaviour } from "../sim/docker/engine/images/image-behaviour.ts"
 import {
   type Action,
   rootCertificate,

@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { setTimeout as pause } from "node:timers/promises"
 import { gzipSync } from "node:zlib"
 import { fileHeader, padding } from "../core/tar/tar.ts"
-import type { RegistryCondition } from "../sim/docker/engine/registry-condition.ts"
+import type { RegistryCondition } from "../sim/docker/engine/images/registry-condition.ts"
 import { within } from "./lan.ts"
 
 const oci = "application/vnd.oci.image."

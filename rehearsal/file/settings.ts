@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/instant.ts"
-import type { ImageBehaviour } from "../../sim/docker/engine/image-behaviour.ts"
+import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import type { Action } from "../action.ts"
 import type { RehearsedNode } from "../shape.ts"
 import type { AskedTarget } from "../stack/target.ts"

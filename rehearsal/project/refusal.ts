@@ -7,8 +7,8 @@ import { useOf } from "../../core/model/mounts.ts"
 import { objectAt } from "../../nodes/api/json.ts"
 import { readCreateBody } from "../../sim/docker/api/create-body.ts"
 import { hostConfigError } from "../../sim/docker/api/host-config-error.ts"
-import { containerError, startError } from "../../sim/docker/engine/container-error.ts"
-import { mountError } from "../../sim/docker/engine/mounts.ts"
+import { containerError, startError } from "../../sim/docker/engine/containers/container-error.ts"
+import { mountError } from "../../sim/docker/engine/volumes/mounts.ts"
 import { onSimulatedHost } from "../stack/windows-paths.ts"
 
 /** Whether an engine accepts these depends on its host, or on other containers. */

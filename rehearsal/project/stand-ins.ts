@@ -3,8 +3,8 @@ import { mapServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { standInPortsLabel } from "../../sim/docker/engine/policy.ts"
-import { standInCheck } from "../../sim/docker/engine/stand-in.ts"
+import { standInPortsLabel } from "../../sim/docker/engine/containers/policy.ts"
+import { standInCheck } from "../../sim/docker/engine/containers/stand-in.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 
 /** The keys that decide when a container runs and whom it reaches. The others need the user's host or images. */

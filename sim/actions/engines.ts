@@ -1,9 +1,9 @@
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import type { World } from "../cluster/world.ts"
-import { isUp } from "../docker/engine/container.ts"
+import { isUp } from "../docker/engine/containers/container.ts"
 import type { EngineFault } from "../docker/engine/fault.ts"
-import { type RegistryCondition, registryConditions } from "../docker/engine/registry-condition.ts"
+import { type RegistryCondition, registryConditions } from "../docker/engine/images/registry-condition.ts"
 import { type Choice, type ClusterRows, draw, nth, type OnHost, type Planned, undoWhere } from "./cluster-row.ts"
 import { flag, host, integer, number, oneOf, optional, text } from "./fields.ts"
 

@@ -1,5 +1,5 @@
 import type { Random } from "../../core/random.ts"
-import type { DataPlaneOptions } from "../docker/engine/data-plane.ts"
+import type { DataPlaneOptions } from "../docker/engine/networks/data-plane.ts"
 import { goodConditions } from "../network/conditions.ts"
 import type { Network } from "../network/network.ts"
 

@@ -1,5 +1,5 @@
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
-import { isUp } from "../docker/engine/container.ts"
+import { isUp } from "../docker/engine/containers/container.ts"
 import type { World } from "./world.ts"
 
 /** A task's container that runs on a host, whatever the managers believe. */

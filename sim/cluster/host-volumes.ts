@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
-import { type IncomingCopy, type Receipt, SimulatedVolumes } from "../docker/engine/volume-host.ts"
+import { type IncomingCopy, type Receipt, SimulatedVolumes } from "../docker/engine/volumes/volume-host.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import type { HostConditions } from "./host-conditions.ts"
 

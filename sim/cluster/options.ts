@@ -1,6 +1,6 @@
 import { seconds } from "../../core/instant.ts"
 import type { HostSize } from "../docker/engine/description.ts"
-import type { ImageBehaviour } from "../docker/engine/image-behaviour.ts"
+import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { checkSwitches, type Duration, shown } from "./arguments.ts"
 import type { Input } from "./input.ts"
 import type { WorldOptions } from "./world.ts"

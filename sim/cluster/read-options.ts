@@ -7,8 +7,8 @@ import { withoutHub } from "../../core/image-name.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { defaultLimits, defaultTiming } from "../../raft/settings.ts"
 import type { HostSize } from "../docker/engine/description.ts"
-import { ImageSettings } from "../docker/engine/image.ts"
-import type { ImageBehaviour } from "../docker/engine/image-behaviour.ts"
+import { ImageSettings } from "../docker/engine/images/image.ts"
+import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { checkOptionNames, describeUnknown, shown, toMillis } from "./arguments.ts"
 import {
   type ClusterOptions,

@@ -13,8 +13,8 @@ import type { InitRequest } from "../../nodes/node/requests.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import { managerToAsk } from "../actions/requests.ts"
 import type { Action } from "../actions/table.ts"
-import { isUp } from "../docker/engine/container.ts"
-import type { CommandOutput } from "../docker/engine/exec.ts"
+import { isUp } from "../docker/engine/containers/container.ts"
+import type { CommandOutput } from "../docker/engine/containers/exec.ts"
 import { actInSequence, answerTo, askHost } from "./act.ts"
 import {
   checkedTask,

@@ -1,8 +1,8 @@
 import { closestMatch } from "../../core/edit-distance.ts"
 import { repositoryOf, splitTag, withoutHub } from "../../core/image-name.ts"
-import { ImageCatalogue } from "../docker/engine/catalogue.ts"
-import { baseOf } from "../docker/engine/container.ts"
-import type { ImageBehaviour } from "../docker/engine/image-behaviour.ts"
+import { baseOf } from "../docker/engine/containers/container.ts"
+import { ImageCatalogue } from "../docker/engine/images/catalogue.ts"
+import type { ImageBehaviour } from "../docker/engine/images/image-behaviour.ts"
 import { warnOnce } from "./warnings.ts"
 import type { World } from "./world.ts"
 

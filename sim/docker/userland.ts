@@ -1,5 +1,5 @@
 import type * as Effect from "effect/Effect"
-import type { Application, StreamServer } from "./engine/application.ts"
+import type { Application, StreamServer } from "./engine/containers/application.ts"
 import type { FileSystem } from "./files/file-system.ts"
 import type { Process, Program, Run } from "./kernel/process.ts"
 import { loadUserland } from "./load-userland.ts"

@@ -3,7 +3,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
 import type { Applied } from "../../core/store/change.ts"
-import { isUp } from "../docker/engine/container.ts"
+import { isUp } from "../docker/engine/containers/container.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { connectPaced } from "./paced-ports.ts"
 

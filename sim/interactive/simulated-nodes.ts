@@ -19,10 +19,10 @@ import type { LinkedEngine, SimulatedGateway } from "../docker/api/local-engine.
 import { listProcesses } from "../docker/api/processes.ts"
 import { measureTasks } from "../docker/api/stats.ts"
 import { removeVolume } from "../docker/api/volumes.ts"
-import { plainVolume } from "../docker/engine/mounts.ts"
-import { UsageMeter } from "../docker/engine/usage-meter.ts"
-import { packVolume } from "../docker/engine/volume-archives.ts"
-import { inspect } from "../docker/engine/volume-host.ts"
+import { UsageMeter } from "../docker/engine/containers/usage-meter.ts"
+import { plainVolume } from "../docker/engine/volumes/mounts.ts"
+import { packVolume } from "../docker/engine/volumes/volume-archives.ts"
+import { inspect } from "../docker/engine/volumes/volume-host.ts"
 import { describeImage, pullAhead } from "./node-images.ts"
 
 /** The hosts that a request passes, from the manager to the node. */

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/instant.ts"
-import { type Connection, connectTime } from "../docker/engine/sandbox.ts"
+import { type Connection, connectTime } from "../docker/engine/networks/sandbox.ts"
 import { openStream, serverOf } from "../docker/http/stream.ts"
 import { retransmission_ms } from "../docker/kernel/route.ts"
 import type { Socket } from "../docker/kernel/socket.ts"

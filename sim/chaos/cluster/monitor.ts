@@ -8,7 +8,7 @@ import type { MemberId } from "../../../raft/index.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
-import { isRevived } from "../../docker/engine/container.ts"
+import { isRevived } from "../../docker/engine/containers/container.ts"
 import type { LogHistory } from "./log-history.ts"
 import {
   type Checker,

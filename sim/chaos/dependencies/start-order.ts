@@ -1,5 +1,5 @@
 import type { Host } from "../../cluster/host.ts"
-import { envOf, type SimulatedContainer } from "../../docker/engine/container.ts"
+import { envOf, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
 
 export interface Violation {
   readonly checker:

@@ -2,7 +2,7 @@ import { fromRfc3339, type Instant, type Millis } from "../../../core/instant.ts
 import { useOf } from "../../../core/model/mounts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
-import { isRevived, type SimulatedContainer } from "../../docker/engine/container.ts"
+import { isRevived, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { Copies, noWrite, readLatest } from "./copies.ts"
 import { Intent } from "./intent.ts"

@@ -2,7 +2,7 @@ import type { Folder } from "../../../core/files/entry.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
-import type { LocalVolume } from "../../docker/engine/mounts.ts"
+import type { LocalVolume } from "../../docker/engine/volumes/mounts.ts"
 
 /** A volume as it was on a disk. */
 export interface VolumeSnapshot {

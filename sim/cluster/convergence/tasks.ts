@@ -1,8 +1,8 @@
 import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
-import { isUp, type SimulatedContainer } from "../../docker/engine/container.ts"
-import { gapOfCheck } from "../../docker/engine/gaps.ts"
+import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import { gapOfCheck } from "../../docker/engine/containers/gaps.ts"
 import type { Host } from "../host.ts"
 
 /** Characters of a health check's output that a message quotes. */

@@ -7,7 +7,7 @@ import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer } from "../../../nodes/api/route.ts"
 import { parseTimestamp } from "../../../nodes/api/timestamps.ts"
-import type { SimulatedContainer } from "../engine/container.ts"
+import type { SimulatedContainer } from "../engine/containers/container.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** GET /containers/{id}/logs. Details are the attributes of the log driver, of which there are none: a blank stands for them. */

@@ -1,6 +1,6 @@
 import type { Mount } from "../../../core/model/container-spec.ts"
-import type { SimulatedContainer } from "../engine/container.ts"
-import type { LocalVolume } from "../engine/mounts.ts"
+import type { SimulatedContainer } from "../engine/containers/container.ts"
+import type { LocalVolume } from "../engine/volumes/mounts.ts"
 
 /** What is mounted in a container, as list and inspect show it. */
 export function mountPoints(

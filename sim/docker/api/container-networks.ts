@@ -1,7 +1,7 @@
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { fenceNetwork } from "../../../nodes/engine/engine.ts"
-import { isUp, type SimulatedContainer } from "../engine/container.ts"
-import type { EndpointAddress } from "../engine/networks.ts"
+import { isUp, type SimulatedContainer } from "../engine/containers/container.ts"
+import type { EndpointAddress } from "../engine/networks/networks.ts"
 
 /** Networks of a container by name, as list and inspect show them. Without any of the cluster it is on the engine's bridge. */
 export function endpoints(container: SimulatedContainer, locals: ReadonlyArray<LocalNetwork>): object {

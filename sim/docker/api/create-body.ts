@@ -3,8 +3,8 @@ import type { PortConfig } from "../../../core/model/endpoint.ts"
 import type { Limits } from "../../../core/model/resources.ts"
 import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
 import type { ContainerNetwork, ContainerRequest } from "../../../nodes/engine/engine.ts"
-import type { ContainerSettings } from "../engine/container.ts"
-import { tmpfsMounts } from "../engine/tmpfs.ts"
+import type { ContainerSettings } from "../engine/containers/container.ts"
+import { tmpfsMounts } from "../engine/volumes/tmpfs.ts"
 
 /** The body of POST /containers/create as the simulated engine takes it. */
 export interface CreateBody {

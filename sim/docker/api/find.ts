@@ -1,8 +1,8 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { familiarName } from "../../../core/image-name.ts"
-import type { SimulatedContainer } from "../engine/container.ts"
-import type { SimulatedImage } from "../engine/image.ts"
+import type { SimulatedContainer } from "../engine/containers/container.ts"
+import type { SimulatedImage } from "../engine/images/image.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** By its ID, its name, or the beginning of its ID. Errors: 404; 400 when several begin so. `prefix` goes before the engine's words. */

@@ -1,6 +1,6 @@
 import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
-import type { SimulatedContainer } from "../engine/container.ts"
-import { linksOf } from "../engine/container.ts"
+import type { SimulatedContainer } from "../engine/containers/container.ts"
+import { linksOf } from "../engine/containers/container.ts"
 import { simulatedDevices } from "../engine/description.ts"
 
 /** What a host has that is asked about in a container's settings. */

@@ -6,8 +6,8 @@ import type { NetworkCreate } from "../../../core/model/network.ts"
 import { Random } from "../../../core/random.ts"
 import type { LocalEndpoint, LocalNetwork } from "../../../nodes/api/backend.ts"
 import { fromAnswer } from "../../../nodes/api/route.ts"
-import { isUp } from "../engine/container.ts"
-import { makeLocalNetwork } from "../engine/networks.ts"
+import { isUp } from "../engine/containers/container.ts"
+import { makeLocalNetwork } from "../engine/networks/networks.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** The endpoints of running containers on one of the engine's own networks, by container ID. */

@@ -5,7 +5,7 @@ import { choiceOf, pruneSwarmNetworks, volumeChoiceOf, wordOf } from "../../../n
 import { json } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/route.ts"
 import { planPrune } from "../../../nodes/api/volume-guards.ts"
-import { isUp } from "../engine/container.ts"
+import { isUp } from "../engine/containers/container.ts"
 import { sizeOf } from "../files/layer-archive.ts"
 import { pruneBuildCache } from "./build-cache.ts"
 import { layersSize } from "./image-render.ts"

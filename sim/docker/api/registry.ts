@@ -1,5 +1,5 @@
 import { repositoryOf } from "../../../core/image-name.ts"
-import { accessDenied } from "../engine/registry-client.ts"
+import { accessDenied } from "../engine/images/registry-client.ts"
 import { isLocalName, official } from "../images/official.ts"
 import { imageTable } from "../images/table.ts"
 import type { LocalEngine } from "./local-engine.ts"

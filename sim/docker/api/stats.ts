@@ -5,8 +5,8 @@ import type { Gateway } from "../../../nodes/api/backend.ts"
 import { containerUsage } from "../../../nodes/engine/container-usage.ts"
 import type { ContainerUsage, MeasuredTasks } from "../../../nodes/protocol/usage.ts"
 import { isMeasured } from "../../../nodes/protocol/usage.ts"
-import { isUp, type SimulatedContainer } from "../engine/container.ts"
-import { usageOf } from "../engine/usage.ts"
+import { isUp, type SimulatedContainer } from "../engine/containers/container.ts"
+import { usageOf } from "../engine/containers/usage.ts"
 import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
 
 /** The time between two samples, as in Docker. */

@@ -10,8 +10,8 @@ import { json, nothing } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/route.ts"
 import { hasLabels, isOneOf, unknownFilter, valuesOf } from "../../../nodes/manager/controlapi/filters.ts"
 import type { Filters } from "../../../nodes/manager/controlapi/request.ts"
-import { type LocalVolume, volumeNameError } from "../engine/mounts.ts"
 import { pluginNamed } from "../engine/plugin.ts"
+import { type LocalVolume, volumeNameError } from "../engine/volumes/mounts.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** /volumes of a simulated host. */

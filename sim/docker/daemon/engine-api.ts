@@ -12,7 +12,7 @@ import type { EventLog } from "../../../nodes/engine/event-log.ts"
 import { serveUpgrades } from "../api/attach.ts"
 import type { SimulatedGateway } from "../api/local-engine.ts"
 import { simulatedLocalEngine } from "../api/simulated.ts"
-import { type ContainerState, isUp } from "../engine/container.ts"
+import { type ContainerState, isUp } from "../engine/containers/container.ts"
 import { describeHost, simulatedEngineVersion } from "../engine/description.ts"
 import type { SimulatedRunner } from "./runner.ts"
 

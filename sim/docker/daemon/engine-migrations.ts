@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema"
 import type { FileFormat } from "../../../nodes/daemon/files/private-file.ts"
-import { ImageCatalogue } from "../engine/catalogue.ts"
+import { ImageCatalogue } from "../engine/images/catalogue.ts"
 
 /** What the migration needs to know of format 1 (0.1.0). */
 const isFirst = Schema.is(

@@ -7,7 +7,7 @@ import { Ipam, NetworkCreate } from "../../../core/model/network.ts"
 import { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import { TaskSpec } from "../../../core/model/task-spec.ts"
 import { ReportedMark } from "../../../nodes/transport/codec/volume-report.ts"
-import { ImageSettings } from "../engine/image.ts"
+import { ImageSettings } from "../engine/images/image.ts"
 import type { DurableEngine } from "../engine/simulated-engine.ts"
 
 const texts = Schema.Array(Schema.String)

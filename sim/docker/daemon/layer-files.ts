@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { PrivateFileError, writePrivateFile } from "../../../nodes/daemon/files/private-file.ts"
-import { type ImageLayer, sha256 } from "../engine/image.ts"
-import type { StoredLayer } from "../engine/layer-store.ts"
+import { type ImageLayer, sha256 } from "../engine/images/image.ts"
+import type { StoredLayer } from "../engine/images/layer-store.ts"
 import { archiveOf, layerOf } from "../files/layer-archive.ts"
 
 /** The layers of a simulated engine's images: each is an archive in a folder, named by its digest, and never changes. */

@@ -7,9 +7,9 @@ import type { EngineCommand, EngineEvent } from "../../../nodes/engine/engine.ts
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
 import type { AttachmentRequest } from "../../../nodes/protocol/dispatcher.ts"
 import { EngineClients } from "../engine/clients.ts"
-import { afterCrash } from "../engine/container.ts"
+import { afterCrash } from "../engine/containers/container.ts"
 import type { EngineRequest, Reply } from "../engine/engine-request.ts"
-import type { OverlayNews } from "../engine/overlay-attachments.ts"
+import type { OverlayNews } from "../engine/networks/overlay-attachments.ts"
 import {
   type EngineInput,
   type EngineOutput,

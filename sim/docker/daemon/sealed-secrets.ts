@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Schema from "effect/Schema"
-import type { SimulatedContainer } from "../engine/container.ts"
+import type { SimulatedContainer } from "../engine/containers/container.ts"
 import type { Sealed } from "./engine-record.ts"
 
 type Request = SimulatedContainer["Request"]

@@ -11,19 +11,19 @@ import {
   pullStall_s,
   pullStopped,
 } from "../../../nodes/engine/engine.ts"
-import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./container.ts"
-import { containerFiles } from "./container-kernel.ts"
-import type { ContainerLifecycle } from "./container-lifecycle.ts"
-import type { ContainerRuntime } from "./container-runtime.ts"
-import type { ExecResult, Execs } from "./exec.ts"
-import { willImport } from "./folders.ts"
-import type { ImageRequestHandler } from "./image-request-handler.ts"
+import { anonymousVolumes, isUp, type SimulatedContainer, summaryOf } from "./containers/container.ts"
+import { containerFiles } from "./containers/container-kernel.ts"
+import type { ContainerLifecycle } from "./containers/container-lifecycle.ts"
+import type { ContainerRuntime } from "./containers/container-runtime.ts"
+import type { ExecResult, Execs } from "./containers/exec.ts"
+import type { LogReaders } from "./containers/log-readers.ts"
+import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import type { LatencyModel, LaterCommand } from "./latency-model.ts"
-import type { LogReaders } from "./log-readers.ts"
 import type { Outbox } from "./outbox.ts"
-import { type FileStores, ProjectFiles } from "./project-files.ts"
 import type { RequestHandler } from "./request-handler.ts"
-import { withVolumesFrom } from "./volumes-from.ts"
+import { willImport } from "./volumes/folders.ts"
+import { type FileStores, ProjectFiles } from "./volumes/project-files.ts"
+import { withVolumesFrom } from "./volumes/volumes-from.ts"
 
 /** A command that is to be carried out later. */
 export interface CommandDue {

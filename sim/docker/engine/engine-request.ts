@@ -1,12 +1,12 @@
 import type { Millis } from "../../../core/instant.ts"
 import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
 import type { AppRequest, AppResponse } from "../http/request.ts"
-import type { ContainerSettings } from "./container.ts"
+import type { ContainerSettings } from "./containers/container.ts"
 import type { EngineFault } from "./fault.ts"
-import type { ImageOutcome, ImageRequest } from "./image-request.ts"
-import type { LocalVolume } from "./mounts.ts"
-import type { LocalNetwork } from "./networks.ts"
+import type { ImageOutcome, ImageRequest } from "./images/image-request.ts"
+import type { LocalNetwork } from "./networks/networks.ts"
 import type { InstalledPlugin } from "./plugin.ts"
+import type { LocalVolume } from "./volumes/mounts.ts"
 
 /**
  * A request to a simulated engine from its agent or an API client, as plain JSON. Each has one `Outcome`. The caller

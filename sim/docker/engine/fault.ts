@@ -1,7 +1,7 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { EngineOp, Health } from "../../../nodes/engine/engine.ts"
-import type { ExitOutcome } from "./container.ts"
-import type { RegistryCondition } from "./registry-condition.ts"
+import type { ExitOutcome } from "./containers/container.ts"
+import type { RegistryCondition } from "./images/registry-condition.ts"
 
 /** A fault that a user or a test injects into an engine. Faults of stopped containers have no effect. */
 export type EngineFault =

@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { EngineCommand } from "../../../nodes/engine/engine.ts"
-import type { ImageRequestHandler } from "./image-request-handler.ts"
+import type { ImageRequestHandler } from "./images/image-request-handler.ts"
 import { defaultLatencies, drawSpan, type Latencies } from "./latencies.ts"
 
 /** Commands that take time: all but `hook`, which takes as long as its program, `fence`, and those that pause or stop another. */

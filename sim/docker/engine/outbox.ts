@@ -3,7 +3,7 @@ import { withFields } from "../../../core/with-fields.ts"
 import type { EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
 import type { AttachmentRequest } from "../../../nodes/protocol/dispatcher.ts"
-import type { SimulatedContainer } from "./container.ts"
+import type { SimulatedContainer } from "./containers/container.ts"
 import type { ReplyOrError } from "./engine-request.ts"
 
 export type EngineOutput =

@@ -1,7 +1,7 @@
 import { type Attributes, type Entry, type Folder, file, folder, partsOf, symlink } from "../../../core/files/entry.ts"
 import { wholeData, withAttributes } from "../../../core/files/large-file.ts"
 import type { Instant } from "../../../core/instant.ts"
-import { isCapable } from "../engine/capabilities.ts"
+import { isCapable } from "../engine/containers/capabilities.ts"
 import { SystemError } from "./error.ts"
 import type { FileTree } from "./file-tree.ts"
 

@@ -1,4 +1,4 @@
-import type { Connection, Server } from "../engine/sandbox.ts"
+import type { Connection, Server } from "../engine/networks/sandbox.ts"
 import { Socket } from "../kernel/socket.ts"
 import { formatResponse, message_max, parseRequest } from "./message.ts"
 import type { AppRequest, AppResponse } from "./request.ts"

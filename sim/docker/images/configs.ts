@@ -1,5 +1,5 @@
 // The configs that registries serve. Image IDs depend on them, so a change breaks stored engines and recordings.
-import type { ImageBehaviour } from "../engine/image-behaviour.ts"
+import type { ImageBehaviour } from "../engine/images/image-behaviour.ts"
 
 const shellImage = (repository: string, shell: string, size: number): ImageBehaviour => ({
   repository,

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
-import { type Connection, connectTime, waits } from "../engine/sandbox.ts"
+import { type Connection, connectTime, waits } from "../engine/networks/sandbox.ts"
 import type { Process, Run } from "./process.ts"
 import { type Direction, retransmission_ms, transitTime } from "./route.ts"
 

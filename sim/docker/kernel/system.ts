@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Ulimit } from "../../../core/model/container-spec.ts"
 import type { Random } from "../../../core/random.ts"
-import type { NetworkSandbox } from "../engine/sandbox.ts"
+import type { NetworkSandbox } from "../engine/networks/sandbox.ts"
 import type { FileSystem, User } from "../files/file-system.ts"
 import type { Quota } from "../files/quota.ts"
 import type { UnknownFiles } from "../files/unknown-files.ts"

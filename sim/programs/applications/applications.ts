@@ -1,4 +1,4 @@
-import type { Application, StreamServer } from "../../docker/engine/application.ts"
+import type { Application, StreamServer } from "../../docker/engine/containers/application.ts"
 import { originOf } from "../../docker/images/table.ts"
 import { elasticsearch } from "./elasticsearch.ts"
 import { memcachedServer } from "./memcached.ts"

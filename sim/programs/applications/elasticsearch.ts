@@ -1,4 +1,4 @@
-import { type Application, text } from "../../docker/engine/application.ts"
+import { type Application, text } from "../../docker/engine/containers/application.ts"
 
 /** Elasticsearch as far as health checks go. It stores nothing, and says so. */
 export const elasticsearch: Application = ({ method, path }, { hostname, env }) => {

@@ -1,4 +1,4 @@
-import type { StreamServer } from "../../docker/engine/application.ts"
+import type { StreamServer } from "../../docker/engine/containers/application.ts"
 
 interface Item {
   readonly flags: string

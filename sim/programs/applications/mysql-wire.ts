@@ -1,5 +1,5 @@
 import { createHash } from "../../../core/platform/crypto.ts"
-import type { StreamHost, StreamServer } from "../../docker/engine/application.ts"
+import type { StreamHost, StreamServer } from "../../docker/engine/containers/application.ts"
 import type { Socket } from "../../docker/kernel/socket.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"

@@ -1,4 +1,4 @@
-import type { StreamHost } from "../../docker/engine/application.ts"
+import type { StreamHost } from "../../docker/engine/containers/application.ts"
 import type { ClientSocket, LockServer } from "../../docker/lock-store.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"

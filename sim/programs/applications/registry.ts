@@ -1,5 +1,5 @@
-import { type AppHost, type Application, keep, recall, text } from "../../docker/engine/application.ts"
-import { sha256 } from "../../docker/engine/image.ts"
+import { type AppHost, type Application, keep, recall, text } from "../../docker/engine/containers/application.ts"
+import { sha256 } from "../../docker/engine/images/image.ts"
 import type { AppRequest, AppResponse } from "../../docker/http/request.ts"
 import { isAdmitted } from "../tools/htpasswd.ts"
 

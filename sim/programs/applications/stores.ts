@@ -1,4 +1,4 @@
-import { type Application, keep, recall, text } from "../../docker/engine/application.ts"
+import { type Application, keep, recall, text } from "../../docker/engine/containers/application.ts"
 
 type Values = Readonly<Record<string, string | ReadonlyArray<string>>>
 

@@ -1,4 +1,4 @@
-import { type Application, ask, html, text } from "../../docker/engine/application.ts"
+import { type Application, ask, html, text } from "../../docker/engine/containers/application.ts"
 
 const redisPort = 6_379
 const postgresPort = 5_432

@@ -1,6 +1,6 @@
 import { textOf } from "../../../core/files/bytes.ts"
 import type { Millis } from "../../../core/instant.ts"
-import { outside } from "../../docker/engine/local-sandbox.ts"
+import { outside } from "../../docker/engine/networks/local-sandbox.ts"
 import { type CommandLine, pairOf } from "../../docker/engine/options.ts"
 import { headerOf, reasonOf } from "../../docker/http/message.ts"
 import type { AppRequest, AppResponse } from "../../docker/http/request.ts"

@@ -1,4 +1,4 @@
-import { isCapable } from "../../docker/engine/capabilities.ts"
+import { isCapable } from "../../docker/engine/containers/capabilities.ts"
 import type { CommandLine } from "../../docker/engine/options.ts"
 import { openStream } from "../../docker/http/stream.ts"
 import { addressesOf, connectTo } from "../../docker/kernel/connect.ts"

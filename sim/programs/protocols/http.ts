@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { Connection } from "../../docker/engine/sandbox.ts"
+import type { Connection } from "../../docker/engine/networks/sandbox.ts"
 import {
   formatRequest,
   formatResponse,

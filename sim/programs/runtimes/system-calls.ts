@@ -1,5 +1,5 @@
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
-import { connectTime, waits } from "../../docker/engine/sandbox.ts"
+import { connectTime, waits } from "../../docker/engine/networks/sandbox.ts"
 import { SystemError } from "../../docker/files/error.ts"
 import { openStream } from "../../docker/http/stream.ts"
 import { DeviceFile, makePipe, type OpenFile } from "../../docker/kernel/open-file.ts"

@@ -1,6 +1,6 @@
+import { chosenPort } from "../../docker/engine/containers/server-settings.ts"
+import { server } from "../../docker/engine/containers/stand-in.ts"
 import { isQuestion } from "../../docker/engine/options.ts"
-import { chosenPort } from "../../docker/engine/server-settings.ts"
-import { server } from "../../docker/engine/stand-in.ts"
 import type { Process, Program, Run } from "../../docker/kernel/process.ts"
 import { hasStore, writeStore } from "../applications/mongo/store.ts"
 import type { Dialect } from "../applications/sql/catalog.ts"

@@ -1,4 +1,4 @@
-import type { StreamHost } from "../../docker/engine/application.ts"
+import type { StreamHost } from "../../docker/engine/containers/application.ts"
 import { FileSystem } from "../../docker/files/file-system.ts"
 import { FileTree } from "../../docker/files/file-tree.ts"
 import type { LockStoreHost } from "../../docker/lock-store.ts"

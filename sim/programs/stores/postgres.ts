@@ -1,4 +1,4 @@
-import type { StreamHost } from "../../docker/engine/application.ts"
+import type { StreamHost } from "../../docker/engine/containers/application.ts"
 import type { LockStore, LockStoreHost } from "../../docker/lock-store.ts"
 import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
 import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"

@@ -1,4 +1,4 @@
-import { isCapable } from "../../docker/engine/capabilities.ts"
+import { isCapable } from "../../docker/engine/containers/capabilities.ts"
 import type { CommandLine } from "../../docker/engine/options.ts"
 import type { Process, Program, Run } from "../../docker/kernel/process.ts"
 import { replaced } from "./launch.ts"

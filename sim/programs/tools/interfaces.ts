@@ -1,6 +1,6 @@
 import ipaddr from "ipaddr.js"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
-import { isCapable } from "../../docker/engine/capabilities.ts"
+import { isCapable } from "../../docker/engine/containers/capabilities.ts"
 import type { CommandLine } from "../../docker/engine/options.ts"
 import type { Process, Run } from "../../docker/kernel/process.ts"
 import { complain } from "./tool.ts"

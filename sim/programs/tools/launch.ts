@@ -1,4 +1,4 @@
-import { isCapable } from "../../docker/engine/capabilities.ts"
+import { isCapable } from "../../docker/engine/containers/capabilities.ts"
 import { durationOf } from "../../docker/engine/duration.ts"
 import type { CommandLine } from "../../docker/engine/options.ts"
 import { SystemError } from "../../docker/files/error.ts"

@@ -1,5 +1,5 @@
+import { server } from "../../docker/engine/containers/stand-in.ts"
 import { isQuestion } from "../../docker/engine/options.ts"
-import { server } from "../../docker/engine/stand-in.ts"
 import { applets } from "../../docker/files/image-files.ts"
 import { wellKnownImages } from "../../docker/images/configs.ts"
 import { Sink } from "../../docker/kernel/open-file.ts"

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import type { RegistryCondition } from "../../../sim/docker/engine/registry-condition.ts"
+import type { RegistryCondition } from "../../../sim/docker/engine/images/registry-condition.ts"
 import { app, onWorker, Pushed, tag } from "./pushed.ts"
 
 const db = { ...app, volumes: ["data:/var/lib/mysql"] }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { limits } from "../../../core/limits.ts"
-import { envOf } from "../../../sim/docker/engine/container.ts"
+import { envOf } from "../../../sim/docker/engine/containers/container.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 import { endOf, startOf } from "../stack/project.ts"
 

@@ -1,4 +1,4 @@
-import { envOf, type SimulatedContainer } from "../../../sim/docker/engine/container.ts"
+import { envOf, type SimulatedContainer } from "../../../sim/docker/engine/containers/container.ts"
 import { onWorker, Shop } from "../../support/shop.ts"
 
 export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration", "failing check"] as const

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
-import { envOf } from "../../../sim/docker/engine/container.ts"
+import { envOf } from "../../../sim/docker/engine/containers/container.ts"
 import { endOf, ProjectCluster, startOf } from "./project.ts"
 
 const sleeps = "image: busybox, command: sleep 1d, init: true"

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest"
 import { withoutCredentials } from "../../../nodes/protocol/without-credentials.ts"
-import { ImageRequestHandler } from "../../../sim/docker/engine/image-request-handler.ts"
+import { ImageRequestHandler } from "../../../sim/docker/engine/images/image-request-handler.ts"
 import { ProjectCluster } from "./project.ts"
 
 /** A cluster, and the pulls that its agents ask their engines for, as "image password". */

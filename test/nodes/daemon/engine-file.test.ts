@@ -8,8 +8,8 @@ import { pack } from "../../../core/tar/tar.ts"
 import { EngineFile } from "../../../sim/docker/daemon/engine-file.ts"
 import { SimulatedRunner } from "../../../sim/docker/daemon/runner.ts"
 import type { EngineRequest } from "../../../sim/docker/engine/engine-request.ts"
-import { plainVolume } from "../../../sim/docker/engine/mounts.ts"
 import { SimulatedEngine } from "../../../sim/docker/engine/simulated-engine.ts"
+import { plainVolume } from "../../../sim/docker/engine/volumes/mounts.ts"
 
 let folder = ""
 beforeEach(() => {

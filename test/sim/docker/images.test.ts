@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest"
-import { ImageCatalogue } from "../../../sim/docker/engine/catalogue.ts"
+import { ImageCatalogue } from "../../../sim/docker/engine/images/catalogue.ts"
 import { wellKnownImages } from "../../../sim/docker/images/configs.ts"
 import { contentsOf } from "../../../sim/docker/images/contents.ts"
 import { factsOf } from "../../../sim/docker/images/look-up.ts"

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { ContainerLogs, LogBudget } from "../../../sim/docker/engine/container-logs.ts"
-import { MemoryBudget } from "../../../sim/docker/engine/memory-budget.ts"
+import { ContainerLogs, LogBudget } from "../../../sim/docker/engine/containers/container-logs.ts"
+import { MemoryBudget } from "../../../sim/docker/engine/containers/memory-budget.ts"
 import { ByHand } from "../docker/by-hand.ts"
 
 test("ping goes on until ctrl-C, and then sums up", () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { limits } from "../../../core/limits.ts"
-import { isUp } from "../../../sim/docker/engine/container.ts"
+import { isUp } from "../../../sim/docker/engine/containers/container.ts"
 import { drydockAt } from "../../cli/container/session.ts"
 import { file, Troubled, unwrapped } from "../../cli/problems/troubled.ts"
 import { eventually } from "../../support/eventually.ts"

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { familiarName } from "../../../../core/image-name.ts"
 import { imageReferenceError } from "../../../../nodes/manager/controlapi/image-reference.ts"
-import type { SimulatedImage } from "../../engine/image.ts"
+import type { SimulatedImage } from "../../engine/images/image.ts"
 import { clientPullError } from "../registry.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
 

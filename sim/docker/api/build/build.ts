@@ -1,6 +1,6 @@
 import type { Folder } from "../../../../core/files/entry.ts"
-import type { ImageSettings } from "../../engine/image.ts"
-import type { Print } from "../../engine/program.ts"
+import type { Print } from "../../engine/containers/program.ts"
+import type { ImageSettings } from "../../engine/images/image.ts"
 import type { LocalEngine } from "../local-engine.ts"
 import type { Dockerfile } from "./dockerfile.ts"
 

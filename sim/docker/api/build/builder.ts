@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { partsOf } from "../../../../core/files/entry.ts"
 import { randomBytes } from "../../../../core/platform/crypto.ts"
-import type { ImageSettings, SimulatedImage } from "../../engine/image.ts"
+import type { ImageSettings, SimulatedImage } from "../../engine/images/image.ts"
 import { pairOf } from "../../engine/options.ts"
 import type { Layer } from "../../files/layer.ts"
 import { askImages, sendLayer } from "../image-request.ts"

@@ -1,5 +1,5 @@
 import type { Healthcheck } from "../../../../core/model/container-spec.ts"
-import type { ImageSettings } from "../../engine/image.ts"
+import type { ImageSettings } from "../../engine/images/image.ts"
 import { signalNumber } from "../../kernel/signals.ts"
 import type { Instruction } from "./instruction.ts"
 import { expand, splitWords, type Variables } from "./words.ts"

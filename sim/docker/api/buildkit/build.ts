@@ -1,5 +1,5 @@
 import type { Folder } from "../../../../core/files/entry.ts"
-import type { SimulatedImage } from "../../engine/image.ts"
+import type { SimulatedImage } from "../../engine/images/image.ts"
 import type { Dockerfile } from "../build/dockerfile.ts"
 import type { LocalEngine } from "../local-engine.ts"
 import type { GrpcClient } from "./grpc.ts"

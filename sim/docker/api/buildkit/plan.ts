@@ -1,5 +1,5 @@
 import { partsOf } from "../../../../core/files/entry.ts"
-import type { HistoryEntry, ImageSettings, SimulatedImage } from "../../engine/image.ts"
+import type { HistoryEntry, ImageSettings, SimulatedImage } from "../../engine/images/image.ts"
 import { pairOf } from "../../engine/options.ts"
 import type { BuildFailure } from "../build/build.ts"
 import { type Dockerfile, parseInstructions, type Stage } from "../build/dockerfile.ts"

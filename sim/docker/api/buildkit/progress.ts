@@ -1,5 +1,5 @@
 import { createHash } from "../../../../core/platform/crypto.ts"
-import type { Print } from "../../engine/program.ts"
+import type { Print } from "../../engine/containers/program.ts"
 import { StatusResponse } from "./messages.ts"
 import { type Draft, encode } from "./protobuf.ts"
 

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { bytesOf } from "../../../../core/files/bytes.ts"
 import { folder } from "../../../../core/files/entry.ts"
-import type { HistoryEntry } from "../../engine/image.ts"
+import type { HistoryEntry } from "../../engine/images/image.ts"
 import type { BuildFailure, StageState } from "../build/build.ts"
 import { filesIn, missingFolders } from "../build/copy.ts"
 import { copyStep } from "../build/copy-step.ts"

@@ -1,4 +1,4 @@
-import type { AppHost } from "../../../docker/engine/application.ts"
+import type { AppHost } from "../../../docker/engine/containers/application.ts"
 import { SystemError } from "../../../docker/files/error.ts"
 import { type Document, documentOf, listOf, MongoError, notSimulated } from "./bson.ts"
 import { aggregated, found, isSame, projected, updated, valueAt } from "./query.ts"

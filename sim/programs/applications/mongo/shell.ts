@@ -1,4 +1,4 @@
-import { type Application, text } from "../../../docker/engine/application.ts"
+import { type Application, text } from "../../../docker/engine/containers/application.ts"
 import { documentOf } from "./bson.ts"
 import { replyOf, runCommand } from "./commands.ts"
 

@@ -1,4 +1,4 @@
-import { keep, recall } from "../../../docker/engine/application.ts"
+import { keep, recall } from "../../../docker/engine/containers/application.ts"
 import type { FileSystem } from "../../../docker/files/file-system.ts"
 import type { Document } from "./bson.ts"
 

@@ -1,4 +1,4 @@
-import type { StreamHost, StreamServer } from "../../../docker/engine/application.ts"
+import type { StreamHost, StreamServer } from "../../../docker/engine/containers/application.ts"
 import type { Socket } from "../../../docker/kernel/socket.ts"
 import { Fields } from "../../protocols/fields.ts"
 import { hash, hmac, keyRounds } from "../../protocols/hmac.ts"

@@ -1,4 +1,4 @@
-import type { AppHost } from "../../../docker/engine/application.ts"
+import type { AppHost } from "../../../docker/engine/containers/application.ts"
 import { SystemError } from "../../../docker/files/error.ts"
 import type { Reply } from "../../protocols/resp.ts"
 import { patternExpression } from "../../shell/pattern.ts"

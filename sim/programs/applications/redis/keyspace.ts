@@ -1,5 +1,5 @@
 import type { Instant } from "../../../../core/instant.ts"
-import { type AppHost, keep, recall } from "../../../docker/engine/application.ts"
+import { type AppHost, keep, recall } from "../../../docker/engine/containers/application.ts"
 
 /** Hashes, sets and sorted sets are all members with a text: a value, nothing, a score. */
 export type MapType = "hash" | "set" | "zset"

@@ -1,4 +1,4 @@
-import { type Application, type StreamHost, text } from "../../../docker/engine/application.ts"
+import { type Application, type StreamHost, text } from "../../../docker/engine/containers/application.ts"
 import type { ClientSocket, LockServer } from "../../../docker/lock-store.ts"
 import { formatResp, parseResp, type Reply } from "../../protocols/resp.ts"
 import { commandError, databases, ok, redisCommand } from "./commands.ts"

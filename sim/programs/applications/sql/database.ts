@@ -1,5 +1,5 @@
 import { editDistance } from "../../../../core/edit-distance.ts"
-import { keep, recall } from "../../../docker/engine/application.ts"
+import { keep, recall } from "../../../docker/engine/containers/application.ts"
 import type { FileSystem } from "../../../docker/files/file-system.ts"
 import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
 import { SqlError, warn } from "./catalog.ts"

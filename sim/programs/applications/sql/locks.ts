@@ -1,4 +1,4 @@
-import type { AppHost } from "../../../docker/engine/application.ts"
+import type { AppHost } from "../../../docker/engine/containers/application.ts"
 import { type Changes, type LockMode, type Snapshot, SqlError, type SqlLocks } from "./catalog.ts"
 
 /** A statement cannot go on before another client gives up a lock. */

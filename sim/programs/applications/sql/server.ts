@@ -1,5 +1,5 @@
-import { type AppHost, type Application, text } from "../../../docker/engine/application.ts"
-import type { Server } from "../../../docker/engine/sandbox.ts"
+import { type AppHost, type Application, text } from "../../../docker/engine/containers/application.ts"
+import type { Server } from "../../../docker/engine/networks/sandbox.ts"
 import { OpenFile } from "../../../docker/kernel/open-file.ts"
 import type { Process } from "../../../docker/kernel/process.ts"
 import type { Dialect, SqlConnection } from "./catalog.ts"

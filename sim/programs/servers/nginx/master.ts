@@ -1,5 +1,5 @@
+import { server } from "../../../docker/engine/containers/stand-in.ts"
 import type { CommandLine } from "../../../docker/engine/options.ts"
-import { server } from "../../../docker/engine/stand-in.ts"
 import { SystemError } from "../../../docker/files/error.ts"
 import type { Process, Run } from "../../../docker/kernel/process.ts"
 import { signals } from "../../../docker/kernel/signals.ts"

@@ -15,7 +15,7 @@ import { packAside, unpackAside } from "../../../../nodes/engine/project-files/s
 import { mergeStray } from "../../../../nodes/engine/project-files/strays.ts"
 import { dataOf, entriesOf, parentOf, type VolumeFiles } from "../../../../nodes/engine/project-files/volume-files.ts"
 import { checkCopy } from "../../../../nodes/engine/project-files/writes.ts"
-import { SimulatedFiles } from "../../../../sim/docker/engine/volume-files.ts"
+import { SimulatedFiles } from "../../../../sim/docker/engine/volumes/volume-files.ts"
 import { Disks } from "../../../../sim/docker/files/disks.ts"
 
 type Tree = Record<string, string>

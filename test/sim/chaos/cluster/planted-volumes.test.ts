@@ -10,7 +10,7 @@ import * as records from "../../../../scheduler/volumes/records.ts"
 import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
 import { runVolumePlan } from "../../../../sim/chaos/volumes/run.ts"
 import { SimulatedEngine } from "../../../../sim/docker/engine/simulated-engine.ts"
-import { SimulatedVolumes } from "../../../../sim/docker/engine/volume-host.ts"
+import { SimulatedVolumes } from "../../../../sim/docker/engine/volumes/volume-host.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 import { runSteps } from "../../volumes/chaos-steps.ts"
 

@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { deployProject } from "../../../../cli/library/index.ts"
 import type { ControlRequest } from "../../../../nodes/manager/controlapi/request.ts"
 import { releasesOf } from "../../../../nodes/manager/stacks/records.ts"
-import { envOf } from "../../../../sim/docker/engine/container.ts"
+import { envOf } from "../../../../sim/docker/engine/containers/container.ts"
 import { Cluster } from "../../../../sim/index.ts"
 
 export type Change = "release" | "rollback" | "release that fails its check"

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { type ClusterScheduleOptions, type ClusterStep, clusterSchedules } from "../../../../sim/chaos/index.ts"
-import { envOf } from "../../../../sim/docker/engine/container.ts"
+import { envOf } from "../../../../sim/docker/engine/containers/container.ts"
 import { Cluster } from "../../../../sim/index.ts"
 import { deploy, lostAnswer, play, rollBack } from "./schedules.ts"
 

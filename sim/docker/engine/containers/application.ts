@@ -1,0 +1,82 @@
+import { pathsTo } from "../../../../core/files/entry.ts"
+import type { Instant, Millis } from "../../../../core/instant.ts"
+import type { FileSystem } from "../../files/file-system.ts"
+import type { AppRequest, AppResponse } from "../../http/request.ts"
+import type { Socket } from "../../kernel/socket.ts"
+import type { NetworkSandbox } from "../networks/sandbox.ts"
+
+/** The container that an application runs in. All that it remembers is in its files. */
+export interface AppHost {
+  /** Its host's wall clock. */
+  readonly now: Instant
+  /** The time without the steps of that clock. Default: `now`. */
+  readonly monotonic?: Instant
+  readonly hostname: string
+  readonly env: ReadonlyMap<string, string>
+  readonly files: FileSystem
+  readonly network: NetworkSandbox | undefined
+  /** Identifies this run of the container, for state that a restart loses. */
+  readonly run?: object | undefined
+  /** Writes a line to the container's log. */
+  readonly log?: (line: string) => void
+}
+
+/** A small program of ours behind the name of an image: it answers requests, and does nothing in between. */
+export type Application = (request: AppRequest, host: AppHost) => AppResponse
+
+/** The running container of a server that keeps connections. */
+export interface StreamHost {
+  readonly host: () => AppHost
+  /** The command lines of its processes, one after the other. */
+  readonly argv: () => ReadonlyArray<string>
+  readonly after: (delay_ms: Millis, act: () => void) => void
+}
+
+/** Takes a connection, and returns what takes its data; "" is the end. */
+export type Acceptor = (socket: Socket) => (data: string) => void
+
+/** An application's own protocol on sockets. It is called once for each run of a container. */
+export type StreamServer = (server: StreamHost) => Acceptor
+
+export const text = (body: string, status = 200): AppResponse => ({
+  status,
+  body,
+  headers: { "Content-Type": "text/plain" },
+})
+
+export const html = (body: string, status = 200, headers: Readonly<Record<string, string>> = {}): AppResponse => ({
+  status,
+  body,
+  headers: { "Content-Type": "text/html; charset=utf-8", ...headers },
+})
+
+/**
+ * Sends a request to another server by name. Without a port, the target is a container that is no server. Undefined if
+ * it is unreachable.
+ */
+export function ask(
+  { network }: AppHost,
+  name: string,
+  port: number | undefined,
+  request: AppRequest,
+): AppResponse | undefined {
+  const [address] = network?.resolve(name) ?? []
+  const connection = address === undefined ? undefined : network?.connect(address, port)
+  return connection?.state === "open" ? connection.server?.answer?.(request) : undefined
+}
+
+/** A value that an application keeps in a file. */
+export function recall(files: FileSystem, path: string): unknown {
+  const entry = files.find(path)
+  if (entry?.type !== "file") return undefined
+  try {
+    return JSON.parse(entry.data)
+  } catch {
+    return undefined
+  }
+}
+
+export function keep(files: FileSystem, path: string, value: unknown): void {
+  for (const folder of pathsTo(path).slice(0, -1)) if (files.find(folder) === undefined) files.makeFolder(folder)
+  files.write(path, JSON.stringify(value))
+}

@@ -1,0 +1,233 @@
+import { bytesOf } from "../../../../core/files/bytes.ts"
+import { familiarName } from "../../../../core/image-name.ts"
+import { type Millis, zeroTime } from "../../../../core/instant.ts"
+import type { ContainerSpec, Healthcheck } from "../../../../core/model/container-spec.ts"
+import type { PortConfig } from "../../../../core/model/endpoint.ts"
+import { earlyChecks } from "../../../../core/model/health.ts"
+import type { ContainerRequest, ContainerSummary, Health } from "../../../../nodes/engine/engine.ts"
+import { signalNumber, signals } from "../../kernel/signals.ts"
+import type { ImageSettings, SimulatedImage } from "../images/image.ts"
+import type { ImageBehaviour } from "../images/image-behaviour.ts"
+import type { EndpointAddress } from "../networks/networks.ts"
+import { isQuestion, pairOf } from "../options.ts"
+
+/** A container of the simulated engine: plain data with the names of the Engine API. Times are RFC 3339. */
+export interface SimulatedContainer {
+  readonly Id: string
+  readonly Name: string
+  readonly Created: string
+  readonly Image: string
+  readonly ImageID: string
+  /** The image of a registry that its image is built on, if that is another one. */
+  readonly Base?: string
+  /** Its image's defaults. */
+  readonly Defaults?: ImageSettings
+  readonly Argv: ReadonlyArray<string>
+  readonly Request: ContainerRequest
+  readonly Healthcheck?: Healthcheck
+  readonly StopSignal: string
+  /** The exit code after the stop signal. */
+  readonly StopExitCode: number
+  readonly Volumes: ReadonlyArray<string>
+  /** What the image's own server writes when it starts. */
+  readonly Banner?: string
+  /** Of the image, as ImageBehaviour has them. */
+  readonly StartupMillis?: Millis
+  readonly Defect?: NonNullable<ImageBehaviour["defect"]>
+  /** A task that fails where a real one would. */
+  readonly IsStrict?: boolean
+  /** A strict task's database may have been initialised before, and then needs no password. */
+  readonly MayHaveData?: boolean
+  /** Only for standalone containers. */
+  readonly Settings?: ContainerSettings
+  readonly State: ContainerState
+}
+
+type Json = Readonly<Record<string, unknown>>
+
+/** What POST /containers/create asked for, beside what tasks have too. */
+export interface ContainerSettings {
+  readonly Config: Json
+  readonly HostConfig: Json
+  /** What was asked for each network, by its name. */
+  readonly Endpoints?: Readonly<Record<string, Json>>
+  readonly RestartPolicy?: { readonly Name?: string; readonly MaximumRetryCount?: number }
+  readonly AutoRemove?: boolean
+  /** It carries out a step of a build: a program that is not simulated has done its work at once. */
+  readonly IsBuildStep?: boolean
+}
+
+export interface ContainerState {
+  readonly Status: "created" | "running" | "paused" | "restarting" | "exited"
+  readonly Pid: number
+  readonly ExitCode: number
+  readonly OOMKilled: boolean
+  readonly Error: string
+  readonly StartedAt: string
+  readonly FinishedAt: string
+  readonly Health?: Health
+  readonly RestartCount?: number
+  /** It is connected to `fenceNetwork`. */
+  readonly IsFenced?: true
+  /** While it runs: what it has in each network of the engine, and the ports of the host. */
+  readonly Addresses?: ReadonlyArray<EndpointAddress>
+  readonly Ports?: ReadonlyArray<PortConfig>
+}
+
+const createdState = (healthcheck: Healthcheck | undefined): ContainerState => ({
+  Status: "created",
+  Pid: 0,
+  ExitCode: 0,
+  OOMKilled: false,
+  Error: "",
+  StartedAt: zeroTime,
+  FinishedAt: zeroTime,
+  ...(healthcheck === undefined ? {} : { Health: "starting" }),
+})
+
+/** A container's command line, from its spec or else its image. Empty for an unknown server. */
+export function argvOf(spec: ContainerSpec, image: ImageBehaviour): ReadonlyArray<string> {
+  const args = spec.Args ?? []
+  if (spec.Command !== undefined && spec.Command.length > 0) return [...spec.Command, ...args]
+  const isServer = args[0] === image.settings?.Cmd?.[0] || (image.server && args[0]?.startsWith("-"))
+  if (args.length > 0 && isServer && !args.some(isQuestion)) return []
+  return (image.entrypoint ?? []).concat(args.length > 0 ? args : (image.cmd ?? []))
+}
+
+/** The health check that counts: the spec's before the image's; "NONE" turns it off. */
+function healthcheckOf(spec: ContainerSpec, image: ImageBehaviour): Healthcheck | undefined {
+  const own = spec.Healthcheck
+  if (own?.Test?.[0] === "NONE") return undefined
+  if (own?.Test !== undefined && own.Test.length > 0) return own
+  return image.healthcheck && { ...image.healthcheck, ...own, Test: image.healthcheck.Test ?? [] }
+}
+
+/** With which code a process ends on a signal that it does not handle. */
+const signalExitCode = (signal: string): number => 128 + (signalNumber(signal) ?? signals.TERM)
+
+/** A new container for a request. It is not started yet. */
+export function makeContainer(
+  request: ContainerRequest,
+  image: SimulatedImage,
+  behaviour: ImageBehaviour,
+  given: {
+    readonly id: string
+    readonly created: string
+    readonly volumes: ReadonlyArray<string>
+    readonly settings: ContainerSettings | undefined
+  },
+): SimulatedContainer {
+  const spec = request.spec.ContainerSpec ?? {}
+  const check = healthcheckOf(spec, behaviour)
+  const healthcheck =
+    check && request.checksEarly ? { ...check, ...earlyChecks(check, request.checksEarly.doublings) } : check
+  const signal = spec.StopSignal || (behaviour.stopSignal ?? "SIGTERM")
+  return {
+    Id: given.id,
+    Name: request.name,
+    Created: given.created,
+    Image: spec.Image ?? "",
+    ImageID: image.Id,
+    ...(image.Base !== familiarName(spec.Image ?? "") && { Base: image.Base }),
+    Defaults: image.Settings,
+    Argv: argvOf(spec, behaviour),
+    Request: request,
+    ...(healthcheck === undefined ? {} : { Healthcheck: healthcheck }),
+    StopSignal: signal,
+    StopExitCode: behaviour.stopExitCode ?? signalExitCode(signal),
+    Volumes: given.volumes,
+    ...(behaviour.banner === undefined ? {} : { Banner: behaviour.banner }),
+    ...(behaviour.startup_ms === undefined ? {} : { StartupMillis: behaviour.startup_ms }),
+    ...(behaviour.defect === undefined ? {} : { Defect: behaviour.defect }),
+    ...(given.settings === undefined ? {} : { Settings: given.settings }),
+    State: createdState(healthcheck),
+  }
+}
+
+/** How a container ended. */
+export interface ExitOutcome {
+  readonly exitCode: number
+  readonly error?: string
+  readonly outOfMemory?: boolean
+}
+
+/** Whether the engine itself starts a container again that ended so. Those of tasks are the swarm's business. */
+export function shouldRestart({ Settings, State }: SimulatedContainer, exitCode: number): boolean {
+  const { Name = "no", MaximumRetryCount = 0 } = Settings?.RestartPolicy ?? {}
+  if (Name === "on-failure")
+    return exitCode !== 0 && (MaximumRetryCount === 0 || (State.RestartCount ?? 0) < MaximumRetryCount)
+  return Name === "always" || Name === "unless-stopped"
+}
+
+/** Twice as long each time, up to a minute. */
+export const restartDelay = ({ State }: SimulatedContainer): Millis =>
+  Math.min(60_000, 100 * 2 ** (State.RestartCount ?? 0))
+
+/** The registry image that determines its programs' behaviour, or "". */
+export const baseOf = ({ Base, Image }: Pick<SimulatedContainer, "Base" | "Image">): string => Base ?? Image
+
+/** The words that it runs, as clients see them: also of a server that is known by its image alone. */
+export function wordsOf({ Defaults = {}, Request }: SimulatedContainer): ReadonlyArray<string> {
+  const { Command = [], Args = [] } = Request.spec.ContainerSpec ?? {}
+  if (Command.length > 0) return [...Command, ...Args]
+  return [...(Defaults.Entrypoint ?? []), ...(Args.length > 0 ? Args : (Defaults.Cmd ?? []))]
+}
+
+/** Its image's and its own variables, as programs there see them: bytes. */
+export const envOf = ({ Defaults, Request }: SimulatedContainer): ReadonlyMap<string, string> =>
+  new Map(
+    [...(Defaults?.Env ?? []), ...(Request.spec.ContainerSpec?.Env ?? [])]
+      .filter((pair) => pair.includes("="))
+      .map((pair) => pairOf(bytesOf(pair))),
+  )
+
+/** Volumes without a name, which are removed with their container. */
+export const anonymousVolumes = ({ Request, Volumes }: SimulatedContainer): ReadonlyArray<string> =>
+  Volumes.filter((name) => !Request.spec.ContainerSpec?.Mounts?.some(({ Source }) => Source === name))
+
+export const hostnameOf = ({ Id, Request }: Pick<SimulatedContainer, "Id" | "Request">): string =>
+  Request.hostname || Id.slice(0, 12)
+
+/** Whether it is a task's, and runs again after it has exited. */
+export const isRevived = ({ Settings, State }: SimulatedContainer): boolean =>
+  Settings === undefined && isUp(State) && State.FinishedAt !== zeroTime
+
+/** It has no network of its own, and so shares its host's ports and loopback address. */
+export const isOnHostNetwork = ({ Request }: SimulatedContainer): boolean =>
+  Request.networks?.some(({ name }) => name === "host") === true
+
+/** Whether it has processes. */
+export const isUp = ({ Status }: ContainerState): boolean => Status === "running" || Status === "paused"
+
+export const summaryOf = ({ Id, Request, State }: SimulatedContainer): ContainerSummary => ({
+  containerId: Id,
+  labels: Request.labels,
+  state: isUp(State) ? "running" : State.Status === "created" ? "created" : "exited",
+  ...(State.Status === "exited" ? { exitCode: State.ExitCode } : {}),
+  ...(isUp(State) ? { pid: State.Pid } : {}),
+  ...(State.Health === undefined ? {} : { health: State.Health }),
+})
+
+/** A container after a crash of its host. */
+export function afterCrash(container: SimulatedContainer, at: string): SimulatedContainer {
+  if (!isUp(container.State)) return container
+  return { ...container, State: { ...container.State, Status: "exited", Pid: 0, ExitCode: 137, FinishedAt: at } }
+}
+
+/** What `ps` shows of its first process. The entrypoint of an image's own server has made way for that. */
+export function shownCommand(container: SimulatedContainer): ReadonlyArray<string> {
+  const { Argv, Image, Defaults } = container
+  if (Argv.length > 0) return Argv
+  const words = wordsOf(container).filter((word) => !word.endsWith("entrypoint.sh"))
+  const name = /^\w.*/.exec(Defaults?.Cmd?.[0] ?? "")?.[0] ?? Image.replace(/^.*\//, "").replace(/[:@].*$/, "")
+  return words[0] === name ? words : [name, ...words]
+}
+
+/** Links as the API writes them: "db", "db:alias" or "/db:/web/alias". */
+export const linksOf = (links: unknown): ReadonlyArray<{ readonly name: string; readonly alias: string }> =>
+  (Array.isArray(links) ? links : []).map((link) => {
+    const [name = "", alias = name] = String(link)
+      .split(":")
+      .map((part) => part.replace(/^.*\//, ""))
+    return { name, alias }
+  })

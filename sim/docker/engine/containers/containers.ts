@@ -1,0 +1,51 @@
+import { withFields } from "../../../../core/with-fields.ts"
+import type { ContainerState, SimulatedContainer } from "./container.ts"
+
+/** Containers in the order of their creation, with an index of their names. */
+export class Containers {
+  readonly #byId = new Map<string, SimulatedContainer>()
+  readonly #names = new Map<string, string>()
+
+  list(): ReadonlyArray<SimulatedContainer> {
+    return [...this.#byId.values()]
+  }
+
+  get(id: string): SimulatedContainer | undefined {
+    return this.#byId.get(id)
+  }
+
+  /** The ID of the container that has a name. */
+  idOf(name: string): string | undefined {
+    return this.#names.get(name)
+  }
+
+  /** Whether one is made of an image. */
+  use(imageId: string): boolean {
+    return this.list().some(({ ImageID }) => ImageID === imageId)
+  }
+
+  add(container: SimulatedContainer): void {
+    this.#byId.set(container.Id, container)
+    this.#names.set(container.Name, container.Id)
+  }
+
+  /** What is not mentioned of its state stays. */
+  set({ Id }: SimulatedContainer, state: Partial<ContainerState>): SimulatedContainer | undefined {
+    const container = this.#byId.get(Id)
+    const changed = container && { ...container, State: withFields(container.State, state) }
+    if (changed) this.#byId.set(Id, changed)
+    return changed
+  }
+
+  /** Puts a changed container in the place of what it was; it may have another name. */
+  replace(container: SimulatedContainer): SimulatedContainer {
+    this.#names.delete(this.#byId.get(container.Id)?.Name ?? "")
+    this.add(container)
+    return container
+  }
+
+  remove(container: SimulatedContainer): void {
+    this.#byId.delete(container.Id)
+    this.#names.delete(container.Name)
+  }
+}

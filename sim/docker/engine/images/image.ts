@@ -1,0 +1,149 @@
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { schemaOf } from "../../../../core/go/json/schema.ts"
+import { texts as Texts } from "../../../../core/go/json/types.ts"
+import { Healthcheck } from "../../../../core/model/container-spec.ts"
+import { createHash } from "../../../../core/platform/crypto.ts"
+
+const text = Schema.optionalKey(Schema.String)
+const texts = Schema.optionalKey(Schema.Array(Schema.String))
+const paths = Schema.optionalKey(Schema.Record(Schema.String, Schema.Unknown))
+
+/** How containers of an image run, with the names of the OCI image specification. */
+export const ImageSettings = Schema.Struct({
+  User: text,
+  ExposedPorts: paths,
+  Env: texts,
+  Entrypoint: texts,
+  Cmd: texts,
+  Healthcheck: Schema.optionalKey(schemaOf(Healthcheck)),
+  Volumes: paths,
+  WorkingDir: text,
+  OnBuild: texts,
+  Labels: Schema.optionalKey(schemaOf(Texts)),
+  StopSignal: text,
+  Shell: texts,
+})
+export interface ImageSettings extends Schema.Schema.Type<typeof ImageSettings> {}
+
+/** One step of how an image came to be; `empty_layer`: it changed no files. */
+const HistoryEntry = Schema.Struct({
+  created: text,
+  created_by: text,
+  comment: text,
+  author: text,
+  empty_layer: Schema.optionalKey(Schema.Boolean),
+})
+export interface HistoryEntry extends Schema.Schema.Type<typeof HistoryEntry> {}
+
+/** The file that describes an image. Its digest is the image's ID. */
+const ImageFile = Schema.Struct({
+  architecture: text,
+  author: text,
+  created: text,
+  config: Schema.optionalKey(ImageSettings),
+  rootfs: Schema.Struct({ type: Schema.String, diff_ids: Schema.Array(Schema.String) }),
+  history: Schema.optionalKey(Schema.Array(HistoryEntry)),
+  /** The base image, which determines its programs' behaviour. */
+  "drydock.base": text,
+  /** It is a step of a build, kept for the next one. */
+  "drydock.cache": Schema.optionalKey(Schema.Boolean),
+})
+export interface ImageFile extends Schema.Schema.Type<typeof ImageFile> {}
+
+/** A layer of an image: the digest of its archive, and the bytes of its files. */
+export interface ImageLayer {
+  readonly DiffID: string
+  readonly Size: number
+}
+
+/** An image on an engine. It never changes but for its names. */
+export interface SimulatedImage {
+  /** "sha256:..." */
+  readonly Id: string
+  /** Its description as it was written. */
+  readonly Text: string
+  readonly File: ImageFile
+  readonly Settings: ImageSettings
+  /** RFC 3339. */
+  readonly Created: string
+  /** Lowest first. */
+  readonly Layers: ReadonlyArray<ImageLayer>
+  readonly Size: number
+  /** "nginx:alpine"; none: it dangles. */
+  readonly References: ReadonlyArray<string>
+  /** What registries call it: "nginx@sha256:..." */
+  readonly Digests: ReadonlyArray<string>
+  /** The ID of the image that a build made it from, or "". */
+  readonly Parent: string
+  /** The image of a registry that it is built on, "nginx:alpine". "": none. */
+  readonly Base: string
+  /** It belongs to the build cache and is no image that anybody sees. */
+  readonly IsCache: boolean
+}
+
+export const sha256 = (data: string | Uint8Array): string => `sha256:${createHash("sha256").update(data).digest("hex")}`
+
+/** Longest description, and most layers, that an image may have; 127 is overlay2's limit, too. */
+const text_max = 2 ** 20
+const layers_max = 127
+
+/** Reads an image's description, which may come from anybody. A text: why it is none. `sizes`: the bytes of each layer. */
+export function imageOf(
+  Text: string,
+  sizes: ReadonlyArray<number>,
+  more: Partial<Pick<SimulatedImage, "References" | "Digests" | "Parent">> = {},
+): SimulatedImage | string {
+  if (Text.length > text_max) return "invalid image config: too large"
+  const File = readFile(Text)
+  if (File === undefined) return "invalid image JSON"
+  const { diff_ids } = File.rootfs
+  if (diff_ids.length > layers_max) return "max depth exceeded"
+  if (diff_ids.length !== sizes.length) return "invalid manifest, layers length mismatch"
+  const Layers = diff_ids.map((DiffID, at) => ({ DiffID, Size: sizes[at] ?? 0 }))
+  return {
+    Id: sha256(Text),
+    Text,
+    File,
+    Settings: File.config ?? {},
+    Created: File.created || "0001-01-01T00:00:00Z",
+    Layers,
+    Size: Layers.reduce((sum, { Size }) => sum + Size, 0),
+    References: [],
+    Digests: [],
+    Parent: "",
+    Base: File["drydock.base"] ?? "",
+    IsCache: File["drydock.cache"] === true,
+    ...more,
+  }
+}
+
+/** What is null there is as good as absent. */
+function readFile(Text: string): ImageFile | undefined {
+  try {
+    const read = Schema.decodeUnknownResult(ImageFile)(JSON.parse(Text, (_, value) => value ?? undefined))
+    return Result.isSuccess(read) ? read.success : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** The manifest by which a registry knows an image whose layers it keeps as they are. */
+export function manifestOf({ Text, Layers }: SimulatedImage, archiveSize: (layer: ImageLayer) => number): string {
+  return JSON.stringify(
+    {
+      schemaVersion: 2,
+      mediaType: manifestType,
+      config: { mediaType: "application/vnd.docker.container.image.v1+json", size: Text.length, digest: sha256(Text) },
+      layers: Layers.map((layer) => ({
+        mediaType: "application/vnd.docker.image.rootfs.diff.tar",
+        size: archiveSize(layer),
+        digest: layer.DiffID,
+      })),
+    },
+    undefined,
+    3,
+  )
+}
+
+export const manifestType = "application/vnd.docker.distribution.manifest.v2+json"
