@@ -1,6 +1,6 @@
 import { replicasOf } from "../core/model/defaults.ts"
 import { exportHint } from "../core/model/job-advice.ts"
-import { containerNameLabel, earlyNamesLabel } from "../core/model/project-labels.ts"
+import { containerNameLabel, earlyNamesLabel } from "../core/model/labels/project-labels.ts"
 import { descope, stackNameOf } from "../core/model/stack.ts"
 import * as api from "./api/index.ts"
 import type { Engine, Filters } from "./engine-client.ts"

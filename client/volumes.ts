@@ -2,8 +2,8 @@
 
 import type { Readable } from "node:stream"
 import { cleanPath } from "../core/go/path.ts"
+import { isOfProject } from "../core/model/labels/project-labels.ts"
 import { usesOf } from "../core/model/mounts.ts"
-import { isOfProject } from "../core/model/project-labels.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { stackNameOf } from "../core/model/stack.ts"
 import { shownLine } from "../core/shown-text.ts"

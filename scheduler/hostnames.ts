@@ -1,8 +1,8 @@
 // Docker compose restarts the same container, so its host name stays. Programs such as RabbitMQ name their data after it.
 
+import { hasKeepLabel } from "../core/model/data/kept-volumes.ts"
 import { supports } from "../core/model/features.ts"
-import { hasKeepLabel } from "../core/model/kept-volumes.ts"
-import { containerKeysOf } from "../core/model/label-values/container-keys.ts"
+import { containerKeysOf } from "../core/model/labels/values/container-keys.ts"
 import { isDockerSocket, type MountKind, useOf } from "../core/model/mounts.ts"
 import type { Node } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"

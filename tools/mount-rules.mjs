@@ -11,8 +11,8 @@ const allowed = [
   "scheduler/data/",
   // The model of mounts.
   "core/model/mounts.ts",
-  "core/model/project-labels.ts",
-  "core/model/label-errors.ts",
+  "core/model/labels/project-labels.ts",
+  "core/model/labels/label-errors.ts",
   // Engines.
   "nodes/engine/",
   "sim/docker/",

@@ -4,7 +4,7 @@ import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import { daemonSocket } from "../../client/local-daemon.ts"
 import { parseDuration } from "../../core/go/duration.ts"
-import { allowances } from "../../core/model/label-values/offer.ts"
+import { allowances } from "../../core/model/labels/values/offer.ts"
 import { isLoopback, parseApiHost } from "../../nodes/daemon/api/listen.ts"
 import {
   type DaemonConfig,

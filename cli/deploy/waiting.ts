@@ -1,7 +1,7 @@
 // Says which services stop with a node, because they wait for their data there.
 
 import type { DataWait } from "../../client/deploy/events.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { foldedList } from "../stack/plan/fold.ts"
 
 export function waitLines(waits: ReadonlyArray<DataWait>, isFolded: boolean): ReadonlyArray<string> {

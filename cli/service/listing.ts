@@ -2,7 +2,7 @@ import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { familiarImage } from "../../core/image-name.ts"
 import type { PortConfig } from "../../core/model/index.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
-import { ignoresLabels, offerLabels } from "../../core/model/label-values/offer.ts"
+import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer.ts"
 import type { Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { parseCpus, parseSize } from "../../core/go/units.ts"
-import { allowances, offerLabels } from "../../core/model/label-values/offer.ts"
+import { allowances, offerLabels } from "../../core/model/labels/values/offer.ts"
 import type { HostSizes } from "../../sim/cluster/world.ts"
 import { isEngineVersion, simulatedEngineVersion } from "../../sim/docker/engine/description.ts"
 import { many, one } from "../args/flag.ts"

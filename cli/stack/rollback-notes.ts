@@ -3,7 +3,7 @@
 import * as api from "../../client/api/index.ts"
 import type { Node } from "../../client/types.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
-import { rollbackChoiceOf, rollbackLabel } from "../../core/model/rollback-label.ts"
+import { rollbackChoiceOf, rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"

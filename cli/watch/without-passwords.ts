@@ -1,4 +1,4 @@
-import { hooksLabel, hooksOf } from "../../core/model/label-values/hooks.ts"
+import { hooksLabel, hooksOf } from "../../core/model/labels/values/hooks.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isSecretArgument, secretArgumentsIn, secretArgumentsOf } from "../../core/redaction/flags.ts"
 import { masked, type Span } from "../../core/redaction/mask.ts"

@@ -104,7 +104,7 @@ async function followOutput(
   return last
 }
 
-/** What a step has of its service: the same as in a stack (core/model/label-values/init-step.ts). */
+/** What a step has of its service: the same as in a stack (core/model/labels/values/init-step.ts). */
 function stepService(service: Service, { hook, container }: Step, ownImage: string): Service {
   const { image = ownImage, per_replica: _, ...own } = hook
   const { network_mode, networks } = own.network_mode || own.networks ? own : service

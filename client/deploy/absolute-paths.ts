@@ -1,9 +1,9 @@
 // Some projects name their own folder by its absolute path, in a variable. No node has that path.
 
 import { isOnDrive } from "../../core/client-path.ts"
+import { detailsLabel } from "../../core/model/data/path-details.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
-import { detailsLabel } from "../../core/model/path-details.ts"
-import { pathKey } from "../../core/model/project-files.ts"
 import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, relative, resolve } from "../../core/platform/path.ts"

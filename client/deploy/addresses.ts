@@ -1,5 +1,5 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
-import { containerKeysOf } from "../../core/model/label-values/container-keys.ts"
+import { containerKeysOf } from "../../core/model/labels/values/container-keys.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { descope } from "../../core/model/stack.ts"
 import * as api from "../api/index.ts"

@@ -8,21 +8,21 @@ import { stackOf } from "../../compose/spec/stack.ts"
 import { taggedImage } from "../../core/image-name.ts"
 import { checkLabel } from "../../core/model/check.ts"
 import type { Labels } from "../../core/model/common.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { mountsOf } from "../../core/model/mounts.ts"
-import type { Platform } from "../../core/model/node.ts"
-import { copiedLabel } from "../../core/model/own-labels.ts"
-import { pathKey } from "../../core/model/project-files.ts"
+import { copiedLabel } from "../../core/model/labels/own-labels.ts"
 import {
   containerNameLabel,
   earlyNamesLabel,
   imageNameLabel,
   rotateLogsLabel,
-} from "../../core/model/project-labels.ts"
+} from "../../core/model/labels/project-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
+import { mountsOf } from "../../core/model/mounts.ts"
+import type { Platform } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, scope } from "../../core/model/stack.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { adaptProject, closedNetworkLabels, impossibleKeys, type Shipments } from "./adapt.ts"
 import { splitVolumes, withFollowingVolumes, withRestartDefault, withSafeUpdates } from "./defaults.ts"
 import { withHostFolders } from "./host-folders.ts"

@@ -3,7 +3,7 @@
 import { droppedText } from "../../compose/convert/project/target.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import { checkLabel } from "../../core/model/check.ts"
-import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
+import { mayStopFirstLabel } from "../../core/model/labels/project-labels.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { overlay } from "../caller.ts"

@@ -1,14 +1,14 @@
 // Docker compose creates an absolute path that is missing. A swarm refuses the task.
 
 import type { Mount } from "../../core/model/container-spec.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import { constraintFor } from "../../core/model/in-place.ts"
+import { createPathLabel } from "../../core/model/labels/project-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
-import { pathKey } from "../../core/model/project-files.ts"
-import { createPathLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { scope } from "../../core/model/stack.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { DeployableProject } from "./load.ts"
 import { mayHaveRun, type PresentService } from "./present.ts"
 

@@ -1,7 +1,7 @@
 // A key without effect changes no spec, so a label remembers which of them a deploy has pointed out.
 
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { ignoredLabel } from "../../core/model/own-labels.ts"
+import { ignoredLabel } from "../../core/model/labels/own-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 
 /** A job gets no label, since a change would run it again. */

@@ -1,8 +1,8 @@
 // Asks before a path of this checkout replaces or hides files that the cluster has.
 
 import { cleanPath } from "../../core/go/path.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { usesOf } from "../../core/model/mounts.ts"
-import { pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { scope } from "../../core/model/stack.ts"
 import { resolve } from "../../core/platform/path.ts"

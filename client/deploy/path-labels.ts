@@ -1,9 +1,9 @@
 // Service labels remember what became of each path, so that every checkout deploys it in the same way.
 
 import type { Service } from "../../compose/spec/types.ts"
+import { detailsLabel } from "../../core/model/data/path-details.ts"
+import { filesImageOf, pathKey, treatmentLabel } from "../../core/model/data/project-files.ts"
 import { mountsOf, usesOf } from "../../core/model/mounts.ts"
-import { detailsLabel } from "../../core/model/path-details.ts"
-import { filesImageOf, pathKey, treatmentLabel } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import type { DeployableProject } from "./load.ts"

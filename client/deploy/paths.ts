@@ -1,6 +1,6 @@
 // Decides what becomes of each path that a project mounts from its own folder.
 
-import { pathKey } from "../../core/model/project-files.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
 import { type ClientPath, isAbsolute, relative } from "../../core/platform/path.ts"

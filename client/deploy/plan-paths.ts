@@ -1,7 +1,7 @@
 // Decides about a project's paths with what the cluster knows, and reads the files to upload.
 
+import { filesImageOf, pathKey } from "../../core/model/data/project-files.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
-import { filesImageOf, pathKey } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { resolve } from "../../core/platform/path.ts"

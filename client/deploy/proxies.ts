@@ -3,7 +3,7 @@
 import { exposedPorts } from "../../compose/engine/container-body.ts"
 import { labels as composeLabels } from "../../compose/engine/labels.ts"
 import type { Project, Service } from "../../compose/spec/types.ts"
-import { exposeLabel } from "../../core/model/label-values/container-keys.ts"
+import { exposeLabel } from "../../core/model/labels/values/container-keys.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong, togetherLabel } from "../../core/model/together.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"

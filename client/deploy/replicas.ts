@@ -3,7 +3,7 @@
 import { mapServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"

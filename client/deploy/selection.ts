@@ -2,7 +2,7 @@
 import * as Result from "effect/Result"
 import type { StackSpecs } from "../../compose/convert.ts"
 import type { ProjectInput } from "../../compose/spec/load.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
 import { referencesOf } from "../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs"
 import { basename, join } from "node:path"
 import type { Labels } from "../../core/model/common.ts"
-import { umaskLabel } from "../../core/model/own-labels.ts"
+import { umaskLabel } from "../../core/model/labels/own-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 
 const usual = 0o022

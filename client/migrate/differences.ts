@@ -1,5 +1,5 @@
-import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { configuredTiming } from "../../nodes/manager/election-timing.ts"
 import type { Service } from "../types.ts"
 import { describeHomes } from "./homes.ts"

@@ -1,6 +1,6 @@
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"

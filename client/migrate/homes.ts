@@ -1,6 +1,6 @@
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { mountsOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import type { Service } from "../types.ts"
 import type { Inventory } from "./inventory.ts"

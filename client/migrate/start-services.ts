@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util"
-import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
+import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { CliError } from "../errors.ts"
 import type { Service } from "../types.ts"

@@ -1,6 +1,6 @@
 import { gapInReason, notRunMessage } from "../../core/model/check.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
-import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { rulesOf } from "../../core/model/service-kind.ts"
 import { shownLine } from "../../core/shown-text.ts"

@@ -1,5 +1,5 @@
-import { type FileListing, listingOf } from "../../core/model/file-times.ts"
-import { filesFolder } from "../../core/model/project-files.ts"
+import { type FileListing, listingOf } from "../../core/model/data/file-times.ts"
+import { filesFolder } from "../../core/model/data/project-files.ts"
 import { unpack } from "../../core/tar/tar.ts"
 
 /** Lists the archive of a files image, with the names that its entries will have in their volume. */

@@ -1,5 +1,5 @@
 import { repositoryOf } from "../../core/image-name.ts"
-import type { FileListing } from "../../core/model/file-times.ts"
+import type { FileListing } from "../../core/model/data/file-times.ts"
 import { diffIdOf, type ImagePart, type ShippedImage, type ShippedLayer } from "../../core/model/shipped-image.ts"
 import { imageTag } from "../../nodes/shipping/image-tag.ts"
 import { blobPath } from "../../nodes/shipping/load-archive.ts"

@@ -1,5 +1,5 @@
+import type { FileListing } from "../../core/model/data/file-times.ts"
 import { releaseFor } from "../../core/model/features.ts"
-import type { FileListing } from "../../core/model/file-times.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { isCompressed, shippedPrefix } from "../../core/model/shipped-image.ts"
 import type { KnownImages } from "../../nodes/protocol/shipping.ts"

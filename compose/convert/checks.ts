@@ -10,10 +10,10 @@ import {
   dependsOnCheckError,
 } from "../../core/model/check.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { labelValueError } from "../../core/model/labels/user-labels.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { RestartPolicy } from "../../core/model/task-spec.ts"
-import { labelValueError } from "../../core/model/user-labels.ts"
 import type { ServiceConfig } from "../config.ts"
 import { type ConvertContext, descope, refuse } from "./context.ts"
 import { jobMode } from "./project/dependencies.ts"

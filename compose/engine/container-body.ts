@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { capabilityName } from "../../core/go/capabilities.ts"
-import { unmaskedPaths } from "../../core/model/label-values/container-keys.ts"
+import { unmaskedPaths } from "../../core/model/labels/values/container-keys.ts"
 import { convertHealthcheck } from "../convert/container.ts"
 import { convertEnvironment, convertUlimits, nanoseconds } from "../convert/values.ts"
 import type { Whole } from "../decoder.ts"

@@ -2,7 +2,7 @@
 // for, so that its mounts are shipped and its keys are checked. Plain steps keep the specs of convert/project/hooks.ts,
 // because another spec would run a deployed migration again.
 
-import { rollbackLabel } from "../../core/model/rollback-label.ts"
+import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import type { MappingNode, Node } from "../document.ts"
 import { stepKeys } from "../keys/build.ts"
 import { goText } from "../scalar-text.ts"
@@ -24,7 +24,7 @@ import {
 } from "./nodes.ts"
 import { mergeMappings, unique } from "./passes.ts"
 
-/** The same as in core/model/label-values/init-step.ts. */
+/** The same as in core/model/labels/values/init-step.ts. */
 const inherited = `profiles depends_on environment env_file working_dir volumes secrets configs extra_hosts dns dns_opt
   dns_search network_mode networks logging`.split(/\s+/)
 const inheritedWithImage = ["user", "platform", "pull_policy"]

@@ -16,7 +16,7 @@ import {
   word,
 } from "../go/json/types.ts"
 import { Driver, type Meta } from "./common.ts"
-import type { FolderHome } from "./folders.ts"
+import type { FolderHome } from "./data/folders.ts"
 import type { Checkout } from "./in-place.ts"
 import type { Platform } from "./node.ts"
 import type { JoinTokens, RootCa, RootRotation } from "./root-ca.ts"

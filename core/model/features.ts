@@ -1,6 +1,6 @@
 // What a peer of an earlier release cannot do. The table in docs/guides/upgrading.md is generated from this one.
 
-import { type Offering, offerOf } from "./label-values/offer.ts"
+import { type Offering, offerOf } from "./labels/values/offer.ts"
 
 /**
  * How a peer shows that it has a feature. Released nodes do it in these ways, so a row never changes its own.

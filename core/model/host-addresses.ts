@@ -1,5 +1,5 @@
 import type { Labels } from "./common.ts"
-import { offerLabels, withoutOffer } from "./label-values/offer.ts"
+import { offerLabels, withoutOffer } from "./labels/values/offer.ts"
 import type { Node } from "./node.ts"
 
 /** The engine label with the address to which frames are sent, where it is not the node's own. */

@@ -1,7 +1,7 @@
 // What commands tell the user about jobs with triggers.
 
 import { pauseOf } from "./job-runs.ts"
-import { hasTriggers } from "./label-values/triggers.ts"
+import { hasTriggers } from "./labels/values/triggers.ts"
 import { usesOf } from "./mounts.ts"
 import type { Service, ServiceSpec } from "./service.ts"
 import { descope, stackNameOf } from "./stack.ts"

@@ -3,7 +3,7 @@
 import type { Instant, Millis } from "../instant.ts"
 import type { Labels } from "./common.ts"
 import type { Incident } from "./history.ts"
-import { isRetired, triggersOf } from "./label-values/triggers.ts"
+import { isRetired, triggersOf } from "./labels/values/triggers.ts"
 import { isStopped } from "./lifecycle.ts"
 
 export interface JobRuns {

@@ -2,12 +2,12 @@
 
 import { cleanPath } from "../go/path.ts"
 import type { Mount } from "./container-spec.ts"
+import { sharedPathOf } from "./data/kept-volumes.ts"
+import { filesImageOf, pathKey } from "./data/project-files.ts"
 import { modeOf, replicasOf } from "./defaults.ts"
-import { sharedPathOf } from "./kept-volumes.ts"
-import { filesImageOf, pathKey } from "./project-files.ts"
+import { labelledPolicy } from "./labels/volume-labels.ts"
 import type { ServiceSpec } from "./service.ts"
 import type { VolumePolicy } from "./volume.ts"
-import { labelledPolicy } from "./volume-labels.ts"
 
 export type MountKind =
   /** A local volume with a name. An external one may have a driver all the same, which only a node knows. */

@@ -13,7 +13,7 @@ import type {
   Version,
 } from "./index.ts"
 import type { JobRuns } from "./job-runs.ts"
-import type { Hold } from "./label-values/dependencies.ts"
+import type { Hold } from "./labels/values/dependencies.ts"
 
 /* Objects as the Engine API returns them, where that differs from how the store keeps them. */
 

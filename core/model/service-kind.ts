@@ -3,8 +3,8 @@
 
 import { checkKindOf } from "./check.ts"
 import { isJobMode, modeOf } from "./defaults.ts"
-import { dependenciesOf, isRunOnce } from "./label-values/dependencies.ts"
-import { hasTriggers } from "./label-values/triggers.ts"
+import { dependenciesOf, isRunOnce } from "./labels/values/dependencies.ts"
+import { hasTriggers } from "./labels/values/triggers.ts"
 import { oneOffLabel } from "./lifecycle.ts"
 import type { ServiceSpec } from "./service.ts"
 

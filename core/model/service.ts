@@ -17,12 +17,12 @@ import {
 } from "../go/json/types.ts"
 import { membersWithin } from "../go/json/walk.ts"
 import { meta, Version } from "./common.ts"
+import type { FolderHome } from "./data/folders.ts"
+import type { RollbackCopy } from "./data/rollback-copy.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
-import type { FolderHome } from "./folders.ts"
 import type { Deploy } from "./history.ts"
 import type { JobRuns } from "./job-runs.ts"
-import type { Hold } from "./label-values/dependencies.ts"
-import type { RollbackCopy } from "./rollback-copy.ts"
+import type { Hold } from "./labels/values/dependencies.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
 /** Exactly one of the four is present. */

@@ -1,7 +1,7 @@
 import type { Meta } from "./common.ts"
-import type { FileListing, FileTimes } from "./file-times.ts"
-import { hooksOf } from "./label-values/hooks.ts"
-import { filesImageOf } from "./project-files.ts"
+import type { FileListing, FileTimes } from "./data/file-times.ts"
+import { filesImageOf } from "./data/project-files.ts"
+import { hooksOf } from "./labels/values/hooks.ts"
 import type { TaskSpec } from "./task-spec.ts"
 
 /** Images that managers hold in place of a registry. The domain is reserved (RFC 2606), so no pull can succeed. */

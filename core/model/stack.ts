@@ -1,8 +1,8 @@
 import type { Labels, Meta } from "./common.ts"
+import type { RollbackCopy } from "./data/rollback-copy.ts"
 import type { Actor } from "./history.ts"
 import type { Checkout } from "./in-place.ts"
 import type { NetworkCreate } from "./network.ts"
-import type { RollbackCopy } from "./rollback-copy.ts"
 import type { ServiceSpec } from "./service.ts"
 
 /** Makes an object part of a stack. */

@@ -4,9 +4,9 @@ import { cleanPath } from "../go/path.ts"
 import { parseAddress } from "../ip.ts"
 import { isCheck } from "./check.ts"
 import { modeOf, replicasOf } from "./defaults.ts"
-import { containerKeysOf, hostIpsOf } from "./label-values/container-keys.ts"
+import { isOfProject } from "./labels/project-labels.ts"
+import { containerKeysOf, hostIpsOf } from "./labels/values/container-keys.ts"
 import { type MountUse, usesOf } from "./mounts.ts"
-import { isOfProject } from "./project-labels.ts"
 import type { ServiceSpec } from "./service.ts"
 
 /** A service label, followed by a key. Services of one stack that have the same key run on one node. */

@@ -1,9 +1,9 @@
 import type { Millis } from "../instant.ts"
 import type { Meta } from "./common.ts"
-import type { VolumeOrigin } from "./kept-volumes.ts"
-import type { CopyKeeper } from "./rollback-copy.ts"
-import type { ImportOutcome, VolumeImport } from "./volume-import.ts"
-import type { Adoption } from "./volume-mark.ts"
+import type { VolumeOrigin } from "./data/kept-volumes.ts"
+import type { CopyKeeper } from "./data/rollback-copy.ts"
+import type { ImportOutcome, VolumeImport } from "./data/volume-import.ts"
+import type { Adoption } from "./data/volume-mark.ts"
 
 export const volumePolicies = ["follow", "stay", "per-node"] as const
 

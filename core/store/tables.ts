@@ -1,4 +1,5 @@
-import { isKnownDatabase } from "../model/databases.ts"
+import { isKnownDatabase } from "../model/data/databases.ts"
+import { originKey } from "../model/data/kept-volumes.ts"
 import { historyGroup } from "../model/history.ts"
 import type {
   Cluster,
@@ -14,9 +15,8 @@ import type {
   SpecRecord,
   Task,
 } from "../model/index.ts"
-import { originKey } from "../model/kept-volumes.ts"
-import { dependenciesOf } from "../model/label-values/dependencies.ts"
-import { slotLabelPrefix } from "../model/migration-labels.ts"
+import { slotLabelPrefix } from "../model/labels/migration-labels.ts"
+import { dependenciesOf } from "../model/labels/values/dependencies.ts"
 import type { ImageRecord } from "../model/shipped-image.ts"
 import { type ReleaseRecord, stackNameOf } from "../model/stack.ts"
 import { isBeingSurveyed, specId } from "../model/task.ts"

@@ -1,6 +1,6 @@
 import { escapeSequence } from "../../core/escape-sequence.ts"
 import { detail_max, type Incident } from "../../core/model/history.ts"
-import { hooksOf } from "../../core/model/label-values/hooks.ts"
+import { hooksOf } from "../../core/model/labels/values/hooks.ts"
 import { maskSecrets } from "../../core/redaction/mask.ts"
 import { randomPartsOf } from "../../core/redaction/random-parts.ts"
 import { Redactor } from "../../core/redaction/redactor.ts"

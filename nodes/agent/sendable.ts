@@ -1,7 +1,7 @@
 import { batchesOf, jsonBytes } from "../../core/batches.ts"
 import { limits } from "../../core/limits.ts"
+import { volumeText_max } from "../../core/model/data/kept-volumes.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
-import { volumeText_max } from "../../core/model/kept-volumes.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { shortened, shownLine } from "../../core/shown-text.ts"

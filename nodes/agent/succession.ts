@@ -12,11 +12,11 @@
  * Any other revived container keeps running, as in Docker's swarm.
  */
 
+import type { VolumeOrder } from "../../core/model/data/volume-orders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, type Task, type TaskStatus } from "../../core/model/task.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
-import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { databaseFoldersOf } from "../../scheduler/data/folders.ts"
 import { allowsRestart } from "../../scheduler/orchestrator/restart-policy.ts"

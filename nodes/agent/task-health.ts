@@ -1,6 +1,6 @@
 import { hours, type Instant } from "../../core/instant.ts"
 import { checkKindOfTask } from "../../core/model/check.ts"
-import { checksOverTcp } from "../../core/model/databases.ts"
+import { checksOverTcp } from "../../core/model/data/databases.ts"
 import type { EngineCommand, EngineReply } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { checkResultOf } from "./check-result.ts"

@@ -1,9 +1,9 @@
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { CheckResult } from "../../core/model/check.ts"
+import { type TaskVolume, taskVolumes_max, volumeText_max } from "../../core/model/data/kept-volumes.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Incident } from "../../core/model/history.ts"
-import { type TaskVolume, taskVolumes_max, volumeText_max } from "../../core/model/kept-volumes.ts"
 import { isTerminal, stateRank, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import type { Container } from "./container.ts"
 

@@ -1,5 +1,10 @@
 import type { Mount } from "../../core/model/container-spec.ts"
-import { checkoutOwnerLabel, dataFolderLabel, sharedPathOf, type TaskVolume } from "../../core/model/kept-volumes.ts"
+import {
+  checkoutOwnerLabel,
+  dataFolderLabel,
+  sharedPathOf,
+  type TaskVolume,
+} from "../../core/model/data/kept-volumes.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { namespaceLabel } from "../../core/model/stack.ts"
 import type { KeptVolumes } from "../engine/engine.ts"

@@ -1,6 +1,6 @@
 import { earliest, type Instant, type Millis, minutes, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
-import { factsIn } from "../../core/model/kept-volumes.ts"
+import { factsIn } from "../../core/model/data/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { stateRank } from "../../core/model/task-state.ts"
 import { TimerQueue } from "../../core/timer-queue.ts"

@@ -8,7 +8,7 @@
 
 import { fromRfc3339, type Instant, minutes, seconds, toRfc3339 } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
-import { isOfProject } from "../../core/model/project-labels.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { mountsData } from "../../scheduler/data/holdings.ts"
 import type { EngineReply } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"

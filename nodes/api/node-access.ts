@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
-import { isFolderName } from "../../core/model/folders.ts"
+import { isFolderName } from "../../core/model/data/folders.ts"
 import { imageReferenceError } from "../manager/controlapi/image-reference.ts"
 import type { Gateway, NodeAccess } from "./backend.ts"
 import { ask, noManager } from "./control-request.ts"

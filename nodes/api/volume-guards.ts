@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { apiError } from "../../core/errors.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
-import type { FoundMark } from "../../core/model/volume-mark.ts"
+import type { FoundMark } from "../../core/model/data/volume-mark.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { Gateway, LocalView } from "./backend.ts"
 import { listAt, objectAt } from "./json.ts"
 

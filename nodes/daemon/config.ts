@@ -1,5 +1,5 @@
 import { isIP } from "node:net"
-import type { Allowance } from "../../core/model/label-values/offer.ts"
+import type { Allowance } from "../../core/model/labels/values/offer.ts"
 import type { ApiHost } from "./api/listen.ts"
 import type { LogFormat, LogLevel } from "./logging/log.ts"
 

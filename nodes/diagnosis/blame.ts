@@ -1,5 +1,5 @@
 import type { Incident } from "../../core/model/history.ts"
-import { hooksOf } from "../../core/model/label-values/hooks.ts"
+import { hooksOf } from "../../core/model/labels/values/hooks.ts"
 import type { Service } from "../../core/model/service.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"

@@ -1,4 +1,4 @@
-import { dependenciesOf, describeHold } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf, describeHold } from "../../core/model/labels/values/dependencies.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"

@@ -1,6 +1,6 @@
 /* Errors of Docker and of registries. They choose the advice, but no part of them goes into it. */
 
-import { isOfProject } from "../../core/model/project-labels.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { namespaceLabel } from "../../core/model/stack.ts"
 import { refusedLogin } from "../../core/registry-errors.ts"

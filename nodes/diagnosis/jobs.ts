@@ -8,7 +8,7 @@ import {
   minuteText,
   pauseOf,
 } from "../../core/model/job-runs.ts"
-import { isRetired, triggersOf } from "../../core/model/label-values/triggers.ts"
+import { isRetired, triggersOf } from "../../core/model/labels/values/triggers.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"

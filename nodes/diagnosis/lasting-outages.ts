@@ -2,8 +2,8 @@
 
 import { earliest, fromRfc3339, type Instant, minutes, nanosToMillis } from "../../core/instant.ts"
 import { minuteText } from "../../core/model/job-runs.ts"
-import { describeHold, isRunOnce } from "../../core/model/label-values/dependencies.ts"
-import { hooksOf } from "../../core/model/label-values/hooks.ts"
+import { describeHold, isRunOnce } from "../../core/model/labels/values/dependencies.ts"
+import { hooksOf } from "../../core/model/labels/values/hooks.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"

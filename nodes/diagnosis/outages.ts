@@ -1,5 +1,5 @@
 import { isCheck } from "../../core/model/check.ts"
-import { dependenciesOf, isRunOnce } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf, isRunOnce } from "../../core/model/labels/values/dependencies.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"

@@ -1,5 +1,5 @@
 import { isCheck } from "../../core/model/check.ts"
-import { rollbackLabel } from "../../core/model/rollback-label.ts"
+import { rollbackLabel } from "../../core/model/labels/rollback-label.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Work } from "../../core/work.ts"

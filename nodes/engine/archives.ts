@@ -1,4 +1,4 @@
-import { type ExpectedCopy, judgeCopy } from "../../core/model/volume-mark.ts"
+import { type ExpectedCopy, judgeCopy } from "../../core/model/data/volume-mark.ts"
 import type { ExportFacts } from "../../core/tar/volume-archive.ts"
 import type { Inspected } from "./volumes.ts"
 

@@ -1,7 +1,7 @@
 // What real and simulated hosts answer about a host folder.
 
-import { isWithin } from "../../core/model/databases.ts"
-import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/folders.ts"
+import { isWithin } from "../../core/model/data/databases.ts"
+import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/data/folders.ts"
 import type { FolderJob, FolderWriter, Inspected } from "./volumes.ts"
 
 const foundAs = { missing: "absent", empty: "plain", filled: "plain", unknown: "not-local" } as const

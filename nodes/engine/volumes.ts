@@ -1,9 +1,9 @@
 import type { Labels } from "../../core/model/common.ts"
-import type { FolderFacts } from "../../core/model/folders.ts"
+import type { FolderFacts } from "../../core/model/data/folders.ts"
+import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/data/volume-mark.ts"
+import type { MovePeer } from "../../core/model/data/volume-orders.ts"
+import { hasShareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
-import { hasShareLabel } from "../../core/model/volume-labels.ts"
-import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
-import type { MovePeer } from "../../core/model/volume-orders.ts"
 import type { VolumeContent } from "../protocol/node-volumes.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */

@@ -1,8 +1,8 @@
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { type Feature, features, releaseFor, releaseOf, supports } from "../../core/model/features.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
+import { asksForHomes } from "../../core/model/labels/volume-labels.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
-import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {
   keepsReleases,
   recordsHistory,

@@ -1,4 +1,4 @@
-import { isOpenNetwork } from "../../core/model/project-labels.ts"
+import { isOpenNetwork } from "../../core/model/labels/project-labels.ts"
 import { KeyIndex } from "../../core/store/key-index.ts"
 import { type Policy, policies } from "../../core/store/policy.ts"
 import { byGatewayOrder } from "./gateway-order.ts"

@@ -1,4 +1,4 @@
-import type { FolderState } from "../../core/model/folders.ts"
+import type { FolderState } from "../../core/model/data/folders.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 
 /** What a node has at a path. */

@@ -1,7 +1,7 @@
 // The change that keeps services with their data: a label on the node that has it and a constraint, or on Drydock a service label.
 
 import { descope, namespaceLabel } from "../../compose/index.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import { bindingOf, needsRoom, type ServiceProfile, startsFirst } from "../stack/profile.ts"
 import { mostFragile, readsHostFiles } from "../stack/storage.ts"

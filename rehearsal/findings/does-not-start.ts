@@ -1,4 +1,4 @@
-import { containerKeysOf } from "../../core/model/label-values/container-keys.ts"
+import { containerKeysOf } from "../../core/model/labels/values/container-keys.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { isWhole } from "../outcome.ts"
 import { runsServer } from "../stack/known-images.ts"

@@ -1,4 +1,4 @@
-import { labelledPolicy } from "../../core/model/volume-labels.ts"
+import { labelledPolicy } from "../../core/model/labels/volume-labels.ts"
 import { bindingOf } from "../stack/profile.ts"
 import { stayWithData } from "./binding.ts"
 import { hasHome } from "./conditions.ts"

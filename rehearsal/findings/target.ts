@@ -1,7 +1,7 @@
 // Findings about what the target does differently from what the file says, or from what its author is likely to expect.
 
 import { jobSizeOf, modeOf } from "../../core/model/index.ts"
-import { rotateLogsLabel } from "../../core/model/project-labels.ts"
+import { rotateLogsLabel } from "../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { noQuorum } from "../outcome.ts"
 import { settingsOf } from "../stack/known-images.ts"

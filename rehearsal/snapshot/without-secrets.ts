@@ -1,12 +1,12 @@
 import type { Driver, Labels } from "../../core/model/common.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
-import { containerLabel } from "../../core/model/label-values/container-keys.ts"
-import { dependsOnLabel } from "../../core/model/label-values/dependencies.ts"
-import { hooksLabel } from "../../core/model/label-values/hooks.ts"
-import { isRollbackChoice, rollbackLabel } from "../../core/model/rollback-label.ts"
+import { isRollbackChoice, rollbackLabel } from "../../core/model/labels/rollback-label.ts"
+import { containerLabel } from "../../core/model/labels/values/container-keys.ts"
+import { dependsOnLabel } from "../../core/model/labels/values/dependencies.ts"
+import { hooksLabel } from "../../core/model/labels/values/hooks.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isVolumePolicy } from "../../core/model/volume.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { plainWords } from "./plain-words.ts"
 
 /** A service with only what is known to be no secret. `networks`: their names by their IDs. `hosts`: names of services. */

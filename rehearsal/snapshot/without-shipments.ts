@@ -1,11 +1,11 @@
 import type { Mount } from "../../core/model/container-spec.ts"
-import { hooksLabel, hooksOf } from "../../core/model/label-values/hooks.ts"
+import { filesImageOf } from "../../core/model/data/project-files.ts"
+import { hooksLabel, hooksOf } from "../../core/model/labels/values/hooks.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { useOf } from "../../core/model/mounts.ts"
-import { filesImageOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { descope, imageLabel, stackNameOf } from "../../core/model/stack.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 
 /** A name that the table of images does not know, because nothing is known about the content of a build. */
 export const builtImage = (key: string): string => `built.invalid/${key.toLowerCase().replace(/[^a-z\d]+/g, "-")}-build`

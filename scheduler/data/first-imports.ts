@@ -1,7 +1,7 @@
 // A database's image runs its init scripts once, on empty data. If that is cut short, the next start skips the rest.
 
 import { fromRfc3339, hours, type Instant } from "../../core/instant.ts"
-import { initFolder } from "../../core/model/databases.ts"
+import { initFolder } from "../../core/model/data/databases.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { scan, type Work } from "../../core/work.ts"

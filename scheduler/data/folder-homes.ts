@@ -1,6 +1,5 @@
 // What a start adds to the record of a replica's host folders. The rules are in folders.ts.
 
-import { replicasOf } from "../../core/model/defaults.ts"
 import {
   compareFolders,
   type FolderDoubt,
@@ -8,7 +7,8 @@ import {
   type FolderHome,
   haveSameIdentity,
   isBlank,
-} from "../../core/model/folders.ts"
+} from "../../core/model/data/folders.ts"
+import { replicasOf } from "../../core/model/defaults.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"

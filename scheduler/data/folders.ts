@@ -11,9 +11,7 @@
  */
 
 import { cleanPath } from "../../core/go/path.ts"
-import { isDataFolder, isWithin } from "../../core/model/databases.ts"
-import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { supports } from "../../core/model/features.ts"
+import { isDataFolder, isWithin } from "../../core/model/data/databases.ts"
 import {
   compareFolders,
   type FolderFacts,
@@ -22,15 +20,17 @@ import {
   haveSameIdentity,
   isBlank,
   isReportablePath,
-} from "../../core/model/folders.ts"
+} from "../../core/model/data/folders.ts"
+import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { supports } from "../../core/model/features.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
+import { hasShareLabel } from "../../core/model/labels/volume-labels.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
 import type { Node } from "../../core/model/node.ts"
-import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { copyOn } from "../volumes/records.ts"

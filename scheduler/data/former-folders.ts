@@ -1,7 +1,7 @@
 // A host folder outlasts `down`. So the cluster notes which node has a removed database's data, in case that node is lost.
 
-import { isDataFolder } from "../../core/model/databases.ts"
-import type { FolderHome } from "../../core/model/folders.ts"
+import { isDataFolder } from "../../core/model/data/databases.ts"
+import type { FolderHome } from "../../core/model/data/folders.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"

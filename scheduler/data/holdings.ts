@@ -1,13 +1,13 @@
 // What data a task has.
 
 import type { Mount } from "../../core/model/container-spec.ts"
+import { keepLabel } from "../../core/model/data/kept-volumes.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { keepLabel } from "../../core/model/kept-volumes.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { type Claim, claimsOfTask } from "../volumes/claims.ts"
 

@@ -1,8 +1,8 @@
 // What a job does with data, as far as its mounts show it.
 
 import { familiarName } from "../../core/image-name.ts"
+import { filesImageOf } from "../../core/model/data/project-files.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
-import { filesImageOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { isEqualSpec } from "../spec-equality.ts"

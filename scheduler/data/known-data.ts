@@ -1,6 +1,6 @@
 // What a manager knows of a stack's data.
 
-import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
+import { hasKeepLabel } from "../../core/model/data/kept-volumes.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isTerminal } from "../../core/model/task.ts"

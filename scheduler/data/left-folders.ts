@@ -1,9 +1,9 @@
 // What a user is told about files that stay behind in a host folder, and how they accept that.
 
-import type { FolderFacts, FolderHome } from "../../core/model/folders.ts"
+import type { FolderFacts, FolderHome } from "../../core/model/data/folders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { anchorTarget, mountsOf, usesOf } from "../../core/model/mounts.ts"
-import { isOfProject } from "../../core/model/project-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { shellWord } from "../../core/shell-word.ts"

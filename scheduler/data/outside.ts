@@ -1,10 +1,10 @@
 // What containers and backups outside the cluster's services would get in place of its data.
 
 import type { Mount } from "../../core/model/container-spec.ts"
+import { answersIn, detailsLabel } from "../../core/model/data/path-details.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { anchorTarget, usesOf } from "../../core/model/mounts.ts"
-import { answersIn, detailsLabel } from "../../core/model/path-details.ts"
-import { pathKey } from "../../core/model/project-files.ts"
-import { isOfProject } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { scope, stackNameOf } from "../../core/model/stack.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

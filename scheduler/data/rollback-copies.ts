@@ -1,10 +1,10 @@
 // Which copies a rollback makes before it runs a job again, and how long they are kept.
 
 import { newId } from "../../core/id.ts"
+import { type CopyKeeper, copyFailure, type RollbackCopy } from "../../core/model/data/rollback-copy.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import { nodeName } from "../../core/model/node.ts"
-import { type CopyKeeper, copyFailure, type RollbackCopy } from "../../core/model/rollback-copy.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

@@ -1,10 +1,10 @@
 // Finds the services that their data or their constraints keep from running as their specs say.
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { imageVolume, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong } from "../../core/model/together.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 import type { DataConflict } from "./finding.ts"

@@ -1,9 +1,9 @@
 // Compares the mounts of services before and after a change, and finds the data that they would no longer see.
 
 import { cleanPath } from "../../core/go/path.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { dataFoldersOf } from "../../core/model/data/project-files.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { imageVolume, type MountUse, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
-import { dataFoldersOf } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { claimsOfSpec } from "../volumes/claims.ts"

@@ -1,11 +1,11 @@
 // What the managers say about the volumes in a service's spec.
 
-import { isKnownDatabase } from "../../core/model/databases.ts"
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { hasKeepLabel } from "../../core/model/data/kept-volumes.ts"
 import { modeOf } from "../../core/model/defaults.ts"
-import { hasKeepLabel } from "../../core/model/kept-volumes.ts"
+import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { usesOf } from "../../core/model/mounts.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
-import { asksForHomes, labelledPolicy, overlapLabel, volumeLabel } from "../../core/model/volume-labels.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { groupOf, keyTies, servicesOf } from "../groups/graph.ts"

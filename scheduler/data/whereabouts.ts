@@ -12,8 +12,8 @@
  * | past tasks    | none                                               | prefers its last writer's     |
  */
 
-import { type FolderHome, isBlank } from "../../core/model/folders.ts"
-import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
+import { type FolderHome, isBlank } from "../../core/model/data/folders.ts"
+import { slotLabelPrefix } from "../../core/model/labels/migration-labels.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

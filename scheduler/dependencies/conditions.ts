@@ -5,8 +5,8 @@ import {
   dependenciesOf,
   otherServices,
   type Wait,
-} from "../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+} from "../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

@@ -1,6 +1,6 @@
 import { sourcesLabel } from "../../core/model/in-place.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Applied } from "../../core/store/change.ts"

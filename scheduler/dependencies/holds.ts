@@ -5,8 +5,8 @@ import {
   type Hold,
   isRunOnce,
   type Wait,
-} from "../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+} from "../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { isStopped, stoppedReason } from "../../core/model/lifecycle.ts"
 import type { Service, UpdateStatus } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"

@@ -1,4 +1,4 @@
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
 import type { Reader } from "../../core/store/reader.ts"
 
 /** The names of these services, and of all that they depend on, directly or not. */

@@ -1,5 +1,5 @@
 import { releaseFor } from "../../core/model/features.ts"
-import { describeNeed } from "../../core/model/label-values/needs.ts"
+import { describeNeed } from "../../core/model/labels/values/needs.ts"
 import { type Constraint, nodeMatches } from "../placement/constraint.ts"
 import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"

@@ -1,4 +1,4 @@
-import { describeNeed } from "../../core/model/label-values/needs.ts"
+import { describeNeed } from "../../core/model/labels/values/needs.ts"
 import { missingPlugins } from "../placement/filters.ts"
 import { unmetIn } from "../placement/needs.ts"
 import type { NodeInfo } from "../placement/node-info.ts"

@@ -1,7 +1,7 @@
 // Groups that are on several nodes, and what unites them. A move stops services, so as a rule the user starts it.
 
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

@@ -2,7 +2,7 @@ import { earliest, type Instant, type Millis, minutes } from "../../core/instant
 import { limits } from "../../core/limits.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Cause } from "../../core/model/history.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

@@ -1,4 +1,4 @@
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { awaitsClient, isStopped } from "../../core/model/lifecycle.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

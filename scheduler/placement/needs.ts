@@ -1,5 +1,5 @@
-import { isLasting, isMet, type Need, needsOf } from "../../core/model/label-values/needs.ts"
-import { offerOf } from "../../core/model/label-values/offer.ts"
+import { isLasting, isMet, type Need, needsOf } from "../../core/model/labels/values/needs.ts"
+import { offerOf } from "../../core/model/labels/values/offer.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 

@@ -1,6 +1,6 @@
 // Which nodes have got an image ahead of its tasks. The others may be unable to pull it, because logins expire.
 
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import type { Task } from "../../core/model/task.ts"

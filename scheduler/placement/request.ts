@@ -1,5 +1,5 @@
 import { supports } from "../../core/model/features.ts"
-import { type Need, needsOf } from "../../core/model/label-values/needs.ts"
+import { type Need, needsOf } from "../../core/model/labels/values/needs.ts"
 import { isClusterVolume, useOf } from "../../core/model/mounts.ts"
 import type { Platform } from "../../core/model/node.ts"
 import type { GenericResource } from "../../core/model/resources.ts"

@@ -1,6 +1,6 @@
 import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
-import { describeHold } from "../../core/model/label-values/dependencies.ts"
+import { describeHold } from "../../core/model/labels/values/dependencies.ts"
 import { asRegistered } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, isToRun, stateRank, type Task, type TaskState } from "../../core/model/task.ts"

@@ -2,7 +2,7 @@
 
 import { type Instant, minutes } from "../../core/instant.ts"
 import { type EndedRun, type JobRun, type MissedRun, pauseOf, waitOfRun } from "../../core/model/job-runs.ts"
-import { triggersOf } from "../../core/model/label-values/triggers.ts"
+import { triggersOf } from "../../core/model/labels/values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"

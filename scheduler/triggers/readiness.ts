@@ -1,8 +1,8 @@
 // Whether the services that a job needs can serve it.
 
 import { isSpared } from "../../core/model/health.ts"
-import { dependenciesOf } from "../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { dependenciesOf } from "../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"

@@ -2,7 +2,7 @@
 
 import type { Instant } from "../../core/instant.ts"
 import { type EndedRun, failedRunOf, type JobRun, type JobRuns, type MissedRun } from "../../core/model/job-runs.ts"
-import { triggersOf } from "../../core/model/label-values/triggers.ts"
+import { triggersOf } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"

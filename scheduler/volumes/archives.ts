@@ -1,11 +1,11 @@
 // Decides from which node a volume is exported, and to which it is imported.
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
+import type { ExpectedCopy } from "../../core/model/data/volume-mark.ts"
 import { releaseFor, supports } from "../../core/model/features.ts"
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
-import type { ExpectedCopy } from "../../core/model/volume-mark.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { groupOf } from "../groups/graph.ts"
 import { acceptsNode, bindingOf, liveUsers, protects } from "./binding.ts"

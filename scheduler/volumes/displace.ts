@@ -1,6 +1,6 @@
 import { modeOf } from "../../core/model/defaults.ts"
 import { type Cause, type Incident, isForVolume } from "../../core/model/history.ts"
-import { hasTriggers } from "../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../core/model/service.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"

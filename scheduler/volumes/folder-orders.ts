@@ -7,11 +7,11 @@ import {
   type FolderState,
   type FolderSurvey,
   isReportablePath,
-} from "../../core/model/folders.ts"
+} from "../../core/model/data/folders.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
+import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
-import { pathKey } from "../../core/model/project-files.ts"
 import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
-import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"

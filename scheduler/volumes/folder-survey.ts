@@ -1,7 +1,7 @@
 // Collects the facts for the rules in ../data/folders.ts.
 
 import { type Instant, seconds } from "../../core/instant.ts"
-import type { FolderLook, FolderSurvey } from "../../core/model/folders.ts"
+import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
 import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"

@@ -1,9 +1,9 @@
 // An import replaces a volume's data: its tasks stop, a node installs the new copy, and that node becomes the home.
-import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { sharedPathOf } from "../../core/model/data/kept-volumes.ts"
+import type { ImportOutcome, VolumeImport } from "../../core/model/data/volume-import.ts"
+import { asideName } from "../../core/model/data/volume-mark.ts"
+import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import type { ImportOutcome, VolumeImport } from "../../core/model/volume-import.ts"
-import { asideName } from "../../core/model/volume-mark.ts"
-import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { bindingOf } from "./binding.ts"

@@ -1,6 +1,6 @@
 // A recovery stops the tasks that it has forgotten. When it is undone, their replacements get their anonymous volumes.
 
-import { hasKeepLabel, namedAnonymousLabel } from "../../core/model/kept-volumes.ts"
+import { hasKeepLabel, namedAnonymousLabel } from "../../core/model/data/kept-volumes.ts"
 import { imageVolume, useOf } from "../../core/model/mounts.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"

@@ -1,6 +1,6 @@
+import { asideName, isBehind, leadsTo } from "../../core/model/data/volume-mark.ts"
+import type { VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
-import { asideName, isBehind, leadsTo } from "../../core/model/volume-mark.ts"
-import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { changeMove, changeVolume, expectedCopy, hostOf } from "./records.ts"
 

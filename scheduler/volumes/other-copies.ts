@@ -1,5 +1,5 @@
+import type { FoundMark } from "../../core/model/data/volume-mark.ts"
 import type { CopyAge, VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
-import type { FoundMark } from "../../core/model/volume-mark.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ageOf, changeVolume, copyOn, withCopy } from "./records.ts"

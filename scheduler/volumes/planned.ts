@@ -1,5 +1,5 @@
+import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../core/model/volume.ts"
-import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import type { AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"

@@ -1,3 +1,5 @@
+import type { ExpectedCopy, FoundMark } from "../../core/model/data/volume-mark.ts"
+import { wrongChange } from "../../core/model/data/volume-state.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type {
   CopyAge,
@@ -8,8 +10,6 @@ import type {
   VolumeRecord,
   VolumeUser,
 } from "../../core/model/volume.ts"
-import type { ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
-import { wrongChange } from "../../core/model/volume-state.ts"
 import { checkInvariant, unstoppableCall } from "../../core/store/assertions.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"

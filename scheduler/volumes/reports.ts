@@ -1,6 +1,6 @@
+import { type CopyVerdict, judgeCopy } from "../../core/model/data/volume-mark.ts"
+import type { VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { CopyAge, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
-import { type CopyVerdict, judgeCopy } from "../../core/model/volume-mark.ts"
-import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf, liveUsers } from "./binding.ts"

@@ -1,6 +1,6 @@
+import { type CopyMark, isBehind } from "../../core/model/data/volume-mark.ts"
+import type { VolumeReport } from "../../core/model/data/volume-orders.ts"
 import type { Doubt, VolumeCopy, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
-import { type CopyMark, isBehind } from "../../core/model/volume-mark.ts"
-import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"

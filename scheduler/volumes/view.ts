@@ -1,6 +1,7 @@
 import { humanSize } from "../../core/go/units.ts"
 import type { Millis } from "../../core/instant.ts"
-import type { VolumeOrigin } from "../../core/model/kept-volumes.ts"
+import type { VolumeOrigin } from "../../core/model/data/kept-volumes.ts"
+import type { ImportOutcome } from "../../core/model/data/volume-import.ts"
 import type {
   MoveOutcome,
   MoveProgress,
@@ -9,7 +10,6 @@ import type {
   VolumePolicy,
   VolumeRecord,
 } from "../../core/model/volume.ts"
-import type { ImportOutcome } from "../../core/model/volume-import.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { ShownFolder } from "../data/left-folders.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"

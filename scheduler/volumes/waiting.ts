@@ -1,7 +1,7 @@
+import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { isKeptFrom, volumeHomeOf } from "../data/whereabouts.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"

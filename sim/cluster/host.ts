@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../core/errors.ts"
 import type { Millis } from "../../core/instant.ts"
-import { ignoresLabels, offerLabels } from "../../core/model/label-values/offer.ts"
+import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer.ts"
 import type { NodeDescription, Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
 import type { Policy } from "../../core/store/policy.ts"

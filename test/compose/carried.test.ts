@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest"
 import { hostTarget } from "../../client/stack-target.ts"
 import { convertStack, droppedText, ignoredText, loadProject, renderErrors, stackOf } from "../../compose/index.ts"
 import { offeredFeatures } from "../../core/model/features.ts"
-import { containerKeysOf } from "../../core/model/label-values/container-keys.ts"
-import { needsOf } from "../../core/model/label-values/needs.ts"
-import { allowances, labelsFor, type Offer } from "../../core/model/label-values/offer.ts"
+import { containerKeysOf } from "../../core/model/labels/values/container-keys.ts"
+import { needsOf } from "../../core/model/labels/values/needs.ts"
+import { allowances, labelsFor, type Offer } from "../../core/model/labels/values/offer.ts"
 
 const readFile = (path: string) =>
   path === "/shop/profile.json"

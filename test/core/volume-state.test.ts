@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
+import { contradictionIn, volumeState } from "../../core/model/data/volume-state.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
-import { contradictionIn, volumeState } from "../../core/model/volume-state.ts"
 
 const meta = { ID: "data", Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" }
 const record = (fields: Partial<VolumeRecord>) => ({ ...meta, Epoch: 1, Copies: [], Users: [], ...fields })

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import type { Labels } from "../../core/model/common.ts"
-import { labelWarnings } from "../../core/model/label-warnings.ts"
-import { spellingOf, userLabels } from "../../core/model/user-labels.ts"
+import { labelWarnings } from "../../core/model/labels/label-warnings.ts"
+import { spellingOf, userLabels } from "../../core/model/labels/user-labels.ts"
 
 const warningsOf = (Labels: Labels, ofContainer: Labels = {}): string =>
   labelWarnings({ Name: "web", Labels, TaskTemplate: { ContainerSpec: { Labels: ofContainer } } }).join("\n")

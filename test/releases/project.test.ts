@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { pathKey } from "../../core/model/project-files.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
 import { readMark } from "../../nodes/daemon/copier/marks.ts"
 import { StoredManagers, unpacked } from "./stored-cluster.ts"
 

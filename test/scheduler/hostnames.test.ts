@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { keepLabel } from "../../core/model/kept-volumes.ts"
+import { keepLabel } from "../../core/model/data/kept-volumes.ts"
 import { keptHostname } from "../../scheduler/hostnames.ts"
 import { World } from "./world.ts"
 

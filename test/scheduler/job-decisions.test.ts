@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest"
 import { minutes } from "../../core/instant.ts"
 import type { JobRun, JobRuns } from "../../core/model/job-runs.ts"
-import { type Triggers, triggersLabel } from "../../core/model/label-values/triggers.ts"
+import { type Triggers, triggersLabel } from "../../core/model/labels/values/triggers.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
 import {

@@ -1,6 +1,6 @@
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { Incident } from "../../core/model/history.ts"
-import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import { isTerminal, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"

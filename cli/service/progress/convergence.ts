@@ -1,5 +1,5 @@
 import type { Node, Service, Task } from "../../../client/types.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import { GlobalJobUpdater, ReplicatedJobUpdater } from "./jobs.ts"
 import type { Line } from "./line.ts"
 import type { Updater } from "./updater.ts"

@@ -2,7 +2,7 @@
 
 import { isCheck } from "../../../core/model/check.ts"
 import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
-import { hasTriggers, triggersOf } from "../../../core/model/label-values/triggers.ts"
+import { hasTriggers, triggersOf } from "../../../core/model/labels/values/triggers.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"

@@ -1,8 +1,8 @@
 // Asks the nodes which of them have files in the host folders that a deploy mounts, so that the plan can say so.
 
 import { isDeepStrictEqual } from "node:util"
+import { isBlank } from "../../../core/model/data/folders.ts"
 import { supports } from "../../../core/model/features.ts"
-import { isBlank } from "../../../core/model/folders.ts"
 import { nodeName } from "../../../core/model/node.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope } from "../../../core/model/stack.ts"

@@ -1,6 +1,6 @@
 // Finds the nodes with the data of a mount, also if the cluster has no record of it.
 
-import { isBlank } from "../../../core/model/folders.ts"
+import { isBlank } from "../../../core/model/data/folders.ts"
 import type { MountUse } from "../../../core/model/mounts.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"

@@ -1,6 +1,6 @@
 // A copy of a running database's folder may be torn, and lacks what is written afterwards.
 
-import { isDataFolder } from "../../../core/model/databases.ts"
+import { isDataFolder } from "../../../core/model/data/databases.ts"
 import { checkoutOf } from "../../../core/model/in-place.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"

@@ -1,7 +1,7 @@
 // The volumes of a project's paths, before and after a release.
 
 import { Readable } from "node:stream"
-import { filesFolder } from "../../../core/model/project-files.ts"
+import { filesFolder } from "../../../core/model/data/project-files.ts"
 import { pack, unpack } from "../../../core/tar/tar.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import { linesOf } from "../../output.ts"

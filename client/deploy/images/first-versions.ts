@@ -2,10 +2,10 @@
 
 import { listed } from "../../../core/counted.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"
-import { isDataFolder, isKnownDatabase } from "../../../core/model/databases.ts"
+import { isDataFolder, isKnownDatabase } from "../../../core/model/data/databases.ts"
+import { filesImageOf, pathKey } from "../../../core/model/data/project-files.ts"
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
 import { nodeName } from "../../../core/model/node.ts"
-import { filesImageOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { scope } from "../../../core/model/stack.ts"
 import type { NodeImage } from "../../../nodes/protocol/node-image.ts"

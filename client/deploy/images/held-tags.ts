@@ -2,9 +2,9 @@
 
 import { repositoryOf, taggedImage } from "../../../core/image-name.ts"
 import type { FormerImage } from "../../../core/model/cluster.ts"
-import { isKnownDatabase } from "../../../core/model/databases.ts"
-import { copiedLabel } from "../../../core/model/own-labels.ts"
-import { imageNameLabel } from "../../../core/model/project-labels.ts"
+import { isKnownDatabase } from "../../../core/model/data/databases.ts"
+import { copiedLabel } from "../../../core/model/labels/own-labels.ts"
+import { imageNameLabel } from "../../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { mayHaveData } from "../../../scheduler/data/holdings.ts"

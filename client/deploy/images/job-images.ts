@@ -1,7 +1,7 @@
 // A scheduled job is due long after its deploy, when the token of a CI job has expired. So the deploy pulls its image.
 
 import { releaseFor } from "../../../core/model/features.ts"
-import { triggersOf } from "../../../core/model/label-values/triggers.ts"
+import { triggersOf } from "../../../core/model/labels/values/triggers.ts"
 import { pulledImagesOf } from "../../../core/model/logins.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"

@@ -2,7 +2,7 @@
 
 import { imageOf } from "../../../compose/engine/project.ts"
 import { taggedImage } from "../../../core/image-name.ts"
-import { pathKey } from "../../../core/model/project-files.ts"
+import { pathKey } from "../../../core/model/data/project-files.ts"
 import { isShipped, unbuiltImage } from "../../../core/model/shipped-image.ts"
 import { scope } from "../../../core/model/stack.ts"
 import { reporting } from "../../../core/unexpected.ts"

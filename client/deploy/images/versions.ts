@@ -2,8 +2,8 @@
 
 import { imageOf as imageInFile } from "../../../compose/engine/project.ts"
 import { repositoryOf, splitTag, taggedImage } from "../../../core/image-name.ts"
-import { isKnownDatabase } from "../../../core/model/databases.ts"
-import { copiedLabel } from "../../../core/model/own-labels.ts"
+import { isKnownDatabase } from "../../../core/model/data/databases.ts"
+import { copiedLabel } from "../../../core/model/labels/own-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { descope } from "../../../core/model/stack.ts"

@@ -1,11 +1,11 @@
 // What a deploy asks or refuses when a project runs in place, begins to, or stops.
 
 import type { StackSpecs } from "../../../compose/convert.ts"
-import { isBlank } from "../../../core/model/folders.ts"
+import { isBlank } from "../../../core/model/data/folders.ts"
+import { detailsLabel } from "../../../core/model/data/path-details.ts"
+import { dataFoldersOf, pathKey } from "../../../core/model/data/project-files.ts"
 import { constraintFor, describeCheckout, inPlaceLabel, isSameCheckout } from "../../../core/model/in-place.ts"
 import { usesOf } from "../../../core/model/mounts.ts"
-import { detailsLabel } from "../../../core/model/path-details.ts"
-import { dataFoldersOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, scope } from "../../../core/model/stack.ts"
 import { resolve } from "../../../core/platform/path.ts"

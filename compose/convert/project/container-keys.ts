@@ -1,7 +1,11 @@
 import * as Result from "effect/Result"
 import type { Labels } from "../../../core/model/common.ts"
-import { type ContainerKeys, containerKeysOf, containerLabel } from "../../../core/model/label-values/container-keys.ts"
-import { needsOfKeys } from "../../../core/model/label-values/needs.ts"
+import {
+  type ContainerKeys,
+  containerKeysOf,
+  containerLabel,
+} from "../../../core/model/labels/values/container-keys.ts"
+import { needsOfKeys } from "../../../core/model/labels/values/needs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { defined } from "../../decoder.ts"
 import { hostConfig, seccompProfilePath } from "../../engine/container-body.ts"

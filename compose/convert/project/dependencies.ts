@@ -6,8 +6,8 @@ import {
   dependsOnLabel,
   reportStartLabel,
   runOnceLabel,
-} from "../../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
+} from "../../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import type { ServiceMode, ServiceSpec } from "../../../core/model/service.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import type { Project } from "../../spec/types.ts"

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { cronError, parseSchedule } from "../../../core/cron.ts"
 import { asksForCheck, checkLabel } from "../../../core/model/check.ts"
-import { hasTriggers, type Triggers, triggersLabel, triggersOf } from "../../../core/model/label-values/triggers.ts"
+import { hasTriggers, type Triggers, triggersLabel, triggersOf } from "../../../core/model/labels/values/triggers.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { defined } from "../../decoder.ts"
 import type { Service } from "../../spec/types.ts"

@@ -1,4 +1,4 @@
-import type { Need } from "../../../core/model/label-values/needs.ts"
+import type { Need } from "../../../core/model/labels/values/needs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Service } from "../../spec/types.ts"
 import { Candidates, type DroppedKey, type StackTarget } from "./target.ts"

@@ -1,6 +1,6 @@
 import { type OfferedFeature, offeredFeatures } from "../../../core/model/features.ts"
-import { describeNeed, isMet, type Need } from "../../../core/model/label-values/needs.ts"
-import type { Offer } from "../../../core/model/label-values/offer.ts"
+import { describeNeed, isMet, type Need } from "../../../core/model/labels/values/needs.ts"
+import type { Offer } from "../../../core/model/labels/values/offer.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 
 export interface TargetNode {

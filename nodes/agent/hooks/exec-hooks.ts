@@ -1,4 +1,4 @@
-import type { Hook } from "../../../core/model/label-values/hooks.ts"
+import type { Hook } from "../../../core/model/labels/values/hooks.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 
 /** Runs the hooks of `post_start` or `pre_stop` in a container, one after the other, until one fails. */

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
-import type { InitStep } from "../../../core/model/label-values/hooks.ts"
-import { initStepSpec } from "../../../core/model/label-values/init-step.ts"
+import type { InitStep } from "../../../core/model/labels/values/hooks.ts"
+import { initStepSpec } from "../../../core/model/labels/values/init-step.ts"
 import { loginFor } from "../../../core/model/logins.ts"
 import { useOf } from "../../../core/model/mounts.ts"
 import {

@@ -1,5 +1,5 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import { hooksLabel, hooksOf } from "../../../core/model/label-values/hooks.ts"
+import { hooksLabel, hooksOf } from "../../../core/model/labels/values/hooks.ts"
 import type { EngineCommand, EngineOp, EngineReply } from "../../engine/engine.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { stopGrace } from "../container-request.ts"

@@ -1,4 +1,4 @@
-import { copyFailure, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
+import { copyFailure, type RollbackCopy } from "../../../core/model/data/rollback-copy.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
 
 /** Holds a job's container until the copies that its rollback asks for are made. After a restart it asks for all again. */

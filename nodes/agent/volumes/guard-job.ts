@@ -1,6 +1,6 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import { type ExpectedCopy, isBehind, judgeCopy } from "../../../core/model/volume-mark.ts"
-import { sharers_max, type VolumeOrder } from "../../../core/model/volume-orders.ts"
+import { type ExpectedCopy, isBehind, judgeCopy } from "../../../core/model/data/volume-mark.ts"
+import { sharers_max, type VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import type { Inspected, MountingContainer, VolumeEvent } from "../../engine/volumes.ts"
 import { inspectionResult, Job } from "./job.ts"
 import { describeOtherWriter, findOtherWriter } from "./writers.ts"

@@ -1,5 +1,5 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
+import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import { failureResult, Job } from "./job.ts"
 

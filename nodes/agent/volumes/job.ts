@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { VolumeOrder, VolumeReport } from "../../../core/model/volume-orders.ts"
+import type { VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 import type { Inspected, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
 

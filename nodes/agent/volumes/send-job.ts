@@ -1,7 +1,7 @@
 import { type Instant, type Millis, seconds } from "../../../core/instant.ts"
+import { isBehind, leadsTo } from "../../../core/model/data/volume-mark.ts"
+import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import type { MoveProgress } from "../../../core/model/volume.ts"
-import { isBehind, leadsTo } from "../../../core/model/volume-mark.ts"
-import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import type { Inspected, PassProgress, VolumeEvent } from "../../engine/volumes.ts"
 import { failureResult, Job } from "./job.ts"
 

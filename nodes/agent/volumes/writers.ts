@@ -1,5 +1,5 @@
-import { shareLabel } from "../../../core/model/volume-labels.ts"
-import type { Sharing } from "../../../core/model/volume-orders.ts"
+import type { Sharing } from "../../../core/model/data/volume-orders.ts"
+import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { MountingContainer } from "../../engine/volumes.ts"
 
 /** The container beside which a task of `service` must not write. A task of another swarm counts as standalone. */

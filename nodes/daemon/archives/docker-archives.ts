@@ -1,6 +1,6 @@
 import fs from "node:fs"
 import { join } from "node:path"
-import { replacedName } from "../../../core/model/volume-import.ts"
+import { replacedName } from "../../../core/model/data/volume-import.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { type ExportRequest, type ExportSink, exportError, type VolumeArchives } from "../../engine/archives.ts"
 import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"

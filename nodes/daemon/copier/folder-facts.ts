@@ -1,8 +1,8 @@
 // What tells a host folder from its copies. Nothing is written into the folder.
 
 import { readFile, realpath, stat } from "node:fs/promises"
-import { isWithin } from "../../../core/model/databases.ts"
-import type { FolderFacts } from "../../../core/model/folders.ts"
+import { isWithin } from "../../../core/model/data/databases.ts"
+import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** By the type of the file system. Of any other, such as most of FUSE's, nothing is known. */

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process"
 import { createHash } from "node:crypto"
 import { access } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
-import { type FolderState, placeholderNames } from "../../../core/model/folders.ts"
+import { type FolderState, placeholderNames } from "../../../core/model/data/folders.ts"
 import type { FoundFolder } from "../../engine/folders.ts"
 import { readFolderFacts } from "./folder-facts.ts"
 

@@ -1,6 +1,6 @@
 import fs from "node:fs"
 import { dirname, join } from "node:path"
-import { ancestorDigest, judgeCopy } from "../../../core/model/volume-mark.ts"
+import { ancestorDigest, judgeCopy } from "../../../core/model/data/volume-mark.ts"
 import { manifestFile } from "../../engine/project-files/manifest.ts"
 import { unpackAside } from "../../engine/project-files/set-aside.ts"
 import { receiveError, type VolumeCommand } from "../../engine/volumes.ts"

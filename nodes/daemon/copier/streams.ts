@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream"
 import { setTimeout as pause } from "node:timers/promises"
-import type { MovePeer } from "../../../core/model/volume-orders.ts"
+import type { MovePeer } from "../../../core/model/data/volume-orders.ts"
 import type { VolumeArchives } from "../../engine/archives.ts"
 import type { VolumeHost, VolumeJob } from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"

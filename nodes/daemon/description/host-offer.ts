@@ -9,7 +9,7 @@ import {
   labelsFor,
   offerLabels,
   withoutOffer,
-} from "../../../core/model/label-values/offer.ts"
+} from "../../../core/model/labels/values/offer.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { listAt, objectAt } from "../../api/json.ts"

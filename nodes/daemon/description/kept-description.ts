@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
-import type { Allowance } from "../../../core/model/label-values/offer.ts"
+import type { Allowance } from "../../../core/model/labels/values/offer.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import type { EngineRunner } from "../engine/engine-runner.ts"
 import { withAllowances } from "./host-offer.ts"

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { isFolderName } from "../../../core/model/folders.ts"
+import { isFolderName } from "../../../core/model/data/folders.ts"
 import { send, type UnixAddress } from "../../engine/client/client.ts"
 import { DockerClient } from "../../engine/docker/client.ts"
 import { pullImage } from "../../engine/docker/pull.ts"

@@ -4,7 +4,7 @@ import * as Result from "effect/Result"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { folderStates } from "../../../core/model/folders.ts"
+import { folderStates } from "../../../core/model/data/folders.ts"
 import { ReportedMark } from "../../transport/codec/volume-report.ts"
 
 /* What a manager asks of another node, each on a stream of its own. */

@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import { isOptionalMount } from "../../../core/model/project-labels.ts"
+import { isOptionalMount } from "../../../core/model/labels/project-labels.ts"
 import { orReport } from "../../../core/or-report.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import {

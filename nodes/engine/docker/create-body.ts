@@ -5,7 +5,7 @@ import {
   exposeLabel,
   hostIpsOf,
   unmaskedPaths,
-} from "../../../core/model/label-values/container-keys.ts"
+} from "../../../core/model/labels/values/container-keys.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"

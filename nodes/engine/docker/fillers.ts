@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto"
 import * as Effect from "effect/Effect"
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { filesFolder } from "../../../core/model/project-files.ts"
+import { filesFolder } from "../../../core/model/data/project-files.ts"
 import { orReport } from "../../../core/or-report.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
-import { importFolderOf, initFolder } from "../../../core/model/databases.ts"
-import { placeholderNames } from "../../../core/model/folders.ts"
+import { importFolderOf, initFolder } from "../../../core/model/data/databases.ts"
+import { placeholderNames } from "../../../core/model/data/folders.ts"
 import { headerNumber, headerPath, headerText } from "../../../core/tar/tar-header.ts"
 import { block } from "../../../core/tar/tar-reader.ts"
 import type { ContainerInspect } from "./api-types.ts"

@@ -1,5 +1,5 @@
 import * as Effect from "effect/Effect"
-import type { Hook } from "../../../core/model/label-values/hooks.ts"
+import type { Hook } from "../../../core/model/labels/values/hooks.ts"
 import { type EngineReply, hookOutput_max } from "../engine.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"

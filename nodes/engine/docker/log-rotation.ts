@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
-import { rotatedLog } from "../../../core/model/project-labels.ts"
+import { rotatedLog } from "../../../core/model/labels/project-labels.ts"
 import { orReport } from "../../../core/or-report.ts"
 import { type ContainerRequest, isNoSuchContainer } from "../engine.ts"
 import type { ContainerInspect } from "./api-types.ts"

@@ -1,7 +1,7 @@
 // The steps with which a real or a simulated engine prepares a project's files for a container.
 
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { sharedPathOf } from "../../../core/model/kept-volumes.ts"
+import { sharedPathOf } from "../../../core/model/data/kept-volumes.ts"
 import type { Work } from "../../../core/work.ts"
 import { changeManifest, readManifest } from "./manifest.ts"
 import type { Renewal } from "./merge.ts"

@@ -1,6 +1,6 @@
 // Brings a release into a copy of a path, while containers may use it. Nothing that they have written is deleted.
 
-import { secondAfter } from "../../../core/model/file-times.ts"
+import { secondAfter } from "../../../core/model/data/file-times.ts"
 import type { Work } from "../../../core/work.ts"
 import {
   changeManifest,

@@ -7,9 +7,9 @@ import {
   sharedPathLabel,
   sharedPathOf,
   type TaskVolume,
-} from "../../../core/model/kept-volumes.ts"
+} from "../../../core/model/data/kept-volumes.ts"
+import { filesImageOf, pathKey } from "../../../core/model/data/project-files.ts"
 import { imageVolume, useOf } from "../../../core/model/mounts.ts"
-import { filesImageOf, pathKey } from "../../../core/model/project-files.ts"
 import type { ContainerRequest, KeptVolumes } from "../engine.ts"
 import { digestOf, readManifest, writesOf } from "./manifest.ts"
 import type { VolumeFiles } from "./volume-files.ts"

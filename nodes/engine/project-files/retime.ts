@@ -1,4 +1,4 @@
-import { type FileTimes, ownTime, timesIn } from "../../../core/model/file-times.ts"
+import { type FileTimes, ownTime, timesIn } from "../../../core/model/data/file-times.ts"
 import type { Work } from "../../../core/work.ts"
 import { changeManifest, hasContent, readManifest } from "./manifest.ts"
 import { dataOf, entriesOf, type VolumeFiles } from "./volume-files.ts"

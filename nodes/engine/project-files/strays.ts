@@ -1,4 +1,4 @@
-import { secondAfter } from "../../../core/model/file-times.ts"
+import { secondAfter } from "../../../core/model/data/file-times.ts"
 import type { Work } from "../../../core/work.ts"
 import { changeManifest, digestOf, hasContent, isSameContent, isWritten, readManifest } from "./manifest.ts"
 import { asideFolder } from "./set-aside.ts"

@@ -1,6 +1,6 @@
 // Finds out whether containers have written to a copy of a path, and where.
 import { textOf } from "../../../core/files/bytes.ts"
-import { places_max } from "../../../core/model/kept-volumes.ts"
+import { places_max } from "../../../core/model/data/kept-volumes.ts"
 import type { Work } from "../../../core/work.ts"
 import { changeManifest, isWritten, type Manifest, readManifest, shownName, type Writes, writesOf } from "./manifest.ts"
 import { dataOf, parentOf, type VolumeFiles, within } from "./volume-files.ts"

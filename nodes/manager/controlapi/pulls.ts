@@ -3,7 +3,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import { isToRun, specId } from "../../../core/model/task.ts"
 import type { Work } from "../../../core/work.ts"
 import { Pipeline } from "../../../scheduler/placement/pipeline.ts"

@@ -1,16 +1,16 @@
 import * as Result from "effect/Result"
 import { type ApiError, rpcError } from "../../../core/errors.ts"
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
-import { rollbackLabelError } from "../../../core/model/label-errors.ts"
-import { containerKeysOf, containerLabel, hostIpsOf } from "../../../core/model/label-values/container-keys.ts"
+import { rollbackLabelError } from "../../../core/model/labels/label-errors.ts"
+import { containerKeysOf, containerLabel, hostIpsOf } from "../../../core/model/labels/values/container-keys.ts"
 import {
   dependenciesOf,
   dependsOnLabel,
   isRunOnce,
   runOnceLabel,
-} from "../../../core/model/label-values/dependencies.ts"
-import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
-import { triggersLabel } from "../../../core/model/label-values/triggers.ts"
+} from "../../../core/model/labels/values/dependencies.ts"
+import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
+import { triggersLabel } from "../../../core/model/labels/values/triggers.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"

@@ -1,10 +1,10 @@
 // Checks the volume labels of a service's spec.
 
 import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
-import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
-import { volumeLabelError } from "../../../core/model/label-errors.ts"
+import { hasKeepLabel } from "../../../core/model/data/kept-volumes.ts"
+import { volumeLabelError } from "../../../core/model/labels/label-errors.ts"
+import { asksForHomes, volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import { asksForHomes, volumeLabel } from "../../../core/model/volume-labels.ts"
 import { policyOf } from "../../../core/store/policy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { overlapError } from "../../../scheduler/data/sharing.ts"

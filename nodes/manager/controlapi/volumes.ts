@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
 import { cleanPath } from "../../../core/go/path.ts"
-import { isFolderName } from "../../../core/model/folders.ts"
+import { isFolderName } from "../../../core/model/data/folders.ts"
 import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"

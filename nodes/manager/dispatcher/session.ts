@@ -1,7 +1,7 @@
 import { batchesOf } from "../../../core/batches.ts"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
-import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
+import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
 import { noChanges, type RecordChanges } from "../../network/record.ts"
 import type { Assignment, AssignmentMessage, DispatchMessage } from "../../protocol/dispatcher.ts"
 import { combineNetworks, joinShared } from "../../protocol/shared-records.ts"

@@ -1,6 +1,6 @@
 import { fromRfc3339 } from "../../../core/instant.ts"
+import { factsIn } from "../../../core/model/data/kept-volumes.ts"
 import { isSpared } from "../../../core/model/health.ts"
-import { factsIn } from "../../../core/model/kept-volumes.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import { isReportable, isTerminal, stateRank, type Task, type TaskStatus } from "../../../core/model/task.ts"

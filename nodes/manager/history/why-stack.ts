@@ -1,6 +1,6 @@
 import { naturalCompare } from "../../../core/go/natural-order.ts"
 import type { Instant } from "../../../core/instant.ts"
-import { describeCopy } from "../../../core/model/rollback-copy.ts"
+import { describeCopy } from "../../../core/model/data/rollback-copy.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Work } from "../../../core/work.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"

@@ -1,9 +1,9 @@
 // Remembers in which folder a project runs in place, so that no other deploy puts its services on other data.
 
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { detailsLabel } from "../../../core/model/data/path-details.ts"
 import { releaseFor } from "../../../core/model/features.ts"
 import { type Checkout, inPlaceLabel, isSameCheckout, otherCheckoutError } from "../../../core/model/in-place.ts"
-import { detailsLabel } from "../../../core/model/path-details.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"

@@ -1,9 +1,9 @@
 // Data outlasts `down`, and releases do not. So the cluster notes which version of an image has last had the data.
 
 import type { FormerImage } from "../../../core/model/cluster.ts"
-import { isKnownDatabase } from "../../../core/model/databases.ts"
-import { copiedLabel } from "../../../core/model/own-labels.ts"
-import { isOfProject } from "../../../core/model/project-labels.ts"
+import { isKnownDatabase } from "../../../core/model/data/databases.ts"
+import { copiedLabel } from "../../../core/model/labels/own-labels.ts"
+import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import { stopMigrationHint } from "../../../core/model/label-values/dependencies.ts"
+import { stopMigrationHint } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"

@@ -1,8 +1,8 @@
 // A release lets a running migration finish, and a rollback runs none again.
 
 import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
-import { isRunOnce, stopMigrationHint } from "../../../core/model/label-values/dependencies.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
+import { isRunOnce, stopMigrationHint } from "../../../core/model/labels/values/dependencies.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { Task } from "../../../core/model/task.ts"

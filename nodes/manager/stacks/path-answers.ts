@@ -1,4 +1,4 @@
-import { answersIn } from "../../../core/model/path-details.ts"
+import { answersIn } from "../../../core/model/data/path-details.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 

@@ -1,5 +1,5 @@
 import { limits } from "../../../core/limits.ts"
-import { dependenciesOf } from "../../../core/model/label-values/dependencies.ts"
+import { dependenciesOf } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
 import { hasWorked, isGood } from "../../../core/model/worked.ts"

@@ -4,8 +4,8 @@
 
 import { isJobMode, modeOf } from "../../../core/model/defaults.ts"
 import { sourcesLabel } from "../../../core/model/in-place.ts"
-import { dependenciesOf } from "../../../core/model/label-values/dependencies.ts"
-import { type RollbackChoice, rollbackChoiceOf, rollbackLabel } from "../../../core/model/rollback-label.ts"
+import { type RollbackChoice, rollbackChoiceOf, rollbackLabel } from "../../../core/model/labels/rollback-label.ts"
+import { dependenciesOf } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import {
   hasSameSources,

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
+import { withoutDescriptiveLabels } from "../../../core/model/labels/own-labels.ts"
 import { withNewestLogin } from "../../../core/model/logins.ts"
-import { withoutDescriptiveLabels } from "../../../core/model/own-labels.ts"
 import { referencesOf } from "../../../core/model/reference-ids.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"

@@ -1,8 +1,8 @@
 // Applies the rule of rollback-jobs.ts to the store.
 
 import { isCheck } from "../../../core/model/check.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
-import { describeCopy, type RollbackCopy } from "../../../core/model/rollback-copy.ts"
+import { describeCopy, type RollbackCopy } from "../../../core/model/data/rollback-copy.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { rulesOf } from "../../../core/model/service-kind.ts"
 import type { Reader } from "../../../core/store/reader.ts"

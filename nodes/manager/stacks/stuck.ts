@@ -1,5 +1,5 @@
 import { isCheck } from "../../../core/model/check.ts"
-import { hasTriggers } from "../../../core/model/label-values/triggers.ts"
+import { hasTriggers } from "../../../core/model/labels/values/triggers.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"

@@ -3,7 +3,7 @@
 import * as Result from "effect/Result"
 import { replicasOf } from "../../../core/model/defaults.ts"
 import { describeCheckout, isSameCheckout } from "../../../core/model/in-place.ts"
-import { isRunOnce } from "../../../core/model/label-values/dependencies.ts"
+import { isRunOnce } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import { isGood } from "../../../core/model/worked.ts"

@@ -1,6 +1,6 @@
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { sharedPathLabel, sharedPathOf } from "../../../core/model/kept-volumes.ts"
-import { filesImageOf } from "../../../core/model/project-files.ts"
+import { sharedPathLabel, sharedPathOf } from "../../../core/model/data/kept-volumes.ts"
+import { filesImageOf } from "../../../core/model/data/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { dataOfPath } from "../../../scheduler/volumes/project-files/mounts.ts"

@@ -1,13 +1,13 @@
 import * as Schema from "effect/Schema"
-import { type FolderFacts, folderStorages } from "../../../core/model/folders.ts"
-import type { MoveProgress } from "../../../core/model/volume.ts"
-import type { CopyMark } from "../../../core/model/volume-mark.ts"
+import { type FolderFacts, folderStorages } from "../../../core/model/data/folders.ts"
+import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
 import {
   sharers_max,
   type VolumeReport,
   volumeError_max,
   volumeReportStates,
-} from "../../../core/model/volume-orders.ts"
+} from "../../../core/model/data/volume-orders.ts"
+import type { MoveProgress } from "../../../core/model/volume.ts"
 import { Count, Line, Lines, type Shape, Text } from "./reported.ts"
 
 const Progress = Schema.Struct({

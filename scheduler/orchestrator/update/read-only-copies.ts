@@ -1,6 +1,6 @@
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { hasKeepLabel, sharedPathLabel, sharedPathOf } from "../../../core/model/kept-volumes.ts"
-import { isOfProject } from "../../../core/model/project-labels.ts"
+import { hasKeepLabel, sharedPathLabel, sharedPathOf } from "../../../core/model/data/kept-volumes.ts"
+import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"

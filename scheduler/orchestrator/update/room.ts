@@ -1,5 +1,5 @@
+import { mayStopFirstLabel } from "../../../core/model/labels/project-labels.ts"
 import { asRegistered } from "../../../core/model/node.ts"
-import { mayStopFirstLabel } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"

@@ -1,4 +1,4 @@
-import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
+import { hasKeepLabel } from "../../../core/model/data/kept-volumes.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"

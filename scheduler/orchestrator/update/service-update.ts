@@ -1,7 +1,7 @@
 import { earliest, type Instant } from "../../../core/instant.ts"
+import { hasKeepLabel } from "../../../core/model/data/kept-volumes.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import { isForVolume } from "../../../core/model/history.ts"
-import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { Service, ServiceSpec, UpdateStatus } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"

@@ -1,7 +1,7 @@
 import { cleanPath } from "../../../core/go/path.ts"
 import { limits } from "../../../core/limits.ts"
+import { factsIn, sharedPathOf, type VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
-import { factsIn, sharedPathOf, type VolumeOrigin } from "../../../core/model/kept-volumes.ts"
 import { useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"

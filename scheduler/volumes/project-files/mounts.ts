@@ -1,8 +1,8 @@
 // Finds the records of the volumes that a task mounts although its spec does not name them.
 import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
+import { hasKeepLabel, isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model/data/kept-volumes.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
-import { hasKeepLabel, isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
 import { imageVolume, useOf } from "../../../core/model/mounts.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"

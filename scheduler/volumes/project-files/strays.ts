@@ -1,9 +1,9 @@
 // Containers may write to a second copy of a path before they are brought to the first. Its changes are merged in.
 
+import type { VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
+import { volumeState } from "../../../core/model/data/volume-state.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
-import type { VolumeOrder, VolumeReport } from "../../../core/model/volume-orders.ts"
-import { volumeState } from "../../../core/model/volume-state.ts"
 import { type Reader, specOf } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"

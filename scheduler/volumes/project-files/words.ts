@@ -1,6 +1,6 @@
-import type { VolumeOrigin } from "../../../core/model/kept-volumes.ts"
+import type { VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
+import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { liveUsers } from "../binding.ts"
 import { hostOf } from "../records.ts"

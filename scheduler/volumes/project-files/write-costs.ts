@@ -1,12 +1,12 @@
 // What it costs that containers have written to a project's path, and the edit of the project that ends that.
 
-import { places_max, type VolumeOrigin } from "../../../core/model/kept-volumes.ts"
+import { places_max, type VolumeOrigin } from "../../../core/model/data/kept-volumes.ts"
+import { detailsLabel } from "../../../core/model/data/path-details.ts"
+import { pathKey } from "../../../core/model/data/project-files.ts"
+import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { type MountUse, usesOf } from "../../../core/model/mounts.ts"
-import { detailsLabel } from "../../../core/model/path-details.ts"
-import { pathKey } from "../../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, scope, stackNameOf } from "../../../core/model/stack.ts"
-import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { shellWord } from "../../../core/shell-word.ts"
 
 interface WrittenVolume {

@@ -2,8 +2,8 @@
 
 import { type Millis, millisToNanos, minutes, seconds } from "../../../core/instant.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
-import { dependsOnLabel } from "../../../core/model/label-values/dependencies.ts"
-import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
+import { dependsOnLabel } from "../../../core/model/labels/values/dependencies.ts"
+import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Problem } from "../../../nodes/protocol/problem.ts"
 import type { Cluster } from "../../cluster/cluster.ts"

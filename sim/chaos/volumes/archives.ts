@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { stagedName } from "../../../core/model/volume-import.ts"
+import { stagedName } from "../../../core/model/data/volume-import.ts"
 import { exportSource, importTarget } from "../../../scheduler/volumes/archives.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"

@@ -2,7 +2,7 @@
 
 import { type Entry, file, folder } from "../../../core/files/entry.ts"
 import { type Millis, minutes, seconds } from "../../../core/instant.ts"
-import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
+import { earlyNamesLabel } from "../../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Choice } from "../../actions/cluster-row.ts"
 import { type Action, perform } from "../../actions/table.ts"

@@ -1,5 +1,5 @@
 import { type Millis, seconds } from "../../../core/instant.ts"
-import type { CopyMark } from "../../../core/model/volume-mark.ts"
+import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
 import { perform } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"

@@ -1,5 +1,5 @@
 import type { Folder } from "../../../core/files/entry.ts"
-import type { CopyMark } from "../../../core/model/volume-mark.ts"
+import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import type { LocalVolume } from "../../docker/engine/volumes/mounts.ts"

@@ -1,6 +1,6 @@
 import { atLeast } from "../../../core/api-version.ts"
-import { containerKeysOf } from "../../../core/model/label-values/container-keys.ts"
-import { rotatedLog } from "../../../core/model/project-labels.ts"
+import { rotatedLog } from "../../../core/model/labels/project-labels.ts"
+import { containerKeysOf } from "../../../core/model/labels/values/container-keys.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"
 import { taskHostConfig } from "../../../nodes/engine/docker/create-body.ts"

@@ -1,5 +1,5 @@
 import { offeredFeatures } from "../../../core/model/features.ts"
-import { labelsFor, simulatedMark } from "../../../core/model/label-values/offer.ts"
+import { labelsFor, simulatedMark } from "../../../core/model/labels/values/offer.ts"
 import { builtInPlugins, type NodeDescription } from "../../../core/model/node.ts"
 import type { GenericResource } from "../../../core/model/resources.ts"
 import type { InstalledPlugin } from "./plugin.ts"

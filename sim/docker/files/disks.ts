@@ -1,5 +1,5 @@
 import { type Folder, folder } from "../../../core/files/entry.ts"
-import type { FolderFacts } from "../../../core/model/folders.ts"
+import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import type { SimulatedContainer } from "../engine/containers/container.ts"
 import { defaultLimits, FileTree, type TreeLimits } from "./file-tree.ts"
 import type { Quota } from "./quota.ts"

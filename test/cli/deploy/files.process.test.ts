@@ -3,7 +3,7 @@ import { chmodSync, symlinkSync, truncateSync, utimesSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { pathKey } from "../../../core/model/project-files.ts"
+import { pathKey } from "../../../core/model/data/project-files.ts"
 import { Checkout, sleeper } from "./project.ts"
 
 function mounting(volumes: string[], files: Record<string, string> = {}) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { file, folder } from "../../../core/files/entry.ts"
-import type { FolderFacts } from "../../../core/model/folders.ts"
+import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 
 const pgData = "/var/lib/postgresql/data"

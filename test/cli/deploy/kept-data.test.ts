@@ -2,7 +2,7 @@ import { chmodSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
 import { expect, it } from "vitest"
-import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
+import { sharedPathLabel } from "../../../core/model/data/kept-volumes.ts"
 import { randomRuns } from "../../support/runs.ts"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 

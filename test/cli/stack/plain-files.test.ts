@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { containerKeysOf } from "../../../core/model/label-values/container-keys.ts"
+import { containerKeysOf } from "../../../core/model/labels/values/container-keys.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { drydock } from "../helper.ts"
 import { ProjectCluster } from "./project.ts"

@@ -1,4 +1,4 @@
-import { offerLabels } from "../../../core/model/label-values/offer.ts"
+import { offerLabels } from "../../../core/model/labels/values/offer.ts"
 import { Checkout, sleeper } from "../deploy/project.ts"
 
 export const server = { ...sleeper, restart: "always" }

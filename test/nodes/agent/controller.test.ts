@@ -1,7 +1,7 @@
 // The commands that a task's controller gives its engine.
 
 import { describe, expect, it } from "vitest"
-import { reportStartLabel } from "../../../core/model/label-values/dependencies.ts"
+import { reportStartLabel } from "../../../core/model/labels/values/dependencies.ts"
 import {
   containerOf,
   DrivenNode,

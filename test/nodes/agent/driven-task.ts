@@ -1,9 +1,9 @@
 // Controllers of one node, with an engine and volumes whose answers the test gives.
 
 import { offeredFeatures } from "../../../core/model/features.ts"
-import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
-import { allowances, labelsFor } from "../../../core/model/label-values/offer.ts"
-import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
+import { earlyNamesLabel } from "../../../core/model/labels/project-labels.ts"
+import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
+import { allowances, labelsFor } from "../../../core/model/labels/values/offer.ts"
 import { policies } from "../../../core/store/policy.ts"
 import { taskIdLabel, taskNameLabel } from "../../../nodes/agent/container-request.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"

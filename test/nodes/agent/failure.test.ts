@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
+import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
 import { failureWithDetail, withoutDriverSecrets } from "../../../nodes/agent/failure.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
 

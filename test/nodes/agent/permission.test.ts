@@ -1,6 +1,6 @@
 import * as Schema from "effect/Schema"
 import { describe, expect, it } from "vitest"
-import { type Allowance, offerOf } from "../../../core/model/label-values/offer.ts"
+import { type Allowance, offerOf } from "../../../core/model/labels/values/offer.ts"
 import type { TaskState } from "../../../core/model/task.ts"
 import { policies } from "../../../core/store/policy.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"

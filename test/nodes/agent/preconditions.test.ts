@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
+import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
-import { shareLabel } from "../../../core/model/volume-labels.ts"
 import { folder, guard, hook, hooked, project, taskWith, volume } from "./driven-task.ts"
 
 const filled = { found: "plain", isEmpty: false }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { hooksLabel } from "../../../core/model/label-values/hooks.ts"
+import { hooksLabel } from "../../../core/model/labels/values/hooks.ts"
 import { policies } from "../../../core/store/policy.ts"
 import { InitSteps } from "../../../nodes/agent/hooks/init-steps.ts"
 import { TaskController } from "../../../nodes/agent/task-controller.ts"

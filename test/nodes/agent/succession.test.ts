@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
-import { volumeLabel } from "../../../core/model/volume-labels.ts"
+import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { followReplica } from "../../../nodes/agent/succession.ts"
 import { DrivenNode, type DrivenTask, folder, type Given, guard, project, volume } from "./driven-task.ts"
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import type { TaskVolume } from "../../../core/model/kept-volumes.ts"
+import type { TaskVolume } from "../../../core/model/data/kept-volumes.ts"
 import { policies } from "../../../core/store/policy.ts"
 import { type ControllerOptions, TaskController } from "../../../nodes/agent/task-controller.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"

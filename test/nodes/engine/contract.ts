@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
-import { earlyNamesLabel, withCreatedPaths } from "../../../core/model/project-labels.ts"
+import { earlyNamesLabel, withCreatedPaths } from "../../../core/model/labels/project-labels.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import type { Labels } from "../../../core/model/common.ts"
-import { closedNetworkLabel, earlyNamesLabel, opensNetwork } from "../../../core/model/project-labels.ts"
+import { closedNetworkLabel, earlyNamesLabel, opensNetwork } from "../../../core/model/labels/project-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 import { applyAttachments } from "../../../nodes/manager/dispatcher/attachments.ts"

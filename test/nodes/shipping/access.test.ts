@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib"
 import { expect, it, vi } from "vitest"
-import { filesLabel } from "../../../core/model/project-files.ts"
+import { filesLabel } from "../../../core/model/data/project-files.ts"
 import type { Peer } from "../../../nodes/protocol/peer.ts"
 import type { Fetch } from "../../../nodes/protocol/shipping.ts"
 import { Shipper, webSpec } from "./shipper.ts"

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest"
 import { shipFiles } from "../../../client/shipping/ship.ts"
 import { file } from "../../../core/files/entry.ts"
-import { filesLabel } from "../../../core/model/project-files.ts"
+import { filesLabel } from "../../../core/model/data/project-files.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { AgentConnection } from "../../../sim/docker/engine/agent-connection.ts"
 import { Shipper, webSpec } from "./shipper.ts"

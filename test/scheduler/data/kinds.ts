@@ -1,9 +1,9 @@
 // Every kind of mount, as the service "db" has it at /data.
 
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
+import { sharedPathLabel } from "../../../core/model/data/kept-volumes.ts"
+import { filesLabel } from "../../../core/model/data/project-files.ts"
 import type { MountKind } from "../../../core/model/mounts.ts"
-import { filesLabel } from "../../../core/model/project-files.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 
 export interface Setting {

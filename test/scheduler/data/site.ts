@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Mount } from "../../../core/model/container-spec.ts"
-import { sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
+import { sharedPathOf, type TaskVolume } from "../../../core/model/data/kept-volumes.ts"
 import { imageVolume, mountsOf, useOf } from "../../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"

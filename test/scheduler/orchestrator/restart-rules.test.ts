@@ -1,7 +1,7 @@
 // Which tasks are replaced, and what a replacement takes over. The restart delay is 5 s.
 
 import { describe, expect, it } from "vitest"
-import { runOnceLabel } from "../../../core/model/label-values/dependencies.ts"
+import { runOnceLabel } from "../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { database, MovingWorld } from "../volumes/moving-world.ts"

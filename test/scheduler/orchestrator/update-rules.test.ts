@@ -1,8 +1,8 @@
 // When an update stops a task, and which failures it counts. A task is monitored for 5 s, and restarts after 5 s.
 
 import { describe, expect, it } from "vitest"
-import { keepLabel } from "../../../core/model/kept-volumes.ts"
-import { mayStopFirstLabel } from "../../../core/model/project-labels.ts"
+import { keepLabel } from "../../../core/model/data/kept-volumes.ts"
+import { mayStopFirstLabel } from "../../../core/model/labels/project-labels.ts"
 import type { ServiceSpec, UpdateConfig } from "../../../core/model/service.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import { MovingWorld } from "../volumes/moving-world.ts"

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest"
 import { limits } from "../../../core/limits.ts"
-import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
+import { earlyNamesLabel } from "../../../core/model/labels/project-labels.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { Random } from "../../../core/random.ts"

@@ -1,5 +1,5 @@
+import type { VolumeReport } from "../../../core/model/data/volume-orders.ts"
 import type { MoveState, VolumeRecord } from "../../../core/model/volume.ts"
-import type { VolumeReport } from "../../../core/model/volume-orders.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
 import { StackWorld } from "../../nodes/manager/stacks/stack-world.ts"
 

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
-import { containerNameLabel } from "../../../../core/model/project-labels.ts"
+import { containerNameLabel } from "../../../../core/model/labels/project-labels.ts"
 import { taskNameLabel } from "../../../agent/container-request.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { objectAt } from "../../../api/json.ts"

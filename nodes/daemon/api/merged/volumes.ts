@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { anonymousLabel } from "../../../../core/model/kept-volumes.ts"
+import { anonymousLabel } from "../../../../core/model/data/kept-volumes.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { listAt, objectAt } from "../../../api/json.ts"
 import { splitVersion } from "../../../api/protocol-version.ts"

@@ -1,7 +1,7 @@
 import { type Instant, seconds } from "../../../../core/instant.ts"
 import { modeOf } from "../../../../core/model/defaults.ts"
 import { isForVolume } from "../../../../core/model/history.ts"
-import { isRunOnce } from "../../../../core/model/label-values/dependencies.ts"
+import { isRunOnce } from "../../../../core/model/labels/values/dependencies.ts"
 import type { Service } from "../../../../core/model/service.ts"
 import { isLeaving, isTerminal, stateRank, type Task, type TaskState } from "../../../../core/model/task.ts"
 import { specRecordOf } from "../../../../core/store/reader.ts"

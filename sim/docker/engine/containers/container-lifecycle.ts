@@ -4,9 +4,9 @@ import { newHexId } from "../../../../core/id.ts"
 import { familiarName } from "../../../../core/image-name.ts"
 import { type Instant, toRfc3339 } from "../../../../core/instant.ts"
 import type { ContainerSpec, Mount } from "../../../../core/model/container-spec.ts"
+import type { CopyMark } from "../../../../core/model/data/volume-mark.ts"
 import type { PortConfig } from "../../../../core/model/endpoint.ts"
-import { isOptionalMount } from "../../../../core/model/project-labels.ts"
-import type { CopyMark } from "../../../../core/model/volume-mark.ts"
+import { isOptionalMount } from "../../../../core/model/labels/project-labels.ts"
 import type { Random } from "../../../../core/random.ts"
 import {
   type ContainerNetwork,

@@ -2,7 +2,7 @@
 // the doubt where the simulation cannot know.
 import { repositoryOf } from "../../../../core/image-name.ts"
 import type { Mount } from "../../../../core/model/container-spec.ts"
-import { filesImageOf } from "../../../../core/model/project-files.ts"
+import { filesImageOf } from "../../../../core/model/data/project-files.ts"
 import type { ContainerRequest } from "../../../../nodes/engine/engine.ts"
 import { contentsOf } from "../../images/contents.ts"
 import type { Policy } from "../../kernel/system.ts"

@@ -1,5 +1,5 @@
 import type { PortConfig } from "../../../../core/model/endpoint.ts"
-import { hostIpsOf } from "../../../../core/model/label-values/container-keys.ts"
+import { hostIpsOf } from "../../../../core/model/labels/values/container-keys.ts"
 import { type Json, listAt, objectAt } from "../../../../nodes/api/json.ts"
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 

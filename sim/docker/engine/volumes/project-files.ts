@@ -1,10 +1,10 @@
 import type { Folder } from "../../../../core/files/entry.ts"
 import type { Instant } from "../../../../core/instant.ts"
 import type { Mount } from "../../../../core/model/container-spec.ts"
-import type { MountTimes } from "../../../../core/model/file-times.ts"
-import { sharedPathOf, type TaskVolume } from "../../../../core/model/kept-volumes.ts"
+import type { MountTimes } from "../../../../core/model/data/file-times.ts"
+import { sharedPathOf, type TaskVolume } from "../../../../core/model/data/kept-volumes.ts"
+import { filesFolder, filesImageOf } from "../../../../core/model/data/project-files.ts"
 import { useOf } from "../../../../core/model/mounts.ts"
-import { filesFolder, filesImageOf } from "../../../../core/model/project-files.ts"
 import { complete } from "../../../../core/work.ts"
 import type { ContainerRequest, EngineReply } from "../../../../nodes/engine/engine.ts"
 import {

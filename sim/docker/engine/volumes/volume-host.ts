@@ -1,9 +1,15 @@
 import { type Folder, folder } from "../../../../core/files/entry.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../../../core/instant.ts"
-import { isFolderName } from "../../../../core/model/folders.ts"
-import { stagedName } from "../../../../core/model/volume-import.ts"
-import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "../../../../core/model/volume-mark.ts"
-import type { MovePeer } from "../../../../core/model/volume-orders.ts"
+import { isFolderName } from "../../../../core/model/data/folders.ts"
+import { stagedName } from "../../../../core/model/data/volume-import.ts"
+import {
+  ancestorDigest,
+  asideName,
+  type CopyMark,
+  leadsTo,
+  markToWrite,
+} from "../../../../core/model/data/volume-mark.ts"
+import type { MovePeer } from "../../../../core/model/data/volume-orders.ts"
 import { createHash } from "../../../../core/platform/crypto.ts"
 import { complete } from "../../../../core/work.ts"
 import { manifestFile } from "../../../../nodes/engine/project-files/manifest.ts"

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { haveSameIdentity } from "../../../../core/model/folders.ts"
+import { haveSameIdentity } from "../../../../core/model/data/folders.ts"
 import { storageOf } from "../../../../nodes/daemon/copier/folder-facts.ts"
 import { readFolder, readListing, readRealPath } from "../../../../nodes/daemon/copier/folder-state.ts"
 

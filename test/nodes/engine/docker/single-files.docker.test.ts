@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, test } from "vitest"
-import { filesLabel } from "../../../../core/model/project-files.ts"
+import { filesLabel } from "../../../../core/model/data/project-files.ts"
 import { missingDockerd } from "../../../support/dockerd.ts"
 import { image, requestOf, useDockerd } from "./use-dockerd.ts"
 

@@ -2,9 +2,9 @@ import * as Result from "effect/Result"
 import fc from "fast-check"
 import { beforeAll, describe, expect, it } from "vitest"
 import type { Labels } from "../../../../core/model/common.ts"
-import { containerLabel } from "../../../../core/model/label-values/container-keys.ts"
-import { dependsOnLabel } from "../../../../core/model/label-values/dependencies.ts"
-import { hooksLabel } from "../../../../core/model/label-values/hooks.ts"
+import { containerLabel } from "../../../../core/model/labels/values/container-keys.ts"
+import { dependsOnLabel } from "../../../../core/model/labels/values/dependencies.ts"
+import { hooksLabel } from "../../../../core/model/labels/values/hooks.ts"
 import { Cluster } from "../../../../sim/cluster/cluster.ts"
 
 const on = (Service: string) => ({ "drydock.depends-on": JSON.stringify([{ Service, Condition: "service_started" }]) })

@@ -1,5 +1,5 @@
 import { earliest, type Instant } from "../../../../core/instant.ts"
-import type { VolumeReport } from "../../../../core/model/volume-orders.ts"
+import type { VolumeReport } from "../../../../core/model/data/volume-orders.ts"
 import { Random } from "../../../../core/random.ts"
 import type { Reader } from "../../../../core/store/reader.ts"
 import type { Transaction } from "../../../../core/store/transaction.ts"

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import type { Mount } from "../../../../core/model/container-spec.ts"
-import { rollbackLabelError } from "../../../../core/model/label-errors.ts"
-import { dependsOnLabel } from "../../../../core/model/label-values/dependencies.ts"
+import { rollbackLabelError } from "../../../../core/model/labels/label-errors.ts"
+import { dependsOnLabel } from "../../../../core/model/labels/values/dependencies.ts"
 import type { ServiceSpec } from "../../../../core/model/service.ts"
 import { forecastFor, type JobRun, runInRollback } from "../../../../nodes/manager/stacks/rollback-jobs.ts"
 

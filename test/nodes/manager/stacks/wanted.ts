@@ -8,7 +8,7 @@ import { wantedStack } from "../../../../client/wanted-stack.ts"
 import type { StackTarget } from "../../../../compose/convert/project/target.ts"
 import { convertStack, stackOf } from "../../../../compose/index.ts"
 import { offeredFeatures } from "../../../../core/model/features.ts"
-import { allowances, labelsFor, offerOf } from "../../../../core/model/label-values/offer.ts"
+import { allowances, labelsFor, offerOf } from "../../../../core/model/labels/values/offer.ts"
 import type { WantedStack } from "../../../../nodes/protocol/release.ts"
 
 /** As in a compose file. */

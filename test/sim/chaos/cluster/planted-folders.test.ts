@@ -1,12 +1,12 @@
 import { afterEach, expect, it, vi } from "vitest"
-import * as facts from "../../../../core/model/folders.ts"
+import * as facts from "../../../../core/model/data/folders.ts"
 import * as homes from "../../../../scheduler/data/folder-homes.ts"
 import * as rules from "../../../../scheduler/data/folders.ts"
 import { folderKinds, runFolderSteps } from "../../../../sim/chaos/volumes/folders.ts"
 import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 
-vi.mock("../../../../core/model/folders.ts", { spy: true })
+vi.mock("../../../../core/model/data/folders.ts", { spy: true })
 vi.mock("../../../../scheduler/data/folder-homes.ts", { spy: true })
 vi.mock("../../../../scheduler/data/folders.ts", { spy: true })
 afterEach(() => void vi.resetAllMocks())

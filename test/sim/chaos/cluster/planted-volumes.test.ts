@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest"
-import * as marks from "../../../../core/model/volume-mark.ts"
+import * as marks from "../../../../core/model/data/volume-mark.ts"
 import * as predecessor from "../../../../nodes/agent/predecessor.ts"
 import * as succession from "../../../../nodes/agent/succession.ts"
 import * as writers from "../../../../nodes/agent/volumes/writers.ts"
@@ -15,7 +15,7 @@ import { findSeed } from "../../../support/likely-seeds.ts"
 import { runSteps } from "../../volumes/chaos-steps.ts"
 
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
-vi.mock("../../../../core/model/volume-mark.ts", { spy: true })
+vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
 vi.mock("../../../../nodes/agent/volumes/writers.ts", { spy: true })
 vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
@@ -93,7 +93,7 @@ it("a task that starts beside a standalone writer is found", () => {
 })
 
 it("a home that takes an older disk for its data is found", async () => {
-  const { judgeCopy } = await vi.importActual<typeof marks>("../../../../core/model/volume-mark.ts")
+  const { judgeCopy } = await vi.importActual<typeof marks>("../../../../core/model/data/volume-mark.ts")
   vi.mocked(marks.isBehind).mockReturnValue(false)
   vi.mocked(marks.judgeCopy).mockImplementation((found, expected) =>
     judgeCopy(found, { ...expected, mark: { ...expected.mark, revision: 0 } }),

@@ -1,10 +1,10 @@
 // All labels that users write. Their validation and docs/reference/labels.md come from this table.
 
-import { checkLabel, checkTimeoutLabel, parseCheckTimeout } from "./check.ts"
+import { checkLabel, checkTimeoutLabel, parseCheckTimeout } from "../check.ts"
+import { togetherLabel } from "../together.ts"
+import { isVolumePolicy } from "../volume.ts"
 import { earlyNamesLabel, rotateLogsLabel } from "./project-labels.ts"
 import { isRollbackChoice, rollbackLabel } from "./rollback-label.ts"
-import { togetherLabel } from "./together.ts"
-import { isVolumePolicy } from "./volume.ts"
 import { overlapLabel, shareLabel, volumeLabel } from "./volume-labels.ts"
 
 /** The key of a compose file: for the service, or for its containers. */

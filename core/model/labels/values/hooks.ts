@@ -1,5 +1,5 @@
-import { bool, listOf, struct, type TypeOf, text } from "../../go/json/types.ts"
-import type { TaskSpec } from "../task-spec.ts"
+import { bool, listOf, struct, type TypeOf, text } from "../../../go/json/types.ts"
+import type { TaskSpec } from "../../task-spec.ts"
 import { JsonLabel } from "./json-label.ts"
 
 const process = { Cmd: listOf(text), User: text, Privileged: bool, WorkingDir: text, Env: listOf(text) }

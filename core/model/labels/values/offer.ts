@@ -1,4 +1,4 @@
-import type { NodeDescription } from "../node.ts"
+import type { NodeDescription } from "../../node.ts"
 
 /* What a node can do for the keys in labels. It reports this in engine labels, which managers of any release store. */
 

@@ -1,7 +1,7 @@
-import { bool, listOf, struct, type TypeOf, text } from "../go/json/types.ts"
-import { JsonLabel } from "./label-values/json-label.ts"
+import { bool, listOf, struct, type TypeOf, text } from "../../go/json/types.ts"
+import { JsonLabel } from "../labels/values/json-label.ts"
+import type { ServiceSpec } from "../service.ts"
 import { treatmentLabel } from "./project-files.ts"
-import type { ServiceSpec } from "./service.ts"
 
 const Details = struct("Path", {
   Name: text,

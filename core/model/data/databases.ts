@@ -1,12 +1,12 @@
 // Which services are databases, and where they keep their data.
 
-import { cleanPath } from "../go/path.ts"
-import type { ContainerSpec } from "./container-spec.ts"
-import { deployedImageLabel } from "./lifecycle.ts"
-import { type MountUse, usesOf } from "./mounts.ts"
-import { imageNameLabel } from "./project-labels.ts"
-import type { ServiceSpec } from "./service.ts"
-import { isShipped } from "./shipped-image.ts"
+import { cleanPath } from "../../go/path.ts"
+import type { ContainerSpec } from "../container-spec.ts"
+import { imageNameLabel } from "../labels/project-labels.ts"
+import { deployedImageLabel } from "../lifecycle.ts"
+import { type MountUse, usesOf } from "../mounts.ts"
+import type { ServiceSpec } from "../service.ts"
+import { isShipped } from "../shipped-image.ts"
 
 /** The last part of the names of images whose servers own their folder. Those in one group use the same files. */
 const families = `postgres postgresql postgis pgvector pgvecto-rs timescaledb timescaledb-ha,

@@ -1,7 +1,7 @@
-import { cleanPath } from "../go/path.ts"
-import type { Labels } from "./common.ts"
-import type { ServiceSpec } from "./service.ts"
-import { isVolumePolicy, type VolumePolicy } from "./volume.ts"
+import { cleanPath } from "../../go/path.ts"
+import type { Labels } from "../common.ts"
+import type { ServiceSpec } from "../service.ts"
+import { isVolumePolicy, type VolumePolicy } from "../volume.ts"
 
 /** The service label with the policy of all its volumes. `drydock.volume./path` has that of one mount. */
 export const volumeLabel = "drydock.volume"

@@ -1,5 +1,5 @@
-import { always, bool, listOf, struct, type TypeOf, text, word } from "../../go/json/types.ts"
-import type { Labels, Version } from "../common.ts"
+import { always, bool, listOf, struct, type TypeOf, text, word } from "../../../go/json/types.ts"
+import type { Labels, Version } from "../../common.ts"
 import { JsonLabel } from "./json-label.ts"
 
 const conditions = ["service_started", "service_healthy", "service_completed_successfully"] as const

@@ -1,8 +1,9 @@
 // Service labels that `drydock deploy` adds by itself, as notes for later commands or to turn on a default.
 
-import { sourcesLabel } from "./in-place.ts"
-import { checkoutOwnerLabel, dataFolderLabel } from "./kept-volumes.ts"
-import { detailsLabel } from "./path-details.ts"
+import { checkoutOwnerLabel, dataFolderLabel } from "../data/kept-volumes.ts"
+import { detailsLabel } from "../data/path-details.ts"
+import { sourcesLabel } from "../in-place.ts"
+import type { ServiceSpec } from "../service.ts"
 import {
   containerNameLabel,
   earlyNamesLabel,
@@ -10,7 +11,6 @@ import {
   mayStopFirstLabel,
   rotateLogsLabel,
 } from "./project-labels.ts"
-import type { ServiceSpec } from "./service.ts"
 
 /** The umask of the checkout from which a project was deployed. */
 export const umaskLabel = "drydock.umask"

@@ -1,7 +1,7 @@
 // No rule can tell every dump from a copy of assets. So before a rollback runs a job by its own judgement, the job's
 // node copies what the job will overwrite into a new volume.
 
-import { shellWord } from "../shell-word.ts"
+import { shellWord } from "../../shell-word.ts"
 
 /** The rollback's own release. The cluster keeps a copy for as long as that. */
 export interface CopyKeeper {

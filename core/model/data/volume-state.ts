@@ -1,5 +1,5 @@
+import type { MoveState, VolumeRecord } from "../volume.ts"
 import { originKey } from "./kept-volumes.ts"
-import type { MoveState, VolumeRecord } from "./volume.ts"
 
 /** Where a volume stands. Every record is in exactly one of these states. */
 export type VolumeState =

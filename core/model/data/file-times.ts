@@ -1,6 +1,6 @@
 // The times of shipped files. Caches compare them with their own, so each change of a file has to give it a later one.
 // They are kept beside a files image, because a rollback returns to the same image with other times.
-import { createHash } from "../platform/crypto.ts"
+import { createHash } from "../../platform/crypto.ts"
 
 /** Neighbours in a listing that have the same time, in seconds. */
 export interface TimeRun {

@@ -1,9 +1,9 @@
 // Labels that were probably meant as one of user-labels.ts. They may be the user's own, so they are not refused.
 
-import { editDistance } from "../edit-distance.ts"
-import { checkActionLabel, checkKindLabel } from "./check.ts"
-import type { Labels } from "./common.ts"
-import type { ServiceSpec } from "./service.ts"
+import { editDistance } from "../../edit-distance.ts"
+import { checkActionLabel, checkKindLabel } from "../check.ts"
+import type { Labels } from "../common.ts"
+import type { ServiceSpec } from "../service.ts"
 import { type LabelPlace, labelValueError, spellingOf, type UserLabel, userLabelOf, userLabels } from "./user-labels.ts"
 
 /** A deploy writes these itself. */

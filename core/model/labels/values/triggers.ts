@@ -1,8 +1,8 @@
 // A job of a compose file's `jobs`. It is a replicated job with 0 completions, so that no update runs it, and neither
 // does a leader of an earlier release. Only scheduler/triggers/ gives it tasks.
 
-import { bool, struct, type TypeOf, text } from "../../go/json/types.ts"
-import type { Labels } from "../common.ts"
+import { bool, struct, type TypeOf, text } from "../../../go/json/types.ts"
+import type { Labels } from "../../common.ts"
 import { JsonLabel, wordError } from "./json-label.ts"
 
 const Triggers = struct("Triggers", { Manual: bool, Cron: text, Timezone: text, Concurrency: text, MissedFires: text })

@@ -1,7 +1,18 @@
-import { always, bool, int64, listOf, struct, type TypeOf, text, texts, uint32, uint64 } from "../../go/json/types.ts"
-import { parseAddress } from "../../ip.ts"
-import type { PortConfig } from "../endpoint.ts"
-import type { TaskSpec } from "../task-spec.ts"
+import {
+  always,
+  bool,
+  int64,
+  listOf,
+  struct,
+  type TypeOf,
+  text,
+  texts,
+  uint32,
+  uint64,
+} from "../../../go/json/types.ts"
+import { parseAddress } from "../../../ip.ts"
+import type { PortConfig } from "../../endpoint.ts"
+import type { TaskSpec } from "../../task-spec.ts"
 import { JsonLabel, wordError } from "./json-label.ts"
 
 const throttles = listOf(struct("ThrottleDevice", { Path: always(text), Rate: always(uint64) }))

@@ -1,7 +1,7 @@
-import { createHash } from "../platform/crypto.ts"
-import type { Mount } from "./container-spec.ts"
-import type { ServiceSpec } from "./service.ts"
-import { scope, stackNameOf } from "./stack.ts"
+import { createHash } from "../../platform/crypto.ts"
+import type { Mount } from "../container-spec.ts"
+import type { ServiceSpec } from "../service.ts"
+import { scope, stackNameOf } from "../stack.ts"
 
 /**
  * The label of a volume mount that is filled from a shipped image. A mount without a name gets its own copy for each

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import { type GoType, readAs } from "../../go/json/types.ts"
-import { unknownMembers } from "../../go/json/walk.ts"
-import type { Labels } from "../common.ts"
+import { type GoType, readAs } from "../../../go/json/types.ts"
+import { unknownMembers } from "../../../go/json/walk.ts"
+import type { Labels } from "../../common.ts"
 
 /*
  * The Engine API has no fields for some keys of a compose file, and clients drop fields that they do not know when they

@@ -1,5 +1,5 @@
-import type { Labels } from "./common.ts"
-import type { ServiceSpec } from "./service.ts"
+import type { Labels } from "../common.ts"
+import type { ServiceSpec } from "../service.ts"
 
 /** Says whether a stack's rollback that changes a job runs it. It is a label of the job, or of its containers. */
 export const rollbackLabel = "drydock.rollback"

@@ -1,6 +1,6 @@
 // Data that a compose project has without naming a volume: anonymous volumes, and project paths that containers write to.
-import type { Labels } from "./common.ts"
-import type { Mount } from "./container-spec.ts"
+import type { Labels } from "../common.ts"
+import type { Mount } from "../container-spec.ts"
 
 /** The label of a service whose anonymous volumes outlast its tasks, as under docker compose. */
 export const keepLabel = "drydock.keep"

@@ -1,13 +1,13 @@
 // The mistakes in labels that a leader refuses, because they would put data at risk. label-warnings.ts has the others.
 
-import { editDistance } from "../edit-distance.ts"
-import { cleanPath } from "../go/path.ts"
-import type { Labels } from "./common.ts"
-import { hasKeepLabel } from "./kept-volumes.ts"
+import { editDistance } from "../../edit-distance.ts"
+import { cleanPath } from "../../go/path.ts"
+import type { Labels } from "../common.ts"
+import { hasKeepLabel } from "../data/kept-volumes.ts"
+import type { ServiceSpec } from "../service.ts"
+import { isVolumePolicy } from "../volume.ts"
 import { allLabelsOf, isRollbackChoice, rollbackLabel } from "./rollback-label.ts"
-import type { ServiceSpec } from "./service.ts"
 import { labelValueError } from "./user-labels.ts"
-import { isVolumePolicy } from "./volume.ts"
 import { isPolicyKey, mountPrefix, overlapLabel, volumeLabel } from "./volume-labels.ts"
 
 /** Labels that are reserved for features which do not exist, with what they would ask for. */

@@ -1,5 +1,5 @@
+import type { MoveProgress } from "../volume.ts"
 import type { FolderFacts } from "./folders.ts"
-import type { MoveProgress } from "./volume.ts"
 import type { CopyMark, ExpectedCopy } from "./volume-mark.ts"
 
 /** The other node of a move. */

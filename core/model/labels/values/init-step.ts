@@ -1,5 +1,5 @@
-import { registryHost } from "../../image-name.ts"
-import type { TaskSpec } from "../task-spec.ts"
+import { registryHost } from "../../../image-name.ts"
+import type { TaskSpec } from "../../task-spec.ts"
 import { containerKeysOf, containerLabel } from "./container-keys.ts"
 import { type InitStep, mergeEnv } from "./hooks.ts"
 

@@ -1,10 +1,10 @@
 // Service labels by which `drydock deploy` asks for compose's behaviour. To add one restarts no task.
-import type { Labels } from "./common.ts"
-import type { ContainerSpec, Mount } from "./container-spec.ts"
-import { oneOffLabel } from "./lifecycle.ts"
-import type { NetworkCreate } from "./network.ts"
-import type { ServiceSpec } from "./service.ts"
-import { stackNameOf } from "./stack.ts"
+import type { Labels } from "../common.ts"
+import type { ContainerSpec, Mount } from "../container-spec.ts"
+import { oneOffLabel } from "../lifecycle.ts"
+import type { NetworkCreate } from "../network.ts"
+import type { ServiceSpec } from "../service.ts"
+import { stackNameOf } from "../stack.ts"
 
 /** The service's name resolves to a task's own address for that task, and to starting tasks while none is healthy. */
 export const earlyNamesLabel = "drydock.early-names"
