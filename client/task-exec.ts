@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from "node:stream"
 import { disconnected, reportUnless } from "../core/unexpected.ts"
-import type { ArchiveStart } from "../nodes/api/task-exec.ts"
+import type { ArchiveStart } from "../nodes/api/drydock/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
 import type { Caller } from "./caller.ts"
 import { at, type Engine } from "./engine-client.ts"

@@ -24,8 +24,8 @@ import type { NodeVolume, VolumeContent } from "../protocol/node-volumes.ts"
 import type { UploadQuery } from "../protocol/shipping.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
 import type { ClusterUsage, ContainerUsage, MeasuredTasks } from "../protocol/usage.ts"
-import type { Route } from "./route.ts"
-import type { SwarmBackend } from "./swarm-backend.ts"
+import type { SwarmBackend } from "./docker/swarm-backend.ts"
+import type { Route } from "./http/route.ts"
 
 /** A network that is local to one engine, such as bridge, host, none or docker_gwbridge. */
 export interface LocalNetwork {

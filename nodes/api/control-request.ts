@@ -5,8 +5,8 @@ import type { Actor } from "../../core/model/history.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { Gateway, LocalView } from "./backend.ts"
-import { json } from "./reply.ts"
-import type { Call } from "./route.ts"
+import { json } from "./http/reply.ts"
+import type { Call } from "./http/route.ts"
 
 /** Sends a request to the cluster. Errors: 503 if this host is not a manager, and the cluster's own errors. */
 export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>

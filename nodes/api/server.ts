@@ -8,11 +8,11 @@ import type * as Scope from "effect/Scope"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import { pausedHint } from "../protocol/paused.ts"
-import { accessError } from "./access.ts"
 import { type App, makeApp } from "./app.ts"
 import { ClusterBackend, SimulationBackend } from "./backend.ts"
-import { tcpKeepAlive } from "./connections.ts"
-import { guestError } from "./host-folders-guard.ts"
+import { accessError } from "./guards/access.ts"
+import { guestError } from "./guards/host-folders-guard.ts"
+import { tcpKeepAlive } from "./http/connections.ts"
 
 export interface ApiOptions {
   /** 0 picks a free port. */

@@ -2,8 +2,8 @@ import * as Effect from "effect/Effect"
 import { HttpServerRequest } from "effect/http/HttpServerRequest"
 import { apiError } from "../../core/errors.ts"
 import type { App } from "../../nodes/api/app.ts"
-import { splitVersion } from "../../nodes/api/protocol-version.ts"
-import { failure } from "../../nodes/api/reply.ts"
+import { splitVersion } from "../../nodes/api/http/protocol-version.ts"
+import { failure } from "../../nodes/api/http/reply.ts"
 
 /** What commands about the cluster ask for. */
 const clusterRoute =

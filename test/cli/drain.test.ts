@@ -4,7 +4,7 @@ import { main } from "../../cli/run.ts"
 import { httpEngine } from "../../client/http.ts"
 import { seconds } from "../../core/instant.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { fromAnswer } from "../../nodes/api/route.ts"
+import { fromAnswer } from "../../nodes/api/http/route.ts"
 import { Cluster } from "../../sim/index.ts"
 import { type Served, serve } from "../nodes/api/served.ts"
 

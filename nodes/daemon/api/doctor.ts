@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { apiError } from "../../../core/errors.ts"
-import { json } from "../../api/reply.ts"
-import { type Route, route } from "../../api/route.ts"
+import { json } from "../../api/http/reply.ts"
+import { type Route, route } from "../../api/http/route.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { NetworkDoctor } from "../network/network-doctor.ts"
 

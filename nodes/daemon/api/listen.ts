@@ -7,7 +7,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { orReport } from "../../../core/or-report.ts"
-import { onUpgrade, tcpKeepAlive } from "../../api/connections.ts"
+import { onUpgrade, tcpKeepAlive } from "../../api/http/connections.ts"
 import { skipLengthCheck } from "../../api/server.ts"
 import type { ApiHandlers } from "./handlers.ts"
 

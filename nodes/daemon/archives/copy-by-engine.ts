@@ -1,5 +1,5 @@
 import { Readable } from "node:stream"
-import { objectAt } from "../../api/json.ts"
+import { objectAt } from "../../api/http/json.ts"
 import { type ApiRequest, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import type { VolumeCommand } from "../../engine/volumes.ts"
 import type { EngineVolumes } from "../copier/engine-volumes.ts"

@@ -12,7 +12,7 @@ import {
 } from "../../../core/model/labels/values/offer.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
-import { listAt, objectAt } from "../../api/json.ts"
+import { listAt, objectAt } from "../../api/http/json.ts"
 
 /** Managers refuse a node with a label of more than 4,096 characters. */
 const labelLength_max = 4_000

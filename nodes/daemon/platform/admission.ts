@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { fromAnswer } from "../../api/route.ts"
+import { fromAnswer } from "../../api/http/route.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import type { ControlRequest } from "../../manager/controlapi/request.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"

@@ -3,7 +3,6 @@ import { setTimeout as delay } from "node:timers/promises"
 import * as Result from "effect/Result"
 import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import { taskIdLabel } from "../../agent/container-request.ts"
-import { objectAt } from "../../api/json.ts"
 import {
   type ArchiveStart,
   type ExecStart,
@@ -12,7 +11,8 @@ import {
   forSimulatedEngine,
   readStart,
   type TaskPlace,
-} from "../../api/task-exec.ts"
+} from "../../api/drydock/task-exec.ts"
+import { objectAt } from "../../api/http/json.ts"
 import { type ApiRequest, hijack, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import type { ContainerInspect } from "../../engine/docker/api-types.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { taskIdLabel } from "../../agent/container-request.ts"
-import { objectAt } from "../../api/json.ts"
+import { objectAt } from "../../api/http/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { NodeProcesses } from "../../protocol/node-processes.ts"
 import { callEngine } from "../engine/engine-client.ts"

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import type { ApiError } from "../../../core/errors.ts"
 import { serviceIdLabel, taskIdLabel } from "../../agent/container-request.ts"
-import { objectAt } from "../../api/json.ts"
+import { objectAt } from "../../api/http/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { containerUsage, type Stats } from "../../engine/container-usage.ts"
 import type { ContainerUsage, MeasuredTasks } from "../../protocol/usage.ts"

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { objectAt } from "../../api/json.ts"
+import { objectAt } from "../../api/http/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { contentOf, type Inspected, type VolumeHost } from "../../engine/volumes.ts"
 import { type NodeVolume, nodeVolume, type VolumeContent } from "../../protocol/node-volumes.ts"

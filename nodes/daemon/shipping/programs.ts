@@ -4,7 +4,7 @@ import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import * as Queue from "effect/Queue"
 import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
-import { progressLine, streamed } from "../../api/reply.ts"
+import { progressLine, streamed } from "../../api/http/reply.ts"
 
 /** Further requests wait for their turn. */
 const processes_max = 2

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs"
 import { isIP } from "node:net"
 import { jsonOr, reportUnless, unreadable } from "../../../core/unexpected.ts"
-import { objectAt } from "../../api/json.ts"
+import { objectAt } from "../../api/http/json.ts"
 
 /** How this host resolves names, as its engine sees it. */
 export interface HostResolver {

@@ -1,8 +1,8 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type { ApiError } from "../../../core/errors.ts"
-import { type Json, objectAt } from "../../../nodes/api/json.ts"
-import type { Call } from "../../../nodes/api/route.ts"
+import { type Json, objectAt } from "../../../nodes/api/http/json.ts"
+import type { Call } from "../../../nodes/api/http/route.ts"
 
 /** Members of what an engine's requests send about containers (moby api/types/container, network, mount and registry). */
 const members =

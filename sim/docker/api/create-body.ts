@@ -1,7 +1,7 @@
 import type { ContainerSpec, Mount, Ulimit } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
 import type { Limits } from "../../../core/model/resources.ts"
-import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
+import { type Json, listAt, objectAt } from "../../../nodes/api/http/json.ts"
 import type { ContainerNetwork, ContainerRequest } from "../../../nodes/engine/engine.ts"
 import type { ContainerSettings } from "../engine/containers/container.ts"
 import { tmpfsMounts } from "../engine/volumes/tmpfs.ts"

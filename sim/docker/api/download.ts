@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import * as Stream from "effect/Stream"
-import { streamed } from "../../../nodes/api/reply.ts"
+import { streamed } from "../../../nodes/api/http/reply.ts"
 
 /** An archive for a client. Each piece is made in a turn of its own. */
 export const download = (pieces: Iterable<Buffer>, contentType = "application/x-tar"): HttpServerResponse =>

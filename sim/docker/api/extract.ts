@@ -3,7 +3,7 @@ import type { Entry } from "../../../core/files/entry.ts"
 import { piece_bytes, piecesOf } from "../../../core/files/pieces.ts"
 import { type ArchiveEntry, pack } from "../../../core/tar/tar.ts"
 import { block, type Member } from "../../../core/tar/tar-reader.ts"
-import { fromAnswer } from "../../../nodes/api/route.ts"
+import { fromAnswer } from "../../../nodes/api/http/route.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 interface Part {

@@ -1,4 +1,4 @@
-import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
+import { type Json, listAt, objectAt } from "../../../nodes/api/http/json.ts"
 import type { SimulatedContainer } from "../engine/containers/container.ts"
 import { linksOf } from "../engine/containers/container.ts"
 import { simulatedDevices } from "../engine/description.ts"

@@ -1,6 +1,6 @@
 import { atLeast } from "../../../core/api-version.ts"
 import { fromRfc3339 } from "../../../core/instant.ts"
-import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"
+import { objectAt, withoutEmpty } from "../../../nodes/api/http/json.ts"
 import type { SimulatedImage } from "../engine/images/image.ts"
 
 const seconds = (time: string): number => Math.floor(fromRfc3339(time) / 1_000)

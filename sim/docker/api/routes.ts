@@ -1,5 +1,5 @@
 import type { Gateway } from "../../../nodes/api/backend.ts"
-import type { Route } from "../../../nodes/api/route.ts"
+import type { Route } from "../../../nodes/api/http/route.ts"
 import { archiveRoutes } from "./archive.ts"
 import { attachmentRoutes } from "./attachment.ts"
 import { buildRoutes } from "./build/routes.ts"

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { ApiError } from "../../../core/errors.ts"
-import type { ArchiveStart } from "../../../nodes/api/task-exec.ts"
+import type { ArchiveStart } from "../../../nodes/api/drydock/task-exec.ts"
 import type { ExecFrame } from "../../../nodes/protocol/exec-session.ts"
 import { type ArchiveCall, getArchive, headArchive, putArchive } from "./archive.ts"
 import type { LocalEngine } from "./local-engine.ts"

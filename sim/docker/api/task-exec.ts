@@ -4,7 +4,6 @@ import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import { type ApiError, apiError, refuse } from "../../../core/errors.ts"
 import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
-import { fromAnswer } from "../../../nodes/api/route.ts"
 import {
   acceptTaskExec,
   endSession,
@@ -12,7 +11,8 @@ import {
   forSimulatedEngine,
   readStart,
   type TaskPlace,
-} from "../../../nodes/api/task-exec.ts"
+} from "../../../nodes/api/drydock/task-exec.ts"
+import { fromAnswer } from "../../../nodes/api/http/route.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../../nodes/protocol/exec-session.ts"
 import { type Attachment, containerAttachment, execAttachment, relay, unsent_max } from "./attachment.ts"
 import { DetachKeys } from "./detach-keys.ts"

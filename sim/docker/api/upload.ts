@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import { apiError } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
-import type { Call } from "../../../nodes/api/route.ts"
+import type { Call } from "../../../nodes/api/http/route.ts"
 import { inflate } from "./inflate.ts"
 
 /** An archive that a client sends, which may be large and compressed. */

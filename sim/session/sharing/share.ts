@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { objectAt } from "../../../nodes/api/json.ts"
+import { objectAt } from "../../../nodes/api/http/json.ts"
 import type { Input, InputCallbacks } from "../../cluster/input.ts"
 import { digestOf } from "../digest.ts"
 import { LiveSession, SessionLog } from "../live-session.ts"

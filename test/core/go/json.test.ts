@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { parseValue } from "../../../core/go/json/parse.ts"
 import { ServiceSpec } from "../../../core/model/service.ts"
-import { decodeText } from "../../../nodes/api/decode.ts"
+import { decodeText } from "../../../nodes/api/http/decode.ts"
 import { damaged, depths } from "../../support/damage.ts"
 import { randomRuns } from "../../support/runs.ts"
 

@@ -11,7 +11,7 @@ import {
   type Simulation,
   SimulationBackend,
 } from "../../../nodes/api/backend.ts"
-import { fromAnswer } from "../../../nodes/api/route.ts"
+import { fromAnswer } from "../../../nodes/api/http/route.ts"
 import { makeApi } from "../../../nodes/api/server.ts"
 import { EventLog } from "../../../nodes/engine/event-log.ts"
 import { start, World } from "../manager/controlapi/world.ts"

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import { expect, it } from "vitest"
-import { swarmBackend } from "../../../nodes/api/swarm-backend.ts"
+import { swarmBackend } from "../../../nodes/api/docker/swarm-backend.ts"
 import { SwarmNode } from "../../../nodes/node/swarm-node.ts"
 
 it("a manager that cannot open its database once it is unlocked ends the daemon, not only the request", async () => {

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { readAs } from "../../../core/go/json/types.ts"
 import { ClusterSpec, defaultClusterSpec } from "../../../core/model/cluster.ts"
-import { initOf, initRequest } from "../../../nodes/api/swarm-body.ts"
+import { initOf, initRequest } from "../../../nodes/api/docker/swarm-body.ts"
 import { addressingOf } from "../../../nodes/node/requests.ts"
 
 const refusalOf = (CAConfig: unknown) => {

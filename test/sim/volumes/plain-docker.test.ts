@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { planPrune } from "../../../nodes/api/volume-guards.ts"
+import { planPrune } from "../../../nodes/api/guards/volume-guards.ts"
 import { drydockAt } from "../../cli/container/session.ts"
 import { eventually } from "../../support/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"

@@ -1,8 +1,8 @@
 import * as Effect from "effect/Effect"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import type { Gateway, LocalView } from "../../../api/backend.ts"
-import { plain } from "../../../api/reply.ts"
-import { type Route, route } from "../../../api/route.ts"
+import { plain } from "../../../api/http/reply.ts"
+import { type Route, route } from "../../../api/http/route.ts"
 import type { EngineState } from "../../engine/engine-state.ts"
 
 const fresh = { "Cache-Control": "no-cache, no-store, must-revalidate", Pragma: "no-cache" }

@@ -2,7 +2,7 @@ import { request as ask, type IncomingMessage, type ServerResponse } from "node:
 import type { Socket } from "node:net"
 import type { Duplex } from "node:stream"
 import { apiError } from "../../../../core/errors.ts"
-import { closeWhenAbandoned } from "../../../api/connections.ts"
+import { closeWhenAbandoned } from "../../../api/http/connections.ts"
 import { connect, connection, type UnixAddress } from "../../../engine/client/client.ts"
 import { joinStreams } from "../../../transport/join-streams.ts"
 import { engineUnreachable } from "../../engine/engine-client.ts"

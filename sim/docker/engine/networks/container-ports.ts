@@ -1,6 +1,6 @@
 import type { PortConfig } from "../../../../core/model/endpoint.ts"
 import { hostIpsOf } from "../../../../core/model/labels/values/container-keys.ts"
-import { type Json, listAt, objectAt } from "../../../../nodes/api/json.ts"
+import { type Json, listAt, objectAt } from "../../../../nodes/api/http/json.ts"
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 
 interface ListedPort {

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import { connect } from "node:net"
 import type { Duplex } from "node:stream"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { closeWhenAbandoned } from "../../../../nodes/api/connections.ts"
+import { closeWhenAbandoned } from "../../../../nodes/api/http/connections.ts"
 import { eventually } from "../../../support/eventually.ts"
 import { proxied, Wire } from "../proxied.ts"
 

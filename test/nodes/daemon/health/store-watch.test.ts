@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { limits } from "../../../../core/limits.ts"
 import type { LocalView } from "../../../../nodes/api/backend.ts"
-import { infoWarnings } from "../../../../nodes/api/swarm-section.ts"
+import { infoWarnings } from "../../../../nodes/api/docker/swarm-section.ts"
 import { StoreWatch } from "../../../../nodes/daemon/health/store-watch.ts"
 import { makeLog } from "../../../../nodes/daemon/logging/log.ts"
 

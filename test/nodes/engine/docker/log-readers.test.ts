@@ -5,7 +5,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { expect, onTestFinished, test } from "vitest"
-import { frame } from "../../../../nodes/api/log-frames.ts"
+import { frame } from "../../../../nodes/api/docker/log-frames.ts"
 import { DockerClient } from "../../../../nodes/engine/docker/client.ts"
 import { LogReaders } from "../../../../nodes/engine/docker/log-readers.ts"
 

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import { ServiceSpec } from "../../../../core/model/service.ts"
-import { decodeText } from "../../../../nodes/api/decode.ts"
+import { decodeText } from "../../../../nodes/api/http/decode.ts"
 import { World } from "./world.ts"
 
 /** What the docker CLI 28.2 sent, and what a real engine (API 1.51) showed of it afterwards. */

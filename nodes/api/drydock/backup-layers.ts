@@ -1,0 +1,31 @@
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import type { ApiError } from "../../../core/errors.ts"
+import { chunksOf, type ImageRecord, isBatch } from "../../../core/model/shipped-image.ts"
+import { encodeHeader } from "../../node/backup/format.ts"
+import type { Uploads } from "../backend.ts"
+
+/** The part of a backup that follows the snapshot. Layers that no manager has must not prevent a backup of the rest. */
+export function layersOf(
+  records: ReadonlyArray<ImageRecord>,
+  uploads: Pick<Uploads, "get">,
+): Stream.Stream<Uint8Array, ApiError> {
+  const imagesByChunk = new Map<string, Set<string>>()
+  for (const { ID, Image } of records.filter((record) => !isBatch(record)))
+    for (const hash of chunksOf(Image)) imagesByChunk.set(hash, (imagesByChunk.get(hash) ?? new Set<string>()).add(ID))
+
+  const lacking = new Set<string>()
+  const read = Effect.fnUntraced(function* ([Hash, images]: readonly [string, Set<string>]) {
+    for (const image of images) {
+      const packed = lacking.has(image) ? null : yield* uploads.get(image, Hash)
+      if (packed instanceof Uint8Array)
+        return [encodeHeader({ Hash, Images: [...images], Bytes: packed.length }), packed]
+    }
+    for (const image of images) lacking.add(image)
+    return []
+  })
+  return Stream.fromIterable(imagesByChunk).pipe(
+    Stream.flatMap((chunk) => Stream.fromIterableEffect(read(chunk))),
+    Stream.concat(Stream.suspend(() => Stream.make(encodeHeader({ Lacking: [...lacking] })))),
+  )
+}

@@ -1,0 +1,71 @@
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+import { limits } from "../../../core/limits.ts"
+import { createBackup } from "../../node/backup/create.ts"
+import { backupFormat, encodeHeader } from "../../node/backup/format.ts"
+import type { RestoreRequest } from "../../node/backup/restore.ts"
+import type { Gateway } from "../backend.ts"
+import { ask, noManager } from "../control-request.ts"
+import { inPortions } from "../http/in-portions.ts"
+import { json, streamed } from "../http/reply.ts"
+import { type Call, fromAnswer, type Route, route } from "../http/route.ts"
+import { layersOf } from "./backup-layers.ts"
+
+/** A backup holds the root key and all secrets, so it is a POST: proxies that allow only reads must not pass it. */
+export const backupRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
+  route("POST", "/drydock/backup", (call) =>
+    Effect.gen(function* () {
+      const error = noManager(gateway.local())
+      if (error) return yield* Effect.fail(error)
+      // Once a read is answered, this manager's store has every write that was acknowledged before.
+      if (!call.flag("force")) yield* ask(gateway, { op: "swarm.inspect" })
+
+      const { uploads } = gateway
+      const store = gateway.swarm.store?.()
+      // Clients before 0.6.0 do not ask for layers, and could not read them.
+      const images = call.flag("layers") ? [...(store?.all("images") ?? [])] : []
+      const { header, snapshot } = yield* Effect.flatMap(
+        inPortions(createBackup(store, gateway.local().now)),
+        fromAnswer,
+      )
+      const layers = uploads && images.length > 0 ? layersOf(images, uploads) : undefined
+      const state = Stream.make(encodeHeader(layers ? { ...header, Format: backupFormat } : header), snapshot)
+      return streamed(Stream.concat(state, layers ?? Stream.empty), "application/octet-stream")
+    }),
+  ),
+  route("POST", "/drydock/restore", (call) =>
+    Effect.gen(function* () {
+      const { restore } = gateway.swarm
+      if (restore === undefined) return yield* Effect.fail(apiError(503, "this host cannot run a swarm"))
+      const request = yield* requestOf(call)
+      return json(yield* restore(request, yield* bodyOf(call)))
+    }),
+  ),
+]
+
+const availabilities = ["active", "pause", "drain"] as const
+
+function requestOf(call: Call): Effect.Effect<RestoreRequest, ApiError> {
+  const word = call.query("availability") ?? ""
+  const availability = availabilities.find((one) => one === word)
+  if (word !== "" && availability === undefined)
+    return Effect.fail(apiError(400, "availability must be active, pause or drain"))
+  return Effect.succeed({
+    listenAddr: call.query("listenAddr") ?? "",
+    advertiseAddr: call.query("advertiseAddr") ?? "",
+    dataPathAddr: call.query("dataPathAddr") ?? "",
+    ...(availability && { availability }),
+  })
+}
+
+const bodyOf: (call: Call) => Effect.Effect<Uint8Array, ApiError> = Effect.fnUntraced(function* (call) {
+  const chunks: Array<Uint8Array> = []
+  let size = 0
+  yield* Stream.runForEach(call.stream, (chunk) => {
+    size += chunk.length
+    chunks.push(chunk)
+    return size > limits.backupBytes ? Effect.fail(apiError(413, "the backup is larger than any swarm")) : Effect.void
+  })
+  return Buffer.concat(chunks)
+})

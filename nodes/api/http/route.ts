@@ -1,0 +1,136 @@
+import * as Effect from "effect/Effect"
+import * as HttpRouter from "effect/http/HttpRouter"
+import type { HttpServerRequest } from "effect/http/HttpServerRequest"
+import type { HttpServerResponse } from "effect/http/HttpServerResponse"
+import * as Result from "effect/Result"
+import * as Stream from "effect/Stream"
+import { type Answer, type ApiError, apiError, refuse, rpcError } from "../../../core/errors.ts"
+import { piece_bytes } from "../../../core/files/pieces.ts"
+import type { GoType, Read } from "../../../core/go/json/types.ts"
+import { limits } from "../../../core/limits.ts"
+import type { Filters } from "../../manager/controlapi/request.ts"
+import { type Client, clientOf } from "../guards/client-identity.ts"
+import { decodeText, parseJson } from "./decode.ts"
+import { parseFilters } from "./filters.ts"
+import { ApiLevel } from "./protocol-version.ts"
+import { failure, pageNotFound } from "./reply.ts"
+
+/** A parsed request. */
+export interface Call {
+  /** A part of the path. */
+  readonly param: (name: string) => string
+  /** The first value of a query key, undefined when it is not there. */
+  readonly query: (key: string) => string | undefined
+  /** All values of a query key. */
+  readonly queries: (key: string) => ReadonlyArray<string>
+  /** Docker's booleans: absent, empty, 0, no, false and none are false. */
+  readonly flag: (key: string) => boolean
+  /** A boolean as strconv.ParseBool reads it; absent is false. */
+  readonly bool: (key: string) => Answer<boolean>
+  readonly filters: () => Answer<Filters>
+  /** The body's JSON value. */
+  readonly body: Effect.Effect<unknown, ApiError>
+  /** The raw body. */
+  readonly bytes: Effect.Effect<ArrayBuffer, ApiError>
+  /** The raw body as a stream. The caller must limit its size. */
+  readonly stream: Stream.Stream<Uint8Array, ApiError>
+  /** The body, decoded into a Go type. A missing body gives the type's zero value. */
+  readonly read: <A>(type: GoType<A>) => Effect.Effect<Read<A>, ApiError>
+  readonly client: () => Client
+  readonly header: (name: string) => string | undefined
+}
+
+export type Handler = (call: Call) => Effect.Effect<HttpServerResponse, ApiError>
+
+export type Route = HttpRouter.Route<never, never>
+
+/** A route whose errors become Docker's error bodies. */
+export const route = (
+  method: "GET" | "POST" | "PUT" | "DELETE" | "HEAD",
+  path: HttpRouter.PathInput,
+  handler: Handler,
+): Route =>
+  HttpRouter.route(method, path, (request) =>
+    Effect.gen(function* () {
+      const params = yield* HttpRouter.params
+      if (Object.values(params).some((one) => one !== undefined && /^\.{0,2}$/.test(one))) return pageNotFound
+      return yield* handler(callOf(request, params))
+    }).pipe(Effect.catch((error) => Effect.succeed(failure(error)))),
+  )
+
+function callOf(request: HttpServerRequest, params: Readonly<Record<string, string | undefined>>): Call {
+  const query = new URLSearchParams(request.url.split("?", 2)[1] ?? "")
+  return {
+    param: (name) => params[name] ?? "",
+    query: (key) => query.get(key) ?? undefined,
+    queries: (key) => query.getAll(key),
+    flag: (key) => isTrue(query.get(key) ?? ""),
+    bool: (key) => strictBool(key, query.get(key) ?? ""),
+    filters: () => parseFilters(query.get("filters") ?? ""),
+    body: Effect.flatMap(textOf(request), (text) => fromAnswer(parseJson(text))),
+    bytes: Effect.mapError(request.arrayBuffer, () => cutShort),
+    stream: Stream.suspend(() => (hasNoBody(request) ? Stream.empty : Stream.mapError(request.stream, () => cutShort))),
+    read: (type) =>
+      Effect.gen(function* () {
+        const text = yield* textOf(request)
+        if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge)
+        const read = yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
+        // Validation takes as long again. Timers and links get their turn between the first and the second pause.
+        if (text.length > piece_bytes) yield* Effect.andThen(Effect.yieldNow, Effect.yieldNow)
+        return read
+      }),
+    client: () => clientOf(request),
+    header: (name) => request.headers[name.toLowerCase()],
+  }
+}
+
+/** A Fetch API request without a body has no stream. */
+const hasNoBody = ({ source }: HttpServerRequest): boolean => "body" in source && source.body === null
+
+function strictBool(key: string, text: string): Answer<boolean> {
+  if (["1", "t", "T", "TRUE", "true", "True"].includes(text)) return Result.succeed(true)
+  if (["", "0", "f", "F", "FALSE", "false", "False"].includes(text)) return Result.succeed(false)
+  const why = key.startsWith("rotate") ? "" : `: strconv.ParseBool: parsing ${JSON.stringify(text)}: invalid syntax`
+  return refuse(400, `invalid value for ${key}: ${text}${why}`)
+}
+
+/** The `limit` of a query; 0 is none. Errors: 500, in Go's words. */
+export function limitOf(call: Call): Answer<number> {
+  const text = call.query("limit") || "0"
+  return /^[+-]?\d+$/.test(text)
+    ? Result.succeed(Number(text))
+    : refuse(500, `strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`)
+}
+
+const isTrue = (text: string): boolean => !["", "0", "no", "false", "none"].includes(text.trim().toLowerCase())
+
+const cutShort = apiError(413, "request body too large or incomplete")
+
+export const tooLarge = rpcError("Unknown", "raft: raft message is too large and can't be sent")
+
+/** The body's text, or "{}" if there is none. The Content-Type must be JSON. */
+const textOf = (request: HttpServerRequest): Effect.Effect<string, ApiError> =>
+  Effect.gen(function* () {
+    const { headers } = request
+    const none = headers["transfer-encoding"] === undefined && Number(headers["content-length"] ?? 0) === 0
+    const wrong = none && !headers["content-type"] ? undefined : contentTypeError(headers["content-type"] ?? "")
+    if (wrong) return yield* Effect.fail(apiError(400, wrong))
+    if (none) return "{}"
+    const text = yield* Effect.mapError(request.text, () => cutShort)
+    if (text.trim() !== "") return text
+    return yield* Effect.fail(apiError(400, "invalid JSON: got EOF while reading request body"))
+  })
+
+function contentTypeError(given: string): string | undefined {
+  const [type = "", ...parameters] = given.split(";").map((part) => part.trim())
+  const malformed = type === "" ? "no media type" : "invalid media parameter"
+  if (type === "" || !parameters.every((one) => /^([^\s=]+=.+)?$/.test(one))) {
+    return `malformed Content-Type header (${given}): mime: ${malformed}`
+  }
+  return type.toLowerCase() === "application/json"
+    ? undefined
+    : `unsupported Content-Type header (${given}): must be 'application/json'`
+}
+
+export const fromAnswer = <A>(answer: Answer<A>): Effect.Effect<A, ApiError> =>
+  Result.isSuccess(answer) ? Effect.succeed(answer.success) : Effect.fail(answer.failure)
