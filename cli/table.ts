@@ -1,4 +1,4 @@
-import type { ServerUse } from "../client/endpoint.ts"
+import type { ServerUse } from "../client/connection/endpoint.ts"
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 

@@ -12,7 +12,7 @@ import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
 import { CliError, ifAnswered, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
 import { needing } from "./missing-routes.ts"
-import { linesOf } from "./output.ts"
+import { linesOf } from "./tasks/output.ts"
 
 const poll_ms = 250
 /** Requests that may fail in a row, as during an election. */

@@ -1,8 +1,9 @@
 // Ships an engine's image "web", and prints the result with the number of exports. It is a program, so that it can run in
 // the engine's network namespace. Arguments: the sockets of the engine and a manager, a name, and a path to refuse.
+
+import { httpEngine } from "../client/connection/http.ts"
 import type { Engine } from "../client/engine-client.ts"
 import { ResponseError } from "../client/errors.ts"
-import { httpEngine } from "../client/http.ts"
 import { shipImage } from "../client/shipping/ship.ts"
 
 const [engineSocket, managerSocket, name = "", refusedPath] = process.argv.slice(2)

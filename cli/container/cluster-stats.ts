@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, messageOf, ResponseError } from "../../client/errors.ts"
-import { findTarget, isNoManager, listLiveTasks, type Target } from "../../client/find-target.ts"
 import { explainMissingRoute } from "../../client/missing-routes.ts"
+import { findTarget, isNoManager, listLiveTasks, type Target } from "../../client/tasks/find-target.ts"
 import type { Task } from "../../client/types.ts"
 import type { ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Cli } from "../cli.ts"

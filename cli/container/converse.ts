@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream"
-import { type ExecRequest, runIn } from "../../client/exec.ts"
-import { printStream } from "../../client/output.ts"
+import { type ExecRequest, runIn } from "../../client/tasks/exec.ts"
+import { printStream } from "../../client/tasks/output.ts"
 import type { Cli } from "../cli.ts"
 
 export interface Conversation {

@@ -1,6 +1,6 @@
 import { CliError } from "../../client/errors.ts"
 import { copyArchiveInto, copyFrom, copyInto, parsePlace } from "../../client/files/copy.ts"
-import { withComposeHint } from "../../client/find-target.ts"
+import { withComposeHint } from "../../client/tasks/find-target.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"

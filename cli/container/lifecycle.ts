@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
-import { withComposeHint } from "../../client/find-target.ts"
+import { withComposeHint } from "../../client/tasks/find-target.ts"
 import { stoppedReplicaAdvice } from "../../core/model/lifecycle.ts"
 import { bool, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"

@@ -1,5 +1,5 @@
 import { CliError } from "../../client/errors.ts"
-import type { ExecRequest } from "../../client/exec.ts"
+import type { ExecRequest } from "../../client/tasks/exec.ts"
 import { bool, type FlagValues, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { mergeEnv } from "../service/options/environment.ts"

@@ -1,7 +1,8 @@
 // The program behind POST /drydock/images/import. It ships an image as a client on the manager's host would, and prints
 // the lines of the response. Arguments: the sockets of the engine and of the daemon, and the request as JSON.
+
+import { httpEngine } from "../../client/connection/http.ts"
 import { messageOf } from "../../client/errors.ts"
-import { httpEngine } from "../../client/http.ts"
 import { allowHeapToGrow } from "../../client/shipping/heap.ts"
 import type { ImportMessage } from "../../client/shipping/import.ts"
 import { type ShipProgress, shipImage } from "../../client/shipping/ship.ts"

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util"
 import type { BuildOutcome } from "../../client/deploy/events.ts"
-import { lineWriter } from "../../client/output.ts"
+import { lineWriter } from "../../client/tasks/output.ts"
 import type { LiveLines } from "../stack/live-lines.ts"
 
 const lines_max = 5_000

@@ -1,6 +1,6 @@
 import { planDeploy } from "../../client/deploy/deploy.ts"
 import { CliError } from "../../client/errors.ts"
-import { linesOf } from "../../client/output.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { sourcesLabel } from "../../core/model/in-place.ts"
 import { containerNameLabel } from "../../core/model/labels/project-labels.ts"
 import { changesStack, type ShownStep } from "../../nodes/protocol/release.ts"

@@ -1,7 +1,7 @@
 import type { DeployEvent, DeployListener, UploadProgress } from "../../client/deploy/events.ts"
-import { linesOf } from "../../client/output.ts"
 import type { OnReleaseEvent } from "../../client/release/events.ts"
 import type { Shipped } from "../../client/shipping/ship.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { LiveLines, type Output } from "../stack/live-lines.ts"
 import { showEffects, showSteps } from "../stack/output.ts"

@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline"
 import type { Ask } from "../../client/deploy/options.ts"
 import { meaningOf } from "../../client/deploy/path-error.ts"
-import { linesOf } from "../../client/output.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import type { Output } from "../stack/live-lines.ts"
 
 export interface Prompt {

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
-import { dockerConfig } from "../../client/context.ts"
+import { dockerConfig } from "../../client/connection/context.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"

@@ -1,6 +1,6 @@
 import { connect } from "node:net"
 import * as Result from "effect/Result"
-import { dockerSocket } from "../../client/endpoint.ts"
+import { dockerSocket } from "../../client/connection/endpoint.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { parseArgs } from "../args/parse.ts"
 import { root } from "../commands.ts"

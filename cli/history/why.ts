@@ -1,6 +1,6 @@
 import { CliError, ifAnswered, ResponseError } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
-import { linesOf } from "../../client/output.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import { problemLines } from "../../nodes/protocol/problem.ts"
 import { bool } from "../args/flag.ts"

@@ -1,5 +1,5 @@
 import { CliError } from "../../client/errors.ts"
-import { pull } from "../../client/pull.ts"
+import { pull } from "../../client/registry/pull.ts"
 import { fullName, splitTag } from "../../core/image-name.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
-import { pushImage, tagImage } from "../../client/push.ts"
+import { pushImage, tagImage } from "../../client/registry/push.ts"
 import { type ImageReference, parseImage } from "../../compose/convert/image.ts"
 import { bool } from "../args/flag.ts"
 import { command, exactly } from "../command.ts"

@@ -1,7 +1,7 @@
 import type { Query } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { branchOf, interruptible } from "../../client/interruptible.ts"
-import { printStream } from "../../client/output.ts"
+import { printStream } from "../../client/tasks/output.ts"
 import type { Cli } from "../cli.ts"
 
 export interface LogSource {

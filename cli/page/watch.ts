@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { addressOf, exactHost, lazyAddress } from "../../client/address.ts"
+import { addressOf, exactHost, lazyAddress } from "../../client/connection/address.ts"
 import { CliError } from "../../client/errors.ts"
 import { buildInClone } from "../../core/platform/clone.ts"
 import { digestOf } from "../../sim/session/digest.ts"

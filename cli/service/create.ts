@@ -1,6 +1,6 @@
 import * as api from "../../client/api/index.ts"
-import { digestWarnings, prepareImage, specWarnings } from "../../client/distribution.ts"
-import { registryAuth } from "../../client/registry-auth.ts"
+import { digestWarnings, prepareImage, specWarnings } from "../../client/registry/distribution.ts"
+import { registryAuth } from "../../client/registry/registry-auth.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"

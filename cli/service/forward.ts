@@ -1,7 +1,7 @@
 import { once } from "node:events"
 import { CliError } from "../../client/errors.ts"
-import { findTask, forwardPort } from "../../client/forward.ts"
-import { linesOf } from "../../client/output.ts"
+import { findTask, forwardPort } from "../../client/tasks/forward.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { command as define, exactly } from "../command.ts"
 
 export const command = define({

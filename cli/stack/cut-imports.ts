@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { ifAnswered } from "../../client/errors.ts"
-import { linesOf } from "../../client/output.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { cutImportWarning } from "../../scheduler/data/first-imports.ts"
 import { warningText } from "../../scheduler/data/left-folders.ts"
 import type { Cli } from "../cli.ts"

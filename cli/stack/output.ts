@@ -1,5 +1,5 @@
-import { linesOf } from "../../client/output.ts"
 import { checkPlan } from "../../client/release/commit.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { previewLines } from "../../client/wanted-stack.ts"
 import type { Deployed, ShownStep } from "../../nodes/protocol/release.ts"
 import type { Cli } from "../cli.ts"

@@ -1,6 +1,6 @@
-import { linesOf } from "../../client/output.ts"
 import type { Observation, WatchedService } from "../../client/release/events.ts"
 import { type DeployVerdict, exitCodes } from "../../client/release/exit-codes.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { gapInReason } from "../../core/model/check.ts"
 import { descope } from "../../core/model/stack.ts"
 import { shownLine } from "../../core/shown-text.ts"

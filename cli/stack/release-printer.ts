@@ -1,6 +1,6 @@
-import { linesOf } from "../../client/output.ts"
 import type { OnReleaseEvent, Undoing } from "../../client/release/events.ts"
 import type { DeployVerdict } from "../../client/release/exit-codes.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import { describeCopy } from "../../core/model/data/rollback-copy.ts"
 import type { Output } from "./live-lines.ts"
 import { rollbackLines } from "./plan/rollback.ts"

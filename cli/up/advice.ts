@@ -1,4 +1,4 @@
-import { upFolderOf } from "../../client/up-folder.ts"
+import { upFolderOf } from "../../client/connection/up-folder.ts"
 
 /** For `httpEngine`. Every command has this, so the code that looks for another manager is loaded only when needed. */
 export const adviseOn = async (host: string): Promise<string | undefined> =>

@@ -1,5 +1,5 @@
+import { defaultStateFolder } from "../../client/connection/up-folder.ts"
 import { CliError } from "../../client/errors.ts"
-import { defaultStateFolder } from "../../client/up-folder.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"

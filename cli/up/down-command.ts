@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from "node:fs"
 import { join } from "node:path"
+import { defaultStateFolder, hasCluster, temporarySocket, upFolderOf } from "../../client/connection/up-folder.ts"
 import { CliError } from "../../client/errors.ts"
-import { defaultStateFolder, hasCluster, temporarySocket, upFolderOf } from "../../client/up-folder.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { bool, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"

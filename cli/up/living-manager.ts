@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { upCommandFor, upFolderOf } from "../../client/up-folder.ts"
+import { upCommandFor, upFolderOf } from "../../client/connection/up-folder.ts"
 import { StateFolder } from "./state.ts"
 
 const timeout_ms = 2_000

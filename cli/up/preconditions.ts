@@ -1,5 +1,5 @@
+import { httpEngine } from "../../client/connection/http.ts"
 import { CliError } from "../../client/errors.ts"
-import { httpEngine } from "../../client/http.ts"
 import { socketPathBytes_max } from "../../nodes/daemon/api/listen.ts"
 import { parseEngine } from "../../nodes/daemon/config.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"

@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream"
 import type { Engine } from "../../client/engine-client.ts"
-import { runInTask } from "../../client/task-exec.ts"
+import { runInTask } from "../../client/tasks/task-exec.ts"
 import { firstLine } from "./app/perform.ts"
 import type { Message } from "./app/state.ts"
 import type { ScreenIo } from "./options.ts"

@@ -4,9 +4,17 @@ import { existsSync, readFileSync } from "node:fs"
 import { isIP } from "node:net"
 import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
-import { parseHost } from "../address.ts"
-import { currentContext, dockerConfig, type Endpoint, type Env, findContext, readJson, valueAt } from "../context.ts"
-import { type Relay, startRelay } from "../relay.ts"
+import { parseHost } from "../connection/address.ts"
+import {
+  currentContext,
+  dockerConfig,
+  type Endpoint,
+  type Env,
+  findContext,
+  readJson,
+  valueAt,
+} from "../connection/context.ts"
+import { type Relay, startRelay } from "../connection/relay.ts"
 
 export interface DockerEnvironment {
   readonly env: Env

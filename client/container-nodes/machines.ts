@@ -1,8 +1,8 @@
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
-import { runIn } from "../exec.ts"
-import { printStream } from "../output.ts"
+import { runIn } from "../tasks/exec.ts"
+import { printStream } from "../tasks/output.ts"
 import { addressLabel, belongingTo, type ClusterId, nodeLabel } from "./objects.ts"
 
 export interface NodeContainer {

@@ -2,13 +2,13 @@
 
 import { bytesSize } from "../../core/go/units.ts"
 import * as api from "../api/index.ts"
-import type { Env } from "../context.ts"
-import { namedEndpoint } from "../endpoint.ts"
+import type { Env } from "../connection/context.ts"
+import { namedEndpoint } from "../connection/endpoint.ts"
+import { httpEngine } from "../connection/http.ts"
+import { daemonSockets } from "../connection/local-daemon.ts"
+import { installedEngines } from "../connection/local-engines.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, ConnectionError, ifAnswered } from "../errors.ts"
-import { httpEngine } from "../http.ts"
-import { daemonSockets } from "../local-daemon.ts"
-import { installedEngines } from "../local-engines.ts"
 import { missingModules, readKernel } from "./kernel.ts"
 
 export interface OuterEngine {

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs"
 import { dirname, join } from "node:path"
 import * as api from "../api/index.ts"
+import { httpEngine } from "../connection/http.ts"
+import { containersFile, upFolderOf } from "../connection/up-folder.ts"
 import type { Engine } from "../engine-client.ts"
 import { ifAnswered } from "../errors.ts"
-import { httpEngine } from "../http.ts"
-import { containersFile, upFolderOf } from "../up-folder.ts"
 
 export const relaySocket = (folder: string): string => join(folder, "machines.sock")
 

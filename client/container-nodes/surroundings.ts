@@ -3,7 +3,7 @@
 import type * as api from "../api/index.ts"
 import type { Caller } from "../caller.ts"
 import { proxyVariables } from "../compose/environment.ts"
-import type { Env } from "../context.ts"
+import type { Env } from "../connection/context.ts"
 import { hasMysqlProfile, mysqlProfile } from "./kernel.ts"
 import type { OuterEngine } from "./outer-engine.ts"
 

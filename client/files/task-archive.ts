@@ -1,7 +1,7 @@
 import { PassThrough, Readable } from "node:stream"
 import type { Engine, RequestOptions } from "../engine-client.ts"
 import { ResponseError } from "../errors.ts"
-import { runInTask, type TaskRequest } from "../task-exec.ts"
+import { runInTask, type TaskRequest } from "../tasks/task-exec.ts"
 
 /** The requests of `docker cp`. */
 export type ArchiveEngine = Pick<Engine, "head" | "put" | "stream">

@@ -2,7 +2,7 @@ import { type ShownEvent, sentence } from "../../nodes/protocol/history.ts"
 import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isUnknownRoute } from "../errors.ts"
-import { isOver } from "../task-states.ts"
+import { isOver } from "../tasks/task-states.ts"
 import type { Service, Task } from "../types.ts"
 
 /** Tasks that are named for one kind of failure. With a hundred replicas, the others would say the same. */

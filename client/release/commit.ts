@@ -2,7 +2,7 @@ import { shownText } from "../../core/shown-text.ts"
 import type { Deployed, StackPlan } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
 import { CliError, ConnectionError, ResponseError } from "../errors.ts"
-import { linesOf } from "../output.ts"
+import { linesOf } from "../tasks/output.ts"
 import { type Deadline, type ReleaseCaller, silence_ms_max } from "./deadline.ts"
 import { exitCodes } from "./exit-codes.ts"
 

@@ -1,7 +1,7 @@
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
 import * as api from "../api/index.ts"
 import { isSimulated } from "../compose/state.ts"
-import { linesOf } from "../output.ts"
+import { linesOf } from "../tasks/output.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 
 const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why> =>

@@ -8,7 +8,7 @@ import { changesStack, type Deployed, type ShownRelease } from "../../nodes/prot
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import * as api from "../api/index.ts"
 import { CliError, ifAnswered } from "../errors.ts"
-import { linesOf } from "../output.ts"
+import { linesOf } from "../tasks/output.ts"
 import { resetWarnings, volumesIfKnown } from "../volumes.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import { type DeployVerdict, exitCodes, failsOnlyChecks, notTheCause, worst } from "./exit-codes.ts"

@@ -1,7 +1,7 @@
 import * as api from "../api/index.ts"
+import { httpEngine } from "../connection/http.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, messageOf } from "../errors.ts"
-import { httpEngine } from "../http.ts"
 import type { Node } from "../types.ts"
 import { apiAddress, type SavedServer } from "./metadata.ts"
 import type { SavedCluster } from "./saved.ts"

@@ -1,8 +1,8 @@
 // A command line that has changed a simulation must not change real servers once the simulation has ended.
-import { contextEndpoint, contextFile, type Endpoint, type Env, findContext, readJson } from "../context.ts"
-import { type ServerUse, simulatedCluster } from "../endpoint.ts"
+import { contextEndpoint, contextFile, type Endpoint, type Env, findContext, readJson } from "../connection/context.ts"
+import { type ServerUse, simulatedCluster } from "../connection/endpoint.ts"
+import { findLocalDaemon, mayRunSimulation } from "../connection/local-daemon.ts"
 import { CliError } from "../errors.ts"
-import { findLocalDaemon, mayRunSimulation } from "../local-daemon.ts"
 import { defaultContext, serversIn } from "./metadata.ts"
 
 const findLocalCluster = (env: Env): string | undefined =>

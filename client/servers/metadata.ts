@@ -1,5 +1,5 @@
+import { daemonSocket } from "../connection/local-daemon.ts"
 import { CliError } from "../errors.ts"
-import { daemonSocket } from "../local-daemon.ts"
 
 export type Role = "manager" | "worker"
 

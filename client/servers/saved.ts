@@ -1,7 +1,15 @@
 // A cluster of real servers is saved as a docker context. Its endpoint is one manager, and its metadata lists all servers.
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { contextFile, currentContext, dockerConfig, type Env, findContext, readJson, valueAt } from "../context.ts"
+import {
+  contextFile,
+  currentContext,
+  dockerConfig,
+  type Env,
+  findContext,
+  readJson,
+  valueAt,
+} from "../connection/context.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { apiAddress, defaultContext, type SavedServer, savedFormat, serversIn } from "./metadata.ts"
 

@@ -1,7 +1,7 @@
 // What is left of a cluster that may be lost. Each saved server is asked about itself, which needs no quorum.
 import * as api from "../api/index.ts"
+import { httpEngine } from "../connection/http.ts"
 import { CliError } from "../errors.ts"
-import { httpEngine } from "../http.ts"
 import { withTimeout } from "./cluster.ts"
 import { apiAddress, type SavedServer } from "./metadata.ts"
 import { userAgent } from "./server.ts"

@@ -1,5 +1,5 @@
 import { type Address, send } from "../../nodes/engine/client/client.ts"
-import { daemonSocket } from "../local-daemon.ts"
+import { daemonSocket } from "../connection/local-daemon.ts"
 import { SshAgent } from "./agent.ts"
 import { parseSshAddress } from "./host.ts"
 

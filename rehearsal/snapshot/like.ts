@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
 import type { Caller } from "../../client/caller.ts"
-import { namedEndpoint } from "../../client/endpoint.ts"
+import { namedEndpoint } from "../../client/connection/endpoint.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import type { ReadObserver } from "../../client/files/read.ts"
-import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
 import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "./snapshot.ts"
 

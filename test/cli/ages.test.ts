@@ -1,7 +1,7 @@
 import { createServer } from "node:http"
 import { expect, it } from "vitest"
+import { httpEngine } from "../../client/connection/http.ts"
 import { engineNow } from "../../client/engine-client.ts"
-import { httpEngine } from "../../client/http.ts"
 
 it.each([
   ["ahead", 3_600_000, 3_600_000],

@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { gunzipSync, gzipSync } from "node:zlib"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { main } from "../../cli/run.ts"
-import { httpEngine } from "../../client/http.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import { LiveWorld } from "../nodes/daemon/live-world.ts"
 import { eventually } from "../support/eventually.ts"
 

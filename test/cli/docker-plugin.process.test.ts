@@ -8,7 +8,7 @@ import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { addressOf } from "../../client/address.ts"
+import { addressOf } from "../../client/connection/address.ts"
 
 const lacksDocker = process.env.CI !== "true" && spawnSync("sh", ["-c", "docker -v && openssl version"]).status !== 0
 if (lacksDocker) process.stderr.write("skipped: plugins and contexts need docker and openssl\n")

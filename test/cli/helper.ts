@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage } from "node:http"
 import type { Cli } from "../../cli/cli.ts"
 import { main } from "../../cli/run.ts"
-import { httpEngine } from "../../client/http.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import { readableAuth } from "../../core/registry-auth.ts"
 
 /** The moment at which every test's clock stands until a command sleeps. */

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { main } from "../../cli/run.ts"
-import { httpEngine } from "../../client/http.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import { seconds } from "../../core/instant.ts"
 import { fromAnswer } from "../../nodes/api/http/route.ts"
 import { Cluster } from "../../sim/index.ts"

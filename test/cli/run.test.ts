@@ -5,9 +5,9 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { root } from "../../cli/commands.ts"
 import { type Group, isGroup } from "../../cli/table.ts"
-import { parseHost } from "../../client/address.ts"
-import { chooseEndpoint } from "../../client/endpoint.ts"
-import { httpEngine } from "../../client/http.ts"
+import { parseHost } from "../../client/connection/address.ts"
+import { chooseEndpoint } from "../../client/connection/endpoint.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import { drydock } from "./helper.ts"
 
 it("a command runs if -H stands between its words", async () => {

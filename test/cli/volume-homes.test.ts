@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { afterEach, describe, expect, it } from "vitest"
 import { main } from "../../cli/run.ts"
-import { httpEngine } from "../../client/http.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import { fromAnswer } from "../../nodes/api/http/route.ts"
 import { type Served, serve } from "../nodes/api/served.ts"
 import { database } from "../sim/volumes/helper.ts"

@@ -2,8 +2,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { allCredentials, credentialsOf } from "../../client/credentials.ts"
-import { credentialsFor } from "../../client/registry-auth.ts"
+import { allCredentials, credentialsOf } from "../../client/registry/credentials.ts"
+import { credentialsFor } from "../../client/registry/registry-auth.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-credentials-"))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
-import { lookUpImage, withImageOf } from "../../client/distribution.ts"
-import { engineOf } from "../../client/in-process.ts"
+import { engineOf } from "../../client/connection/in-process.ts"
+import { lookUpImage, withImageOf } from "../../client/registry/distribution.ts"
 import { encodeAuth } from "../../core/registry-auth.ts"
 import { architecture } from "../../scheduler/placement/filters.ts"
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { chooseEndpoint } from "../../client/endpoint.ts"
+import { chooseEndpoint } from "../../client/connection/endpoint.ts"
 import { drydock } from "../cli/helper.ts"
 import { hasRequirement } from "../support/requirement.ts"
 

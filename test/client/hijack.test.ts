@@ -4,8 +4,8 @@ import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { httpEngine } from "../../client/http.ts"
-import { runInTask } from "../../client/task-exec.ts"
+import { httpEngine } from "../../client/connection/http.ts"
+import { runInTask } from "../../client/tasks/task-exec.ts"
 
 it("a manager without the route for exec is named as too old, and its connection is closed", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-hijack-"))

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { daemonUnlessSimulated } from "../../client/local-daemon.ts"
+import { daemonUnlessSimulated } from "../../client/connection/local-daemon.ts"
 
 test("only the user's own listener on port 2375 comes before the host's daemon", () => {
   const listener = "   0: 0100007F:0947 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 4711 1"

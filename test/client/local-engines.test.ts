@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { dockerSocket } from "../../client/endpoint.ts"
-import { localEngines } from "../../client/local-engines.ts"
+import { dockerSocket } from "../../client/connection/endpoint.ts"
+import { localEngines } from "../../client/connection/local-engines.ts"
 
 function emptyHome() {
   const HOME = mkdtempSync(join(tmpdir(), "drydock-home-"))

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import * as api from "../../client/api/index.ts"
-import { httpEngine } from "../../client/http.ts"
+import { httpEngine } from "../../client/connection/http.ts"
 import type { Input } from "../../sim/cluster/input.ts"
 import { acrossNodesContract, createServices, type Hosts } from "../cli/container/across-nodes.ts"
 import { drydockAt, openCat, Session } from "../cli/container/session.ts"

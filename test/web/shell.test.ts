@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { requestOf } from "../../client/request.ts"
+import { requestOf } from "../../client/connection/request.ts"
 import { Shell } from "../../web/shell/shell.ts"
 import { PageCluster } from "../../web/simulation/page-cluster.ts"
 

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as HttpEffect from "effect/http/HttpEffect"
-import type { Handler } from "../../client/request.ts"
+import type { Handler } from "../../client/connection/request.ts"
 import { makeApp } from "../../nodes/api/app.ts"
 import type { Host } from "../../sim/cluster/host.ts"
 import type { ClusterApis } from "../../sim/interactive/cluster-apis.ts"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
+import type { Handler } from "../../client/connection/request.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Handler } from "../../client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { HttpResult } from "../../sim/ports/exchange.ts"
 import { leaderOf } from "../cluster/narration.ts"

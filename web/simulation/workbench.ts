@@ -1,5 +1,5 @@
 import type { Found, Playable } from "../../cli/cli.ts"
-import { requestOf } from "../../client/request.ts"
+import { requestOf } from "../../client/connection/request.ts"
 import type { SimulatedPast } from "../../nodes/api/backend.ts"
 import type { Act, Run } from "../../sim/session/run.ts"
 import type { Question } from "../dashboard/guard.ts"

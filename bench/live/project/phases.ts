@@ -1,6 +1,6 @@
 // Where the time of a deploy goes. It is watched from outside, so it works for Docker and for other releases too.
 import { listTasks } from "../../../client/api/index.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import type { SeenRequest } from "../../../testbed/counting-proxy.ts"
 import type { Site } from "./laptop.ts"
 

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import * as api from "../../../client/api/index.ts"
 import { readProject } from "../../../client/compose/read-project.ts"
 import { CliError } from "../../../client/errors.ts"
-import { registryAuth } from "../../../client/registry-auth.ts"
+import { registryAuth } from "../../../client/registry/registry-auth.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
   hashedService,

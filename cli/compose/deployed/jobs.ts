@@ -3,7 +3,7 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, interrupted } from "../../../client/errors.ts"
-import { linesOf, printStream } from "../../../client/output.ts"
+import { linesOf, printStream } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"

@@ -3,7 +3,7 @@
 import * as api from "../../../client/api/index.ts"
 import { notAService } from "../../../client/compose/bring-up.ts"
 import { CliError, isOutOfSequence } from "../../../client/errors.ts"
-import { linesOf } from "../../../client/output.ts"
+import { linesOf } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { warnOfReset } from "../../../client/volumes.ts"
 import { keepLabel } from "../../../core/model/data/kept-volumes.ts"

@@ -1,6 +1,6 @@
 import * as api from "../../../client/api/index.ts"
 import { ifAnswered } from "../../../client/errors.ts"
-import { pullAhead } from "../../../client/pull-ahead.ts"
+import { pullAhead } from "../../../client/registry/pull-ahead.ts"
 import type { Deadline } from "../../../client/release/deadline.ts"
 import type { Node, Service } from "../../../client/types.ts"
 import { pulledImagesOf } from "../../../core/model/logins.ts"

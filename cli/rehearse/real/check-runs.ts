@@ -3,7 +3,7 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, unlessGone } from "../../../client/errors.ts"
-import { runIn } from "../../../client/exec.ts"
+import { runIn } from "../../../client/tasks/exec.ts"
 import { type Millis, nanosToMillis, seconds } from "../../../core/instant.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"

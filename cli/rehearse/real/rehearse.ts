@@ -9,7 +9,7 @@ import { parsePlatform, platformName } from "../../../client/deploy/images/platf
 import { asksForPull } from "../../../client/deploy/images/published.ts"
 import type { ProjectToDeploy } from "../../../client/deploy/options.ts"
 import { CliError, interrupted } from "../../../client/errors.ts"
-import { pullImage } from "../../../client/pull.ts"
+import { pullImage } from "../../../client/registry/pull.ts"
 import { topologicalOrder } from "../../../compose/engine/project.ts"
 import type { Project } from "../../../compose/spec/types.ts"
 import { type Severity, severities } from "../../../rehearsal/findings/rule.ts"

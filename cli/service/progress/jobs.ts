@@ -1,4 +1,4 @@
-import { stateNumber } from "../../../client/task-states.ts"
+import { stateNumber } from "../../../client/tasks/task-states.ts"
 import type { Task } from "../../../client/types.ts"
 import { barsMax, type Line, taskLine } from "./line.ts"
 import type { Observation, Progress, Updater } from "./updater.ts"

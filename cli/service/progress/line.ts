@@ -1,4 +1,4 @@
-import { isOver, stateNumber } from "../../../client/task-states.ts"
+import { isOver, stateNumber } from "../../../client/tasks/task-states.ts"
 import type { Task } from "../../../client/types.ts"
 import { fromRfc3339 } from "../../../core/instant.ts"
 

@@ -1,4 +1,4 @@
-import { isOver } from "../../../client/task-states.ts"
+import { isOver } from "../../../client/tasks/task-states.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { shortId } from "../../format/human.ts"
 import { barsMax, isUp, type Line, onePerPlace, overall, taskLine } from "./line.ts"

@@ -1,9 +1,9 @@
 import { connect, createServer, type Socket } from "node:net"
 import * as api from "../../../client/api/index.ts"
+import { temporarySocket } from "../../../client/connection/up-folder.ts"
 import { listenPrivately } from "../../../client/container-nodes/tunnels.ts"
 import type { Engine, RequestOptions } from "../../../client/engine-client.ts"
 import { ifAnswered } from "../../../client/errors.ts"
-import { temporarySocket } from "../../../client/up-folder.ts"
 import { joinStreams } from "../../../nodes/transport/join-streams.ts"
 import type { StateFolder } from "../state.ts"
 

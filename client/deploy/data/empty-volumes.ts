@@ -7,8 +7,8 @@ import type { DataFinding } from "../../../scheduler/data/finding.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { ifAnswered } from "../../errors.ts"
-import { linesOf } from "../../output.ts"
 import { Deadline } from "../../release/deadline.ts"
+import { linesOf } from "../../tasks/output.ts"
 import type { Deployer } from "../events.ts"
 
 const answer_ms_max = 10_000

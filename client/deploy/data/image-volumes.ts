@@ -14,7 +14,7 @@ import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constra
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { CliError, interrupted } from "../../errors.ts"
-import { pullImage } from "../../pull.ts"
+import { pullImage } from "../../registry/pull.ts"
 import { Unanswered, withAnswers } from "../answers.ts"
 import { imageOf } from "../convert.ts"
 import type { BuiltDeployment } from "../deployment.ts"

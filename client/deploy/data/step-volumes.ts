@@ -3,7 +3,7 @@
 import { taggedImage } from "../../../core/image-name.ts"
 import { imageVolume, useOf, usesOf } from "../../../core/model/mounts.ts"
 import { descope } from "../../../core/model/stack.ts"
-import { linesOf } from "../../output.ts"
+import { linesOf } from "../../tasks/output.ts"
 import { imageOf } from "../convert.ts"
 import type { BuiltDeployment } from "../deployment.ts"
 import type { Deployer } from "../events.ts"

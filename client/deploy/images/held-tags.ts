@@ -10,7 +10,7 @@ import { isShipped } from "../../../core/model/shipped-image.ts"
 import { mayHaveData } from "../../../scheduler/data/holdings.ts"
 import { mayFindData } from "../../../scheduler/data/outside.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
-import { withImage } from "../../distribution.ts"
+import { withImage } from "../../registry/distribution.ts"
 import { imageOf } from "../convert.ts"
 import type { PresentService } from "../present.ts"
 

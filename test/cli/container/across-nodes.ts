@@ -1,7 +1,7 @@
 import { connect } from "node:net"
 import { expect, it } from "vitest"
 import * as api from "../../../client/api/index.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { eventually } from "../../support/eventually.ts"
 import { drydockAt, Session } from "./session.ts"
 

@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream"
 import { setTimeout as delay } from "node:timers/promises"
 import type { Cli } from "../../../cli/cli.ts"
 import { main } from "../../../cli/run.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { eventually } from "../../support/eventually.ts"
 
 export interface Ran {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import type { Cli } from "../../../cli/cli.ts"
 import { jsonText } from "../../../cli/history/format.ts"
 import { main } from "../../../cli/run.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 import { drydock } from "../helper.ts"
 

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest"
 import { processContext } from "../../../cli/process.ts"
 import { main as run } from "../../../cli/run.ts"
 import * as api from "../../../client/api/index.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { until } from "../../support/eventually.ts"
 import { main, mustBeBuilt } from "../../support/processes.ts"
 

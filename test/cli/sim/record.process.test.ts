@@ -7,7 +7,7 @@ import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { fetchPast, fetchStatus } from "../../../cli/watch/fetch.ts"
 import { replayFile } from "../../../cli/watch/replay.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { main, runDrydock, succeeded } from "../../support/processes.ts"
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import * as api from "../../../client/api/index.ts"
-import { httpEngine } from "../../../client/http.ts"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { main } from "../../support/processes.ts"
 import { missingTmux } from "../../support/tmux.ts"
 import { WatchedSimulation } from "../../support/watched-simulation.ts"

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
+import { engineOf } from "../../../client/connection/in-process.ts"
+import { installedEngines } from "../../../client/connection/local-engines.ts"
 import { missingModules } from "../../../client/container-nodes/kernel.ts"
 import { checkOuterEngine, obstacleOf } from "../../../client/container-nodes/outer-engine.ts"
-import { engineOf } from "../../../client/in-process.ts"
-import { installedEngines } from "../../../client/local-engines.ts"
 
 const laptop = { ID: "laptop", OSType: "linux", MemTotal: 2 * 1024 ** 3, Swarm: { LocalNodeState: "inactive" } }
 

@@ -3,9 +3,9 @@ import { release, tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import type { Info } from "../../../client/api/index.ts"
+import { installedEngines } from "../../../client/connection/local-engines.ts"
 import { hasMysqlProfile } from "../../../client/container-nodes/kernel.ts"
 import { inheritFrom } from "../../../client/container-nodes/surroundings.ts"
-import { installedEngines } from "../../../client/local-engines.ts"
 
 const HOME = mkdtempSync(join(tmpdir(), "drydock-"))
 afterAll(() => rmSync(HOME, { recursive: true }))

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { engineOf } from "../../../client/in-process.ts"
+import { engineOf } from "../../../client/connection/in-process.ts"
 import { stoppedLabel } from "../../../client/migrate/specs.ts"
 import { SwarmClient } from "../../../client/migrate/swarm-client.ts"
 

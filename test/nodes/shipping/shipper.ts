@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib"
 import { onTestFinished } from "vitest"
+import { httpEngine } from "../../../client/connection/http.ts"
 import type { Engine } from "../../../client/engine-client.ts"
-import { httpEngine } from "../../../client/http.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../../client/shipping/ship.ts"
 import { joined, tarEntries } from "../../../client/shipping/tar-stream.ts"
 import { progressOf } from "../../../client/stream.ts"

@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib"
 import { describe, expect, it, vi } from "vitest"
+import { httpEngine } from "../../../client/connection/http.ts"
 import { CliError } from "../../../client/errors.ts"
-import { httpEngine } from "../../../client/http.ts"
 import { failoverEngine } from "../../../client/managers/failover.ts"
 import { Managers } from "../../../client/managers/managers.ts"
 import { importImage } from "../../../client/shipping/import.ts"

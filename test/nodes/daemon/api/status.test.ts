@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { httpEngine } from "../../../../client/http.ts"
+import { httpEngine } from "../../../../client/connection/http.ts"
 import type { Service } from "../../../../core/model/service.ts"
 import { encodeAuth } from "../../../../core/registry-auth.ts"
 import type { ClusterStatus } from "../../../../nodes/protocol/status.ts"

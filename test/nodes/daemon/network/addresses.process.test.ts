@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
 import type { Info } from "../../../../client/api/index.ts"
-import { httpEngine } from "../../../../client/http.ts"
+import { httpEngine } from "../../../../client/connection/http.ts"
 import { LiveWorld } from "../live-world.ts"
 
 const world = new LiveWorld(1)

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
 import * as api from "../../../../client/api/index.ts"
-import { httpEngine } from "../../../../client/http.ts"
+import { httpEngine } from "../../../../client/connection/http.ts"
 import { releaseError } from "../../../../nodes/daemon/remote/linked-nodes.ts"
 import { requestType } from "../../../../nodes/daemon/remote/requests.ts"
 import { encodeExecFrame } from "../../../../nodes/protocol/exec-session.ts"

@@ -1,6 +1,6 @@
-import { jsonOr } from "../core/unexpected.ts"
-import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
-import { CliError, ResponseError } from "./errors.ts"
+import { jsonOr } from "../../core/unexpected.ts"
+import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "../engine-client.ts"
+import { CliError, ResponseError } from "../errors.ts"
 import { type Handler, requestOf } from "./request.ts"
 
 /** A client of an API in the same process, for the commands. */

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import { parseImage } from "../compose/convert/image.ts"
-import { type AuthConfig, encodeAuth } from "../core/registry-auth.ts"
-import type { Caller } from "./caller.ts"
+import { parseImage } from "../../compose/convert/image.ts"
+import { type AuthConfig, encodeAuth } from "../../core/registry-auth.ts"
+import type { Caller } from "../caller.ts"
 import { allCredentials, credentialsOf } from "./credentials.ts"
 
 /** The credentials from `docker login` for the registry of an image. */

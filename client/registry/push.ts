@@ -1,9 +1,9 @@
-import { splitTag } from "../core/image-name.ts"
-import { imagePath } from "./api/index.ts"
-import type { Caller } from "./caller.ts"
-import { interruptible } from "./interruptible.ts"
+import { splitTag } from "../../core/image-name.ts"
+import { imagePath } from "../api/index.ts"
+import type { Caller } from "../caller.ts"
+import { interruptible } from "../interruptible.ts"
+import { type ProgressMessage, progressOf } from "../stream.ts"
 import { registryAuth } from "./registry-auth.ts"
-import { type ProgressMessage, progressOf } from "./stream.ts"
 
 /** Gives an image another name, with the tag "latest" if the name has none. */
 export function tagImage({ engine }: Pick<Caller, "engine">, image: string, name: string): Promise<void> {

@@ -1,7 +1,7 @@
-import { shownLine } from "../core/shown-text.ts"
-import type { User } from "./caller.ts"
-import { CliError } from "./errors.ts"
-import { frames } from "./stream.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import type { User } from "../caller.ts"
+import { CliError } from "../errors.ts"
+import { frames } from "../stream.ts"
 
 /** Prints what a process writes, as logs, attach and exec bring it. */
 export async function printStream(

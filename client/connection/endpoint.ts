@@ -1,8 +1,8 @@
 import { join } from "node:path"
-import type { TlsOptions } from "../nodes/engine/client/client.ts"
+import type { TlsOptions } from "../../nodes/engine/client/client.ts"
+import { CliError } from "../errors.ts"
 import { splitHosts } from "./address.ts"
 import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
-import { CliError } from "./errors.ts"
 
 /** When a command that names no cluster uses the servers of `drydock machine create`. */
 export type ServerUse = "if-only-cluster" | "unless-simulating"

@@ -1,7 +1,7 @@
 import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { reportUnless, unreadable } from "../core/unexpected.ts"
+import { reportUnless, unreadable } from "../../core/unexpected.ts"
 
 /** Creates a folder for Unix sockets that only this user can open. Undefined where there can be none. */
 export function createSocketFolder(): string | undefined {

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join } from "node:path"
-import { shellWord } from "../core/shell-word.ts"
+import { shellWord } from "../../core/shell-word.ts"
 
 export const daemonsFile = "cluster.json"
 

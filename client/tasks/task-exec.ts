@@ -1,12 +1,17 @@
 import type { Duplex, Readable } from "node:stream"
-import { disconnected, reportUnless } from "../core/unexpected.ts"
-import type { ArchiveStart } from "../nodes/api/drydock/task-exec.ts"
-import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
-import type { Caller } from "./caller.ts"
-import { at, type Engine } from "./engine-client.ts"
-import { CliError, ConnectionError } from "./errors.ts"
+import { disconnected, reportUnless } from "../../core/unexpected.ts"
+import type { ArchiveStart } from "../../nodes/api/drydock/task-exec.ts"
+import {
+  type ExecFrame,
+  ExecFrameReader,
+  encodeExecFrame,
+  type TerminalSize,
+} from "../../nodes/protocol/exec-session.ts"
+import type { Caller } from "../caller.ts"
+import { at, type Engine } from "../engine-client.ts"
+import { CliError, ConnectionError } from "../errors.ts"
+import { explainMissingRoute } from "../missing-routes.ts"
 import type { ExecRequest } from "./exec.ts"
-import { explainMissingRoute } from "./missing-routes.ts"
 
 /** A command, the container's own process, its files, or a connection to one of its ports. */
 export type TaskRequest =

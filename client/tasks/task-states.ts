@@ -1,8 +1,8 @@
-import { taskStates } from "../core/model/task-state.ts"
-import * as api from "./api/index.ts"
-import type { Caller } from "./caller.ts"
-import { stackFilter } from "./release/namespace.ts"
-import type { Task } from "./types.ts"
+import { taskStates } from "../../core/model/task-state.ts"
+import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
+import { stackFilter } from "../release/namespace.ts"
+import type { Task } from "../types.ts"
 
 /** States as far as progress goes; a task in another state is not counted at all. */
 const counted: ReadonlyArray<string> = taskStates.slice(0, taskStates.indexOf("remove"))

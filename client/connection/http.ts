@@ -8,11 +8,11 @@ import {
   StatusError,
   send,
   type TlsOptions,
-} from "../nodes/engine/client/client.ts"
-import { pausedHint } from "../nodes/protocol/paused.ts"
+} from "../../nodes/engine/client/client.ts"
+import { pausedHint } from "../../nodes/protocol/paused.ts"
+import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "../engine-client.ts"
+import { CliError, ConnectionError, ResponseError } from "../errors.ts"
 import { isLoopback, isSocket, lazyAddress } from "./address.ts"
-import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
-import { CliError, ConnectionError, ResponseError } from "./errors.ts"
 import { upCommandFor } from "./up-folder.ts"
 
 /** What to do about a local host that refuses connections, if there is better advice than to start a cluster. */

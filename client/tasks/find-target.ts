@@ -1,12 +1,12 @@
-import { replicasOf } from "../core/model/defaults.ts"
-import { exportHint } from "../core/model/job-advice.ts"
-import { containerNameLabel, earlyNamesLabel } from "../core/model/labels/project-labels.ts"
-import { descope, stackNameOf } from "../core/model/stack.ts"
-import * as api from "./api/index.ts"
-import type { Engine, Filters } from "./engine-client.ts"
-import { CliError, ifAnswered, isNotFound, ResponseError } from "./errors.ts"
-import { findHint } from "./name-hint.ts"
-import type { Service, Task } from "./types.ts"
+import { replicasOf } from "../../core/model/defaults.ts"
+import { exportHint } from "../../core/model/job-advice.ts"
+import { containerNameLabel, earlyNamesLabel } from "../../core/model/labels/project-labels.ts"
+import { descope, stackNameOf } from "../../core/model/stack.ts"
+import * as api from "../api/index.ts"
+import type { Engine, Filters } from "../engine-client.ts"
+import { CliError, ifAnswered, isNotFound, ResponseError } from "../errors.ts"
+import { findHint } from "../name-hint.ts"
+import type { Service, Task } from "../types.ts"
 
 /** What a name given to `exec` or `stats` stands for. `tasks` have running containers, and are never none. */
 export type Target =

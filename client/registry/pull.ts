@@ -1,8 +1,8 @@
-import { fullName, splitTag } from "../core/image-name.ts"
-import type { Caller } from "./caller.ts"
-import { interruptible } from "./interruptible.ts"
+import { fullName, splitTag } from "../../core/image-name.ts"
+import type { Caller } from "../caller.ts"
+import { interruptible } from "../interruptible.ts"
+import { type ProgressMessage, progressOf } from "../stream.ts"
 import { registryAuth } from "./registry-auth.ts"
-import { type ProgressMessage, progressOf } from "./stream.ts"
 
 type Puller = Pick<Caller, "engine" | "env" | "err" | "onInterrupt">
 

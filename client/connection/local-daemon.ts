@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs"
-import { CliError } from "./errors.ts"
+import { CliError } from "../errors.ts"
 
 type Env = Readonly<Record<string, string | undefined>>
 

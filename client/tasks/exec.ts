@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream"
-import * as api from "./api/index.ts"
-import type { Caller } from "./caller.ts"
-import { at } from "./engine-client.ts"
-import { CliError } from "./errors.ts"
+import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
+import { at } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
 import { printStream } from "./output.ts"
 
 /** The body of POST /containers/ID/exec, as far as it is the user's choice. */

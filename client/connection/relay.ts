@@ -3,7 +3,7 @@ import { rmSync } from "node:fs"
 import { createServer } from "node:net"
 import { join } from "node:path"
 import type { Duplex } from "node:stream"
-import { disconnected, reportUnless } from "../core/unexpected.ts"
+import { disconnected, reportUnless } from "../../core/unexpected.ts"
 import { createSocketFolder } from "./socket-folder.ts"
 
 export interface Relay {

@@ -1,12 +1,12 @@
 // Has nodes pull a service's images before they get its tasks. They use the login that the service has.
 
-import { refusedLogin } from "../core/registry-errors.ts"
-import { shownLine } from "../core/shown-text.ts"
-import { loginAdvice } from "../nodes/diagnosis/engine-errors.ts"
-import * as api from "./api/index.ts"
-import { CliError, isUnknownRoute, ResponseError, reasonOf } from "./errors.ts"
-import type { Deadline } from "./release/deadline.ts"
-import type { Service } from "./types.ts"
+import { refusedLogin } from "../../core/registry-errors.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import { loginAdvice } from "../../nodes/diagnosis/engine-errors.ts"
+import * as api from "../api/index.ts"
+import { CliError, isUnknownRoute, ResponseError, reasonOf } from "../errors.ts"
+import type { Deadline } from "../release/deadline.ts"
+import type { Service } from "../types.ts"
 
 export interface PullFailure {
   readonly reason: string

@@ -1,13 +1,13 @@
-import { membersBeyond } from "../core/go/json/walk.ts"
-import { taggedImage } from "../core/image-name.ts"
-import { ServiceSpec } from "../core/model/service.ts"
-import { isShipped } from "../core/model/shipped-image.ts"
-import { afterBothFailed, deniesRepository, isLogin, isRefusal } from "../core/registry-errors.ts"
-import { shownLine } from "../core/shown-text.ts"
-import * as api from "./api/index.ts"
-import type { Caller } from "./caller.ts"
-import { CliError, ConnectionError, ResponseError, reasonOf } from "./errors.ts"
-import type { UpdatedService } from "./types.ts"
+import { membersBeyond } from "../../core/go/json/walk.ts"
+import { taggedImage } from "../../core/image-name.ts"
+import { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
+import { afterBothFailed, deniesRepository, isLogin, isRefusal } from "../../core/registry-errors.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
+import { CliError, ConnectionError, ResponseError, reasonOf } from "../errors.ts"
+import type { UpdatedService } from "../types.ts"
 
 export interface PreparedSpec {
   readonly spec: ServiceSpec

@@ -1,9 +1,9 @@
-import type { Address, TlsOptions } from "../nodes/engine/client/client.ts"
-import { CliError } from "./errors.ts"
+import type { Address, TlsOptions } from "../../nodes/engine/client/client.ts"
+import { CliError } from "../errors.ts"
 
 /** The way to an engine at any of docker's addresses. */
 export const addressOf = async (host: string, tls?: TlsOptions, signal?: AbortSignal): Promise<Address> =>
-  host.startsWith("ssh://") ? (await import("./ssh/address.ts")).sshAddress(host, signal) : parseHost(host, tls)
+  host.startsWith("ssh://") ? (await import("../ssh/address.ts")).sshAddress(host, signal) : parseHost(host, tls)
 
 /** Finds an address when it is first needed, and keeps it. Over SSH that takes a login, so a failure is not kept. */
 export function lazyAddress(host: string, tls?: TlsOptions): (signal?: AbortSignal) => Promise<Address> {
