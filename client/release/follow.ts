@@ -99,17 +99,17 @@ class StackWatch {
     const byId = new Map(verdicts?.map((verdict) => [verdict.ID, verdict]))
 
     for (const watched of this.services) {
-      const { DeployVerdict, Reason } = byId.get(watched.id) ?? removed
+      const { Verdict, Reason } = byId.get(watched.id) ?? removed
       const viewed = this.#view.services.get(watched.id)
-      if (viewed && DeployVerdict !== "superseded") {
+      if (viewed && Verdict !== "superseded") {
         watched.condition = complete(conditionInDeploy(viewed.service, viewed.tasks, look))
         watched.isCheck = isCheck(viewed.service.Spec)
         // Its tasks may still be those of its last run.
-        if (watched.isCheck && !DeployVerdict) this.#reportWait(watched, Reason ?? "checking", true)
-        if (!watched.isCheck && (!DeployVerdict || DeployVerdict !== watched.verdict))
+        if (watched.isCheck && !Verdict) this.#reportWait(watched, Reason ?? "checking", true)
+        if (!watched.isCheck && (!Verdict || Verdict !== watched.verdict))
           await this.#reportProgress(watched, viewed, look)
       }
-      watched.verdict = DeployVerdict
+      watched.verdict = Verdict
       watched.reason = Reason
     }
     for (const watched of this.services)

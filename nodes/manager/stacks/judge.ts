@@ -16,7 +16,7 @@ import type { HasConfirmed } from "../../../scheduler/confirmations.ts"
 import type { ServiceVerdict } from "../../protocol/release.ts"
 import { describeReason } from "../history/condition-words.ts"
 
-export interface ServiceOutcome {
+export interface Judgement {
   readonly verdict: NonNullable<ServiceVerdict["Verdict"]>
   readonly reason?: string | undefined
 }
@@ -147,7 +147,7 @@ export class Judge<Task extends JudgedTask> {
   }
 
   /** `tasks`: those that have the service's present spec. */
-  *see(service: SeenService, tasks: ReadonlyArray<Task>, look: Look): Work<Outcome | undefined> {
+  *see(service: SeenService, tasks: ReadonlyArray<Task>, look: Look): Work<Judgement | undefined> {
     const { State: update, Message } = service.UpdateStatus ?? {}
     const condition = yield* conditionInDeploy(service, tasks, look)
     this.condition = condition
@@ -175,7 +175,7 @@ export class Judge<Task extends JudgedTask> {
   }
 
   /** A service that is only slow, such as a long migration, has no time limit. */
-  timeOut({ now }: Look, deadline: Instant | undefined): ServiceOutcome | undefined {
+  timeOut({ now }: Look, deadline: Instant | undefined): Judgement | undefined {
     const since = this.#degradedSince
     if (since === undefined || deadline === undefined || now < deadline) return undefined
     if (since > deadline && now - since < degraded_ms_max) return undefined

@@ -27,7 +27,7 @@ import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import type { ReleaseWait } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
-import type { Judge, Look, ServiceOutcome } from "./judge.ts"
+import type { Judge, Judgement, Look } from "./judge.ts"
 import { mayBeOneShot } from "./one-shots.ts"
 import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
@@ -45,7 +45,7 @@ export interface Seen {
   /** The release has to show that it works. */
   readonly isUnproven: boolean
   readonly judge: Judge<Task>
-  readonly outcome: ServiceOutcome | undefined
+  readonly outcome: Judgement | undefined
 }
 
 /** The release as a whole. Times are by the clock of the look. */
@@ -153,7 +153,7 @@ function waitForExit(seen: Seen, { record, finishBy, look }: Situation): Waiting
 /** A service that works proves nothing if it no longer has the release's spec, and some kinds of services may fail. */
 function takeVerdict(
   { spec, service, isUnproven }: Seen,
-  { verdict, reason }: ServiceOutcome,
+  { verdict, reason }: Judgement,
   { record }: Situation,
 ): Decided {
   const { Name } = spec

@@ -4,7 +4,7 @@ import { isStopped } from "../../../core/model/lifecycle.ts"
 import type { Work } from "../../../core/work.ts"
 import type { SeenService } from "../../../scheduler/condition/condition.ts"
 import type { ServiceVerdict, ShownRelease, StackHistory } from "../../protocol/release.ts"
-import type { Judge, JudgedTask, Look, ServiceOutcome } from "./judge.ts"
+import type { Judge, JudgedTask, Judgement, Look } from "./judge.ts"
 
 /** A service of a release, as it is now. */
 export interface Subject<Task> {
@@ -18,7 +18,7 @@ export interface Subject<Task> {
 interface Judged {
   readonly service: Subject<JudgedTask>["service"]
   readonly judge: Pick<Judge<JudgedTask>, "hasGivenUp" | "hasRelapsed" | "leaveAlone" | "reason">
-  readonly outcome: ServiceOutcome | undefined
+  readonly outcome: Judgement | undefined
 }
 
 /** The release, if its stored outcome counts. It does not once the leader has gone on to another deploy. */
@@ -54,7 +54,7 @@ export function* verdictsOn<Task extends JudgedTask>(
   })
 }
 
-const replaced: ServiceOutcome = { verdict: "superseded", reason: "another command has changed it" }
+const replaced: Judgement = { verdict: "superseded", reason: "another command has changed it" }
 
 /** The managers go on trying a service that the deploy has given up, so its dependents would wait for ever. */
 function givenUpAmong(all: ReadonlyArray<Judged>): ReadonlySet<string> {
@@ -65,7 +65,7 @@ function givenUpAmong(all: ReadonlyArray<Judged>): ReadonlySet<string> {
   return names
 }
 
-function storedFailure(release: ShownRelease | undefined, name: string): ServiceOutcome | undefined {
+function storedFailure(release: ShownRelease | undefined, name: string): Judgement | undefined {
   const { State, Failures = [], Undo } = release?.Outcome ?? {}
   const failure = Failures.find(({ Name }) => Name === name)
   if (failure === undefined || State === "failed later") return undefined
