@@ -42,7 +42,8 @@ describe("drydock chaos", () => {
       ...seeds.flatMap((seed) => clusterSuite.draw(seed).steps.map(({ act }) => act.kind)),
       ...[raftSuite, clusterSuite].flatMap((suite) => suite.account?.([]).untested ?? []),
     ])
-    const manual = readFileSync("docs/internals/chaos-suites.md", "utf8")
+    const pages = ["docs/internals/chaos-suites.md", "docs/reference/faults.md"]
+    const manual = pages.map((page) => readFileSync(page, "utf8")).join()
     expect([...names].filter((name) => !manual.includes(`\`${name}\``))).toEqual([])
   })
 
