@@ -45,7 +45,7 @@ const printers: ReadonlyArray<readonly [RegExp, ReadonlyArray<string>]> = [
     /^compose\/(load|project-hint|spec-support|validate|convert\/stack-restrictions)/,
     ["stack deploy", "stack config", "stack diff"],
   ],
-  [/^core\/model\/carried\/dependencies/, releases],
+  [/^core\/model\/labels\/values\/dependencies/, releases],
   [/^nodes\/manager\/controlapi\/subnet-warning/, ["network create"]],
   // `drydock deploy` always rotates.
   [/^nodes\/manager\/stacks\/plan-files/, ["stack deploy"]],
