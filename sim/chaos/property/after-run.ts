@@ -6,14 +6,14 @@ import { ClusterTarget } from "./cluster-target.ts"
 
 const settling_ms_max = minutes(5)
 
-/** The option `afterRun`, as the last check of a run. */
+/** The option `afterRun`, as the last check of a run. It follows the test of failover, whichever other checks there are. */
 export function afterRunCheck(afterRun: (cluster: Cluster) => unknown): Check {
   if (typeof afterRun !== "function") throw new TypeError("afterRun is a function that takes the cluster")
   return {
     name: "afterRun",
     fitsAnyMembers: true,
     watch: (_, target) => ({
-      finish(runUntil) {
+      last(runUntil) {
         if (!(target instanceof ClusterTarget)) return undefined
         target.heal(runUntil)
         const note = hasSettled(target.cluster) ? "" : " (the cluster had not converged)"

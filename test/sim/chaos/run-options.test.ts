@@ -135,6 +135,24 @@ describe("the option afterRun", () => {
     expect(message).toMatch(/^afterRun: it returned false.* worker\d (crashed|stopped)/s)
   })
 
+  it("sees the outage that tests failover, also beside a condition of the user's", () => {
+    const { run } = chaos.runSchedule(scheduleOf(), [], { setup, afterRun: hasRow })
+    const host = run.cluster.hostOf(run.cluster.running("shop_db")[0]) ?? ""
+    const schedule = { ...scheduleOf({ do: "crash", host, wait_ms: 0 }), failover: true }
+    const kindWith = (...checks: ReadonlyArray<chaos.Check<chaos.ClusterRun>>) =>
+      chaos.runSchedule(schedule, checks, { setup, afterRun: hasRow }).failure?.kind
+    expect([kindWith(), kindWith(chaos.always("harmless", () => true))]).toEqual(["afterRun", "afterRun"])
+  })
+
+  it("may disturb the cluster without failing a condition", () => {
+    const afterRun = (cluster: Cluster) => {
+      cluster.failTask(cluster.running("shop_db")[0])
+      cluster.converge()
+      return hasRow(cluster)
+    }
+    expect(chaos.runSchedule(scheduleOf(), [runs("shop_db")], { setup, afterRun }).failure).toBeUndefined()
+  })
+
   it("fails with the message of an assertion, and says if the cluster had not converged", () => {
     const drains = ["worker1", "worker2"].map((host) => ({ do: "drain", host, wait_ms: 1_000 }) as const)
     const failure = failureOf(drains, () => expect.unreachable("no row"))
