@@ -439,6 +439,13 @@ export const differences = {
     swarm: "found at once",
     isSimulated: false,
   },
+  dialsAdvertisedAddress: {
+    area: "Membership",
+    when: "a worker joins a manager on another host that advertises 127.0.0.1",
+    drydock: "the join fails",
+    swarm: "it works, through the address that `swarm join` was given",
+    isSimulated: true,
+  },
   givesUpJoining: {
     area: "Membership",
     when: "joining with a wrong token",

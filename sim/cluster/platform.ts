@@ -210,6 +210,9 @@ export class SimulatedPlatform implements Platform {
       case "answer": {
         const done = this.#asked.get(packet.number)
         this.#asked.delete(packet.number)
+        if (!this.policy.dialsAdvertisedAddress && packet.outcome && Result.isSuccess(packet.outcome))
+          for (const { nodeId, addr } of packet.outcome.success.admission.managers)
+            if (isLoopback(addr)) this.#book.set(nodeId, from)
         done?.(packet.outcome)
       }
     }
@@ -303,7 +306,7 @@ export class SimulatedPlatform implements Platform {
       done(refuse(500, `remote CA does not match fingerprint. Expected: ${parseToken(ask.token)?.digest}`))
       return
     }
-    if (ask.type === "join" && isLoopback(self.advertiseAddr)) {
+    if (ask.type === "join" && isLoopback(self.advertiseAddr) && !this.#staysConnected(node, ask.token)) {
       done(refuse(503, `the manager advertises ${self.advertiseAddr}\n${loopbackHint}`))
       return
     }
@@ -328,6 +331,12 @@ export class SimulatedPlatform implements Platform {
         })),
       )
     })
+  }
+
+  /** Whether a host that joins with this token goes on using the address at which it has reached this manager. */
+  #staysConnected(node: SwarmNode, token: string): boolean {
+    const [swarm] = node.manager?.store.all("clusters") ?? []
+    return !this.policy.dialsAdvertisedAddress && token !== swarm?.JoinTokens?.Manager
   }
 
   #soon(then: () => void): void {
