@@ -51,6 +51,14 @@ export const differences = {
     swarm: "may force an election",
     isSimulated: true,
   },
+  redialsSilentLinks: {
+    area: "Availability",
+    when: "a cut of minutes ends",
+    drydock: "managers dial each other again within seconds",
+    swarm: "the cut-off manager can need a minute or two to return",
+    isSimulated: false,
+    caveat: "a manager's return after a long cut",
+  },
   executesOnce: {
     area: "Availability",
     when: "a request during a change of leader",
