@@ -36,8 +36,8 @@ const guides: Readonly<Record<string, string>> = {
   "volume default": "volumes.md#keep-a-service-with-its-data",
   "volume export": "../guides/backup.md#export-and-import-a-volume",
   "volume import": "../guides/backup.md#export-and-import-a-volume",
-  "volume move": "volumes.md#move-a-volume",
-  "volume use": "volumes.md#when-a-home-is-lost",
+  "volume move": "volume-homes.md#move-a-volume",
+  "volume use": "volume-homes.md#when-a-home-is-lost",
   watch: "../getting-started/terminal.md#the-live-screen",
   why: "../guides/troubleshooting.md",
 }

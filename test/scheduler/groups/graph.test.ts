@@ -1,4 +1,4 @@
-// The expected groups are those of docs/reference/volumes.md, "Keep services on one node".
+// The expected groups are those of docs/reference/volume-homes.md, "Keep services on one node".
 
 import { describe, expect, it } from "vitest"
 import { allTies, firmTies, groupOf, type Reach, servicesOf } from "../../../scheduler/groups/graph.ts"
