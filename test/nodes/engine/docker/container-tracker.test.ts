@@ -92,6 +92,15 @@ test("an exit is blamed on memory only if the kernel has killed a process and th
   }
 })
 
+test.each([
+  ["docker kill", [9], { wasKilled: true }],
+  ["a docker stop that ends in SIGKILL", [15, 9], { wasStopped: true }],
+])("an exit after %s is marked as that", (_, signals, marks) => {
+  const tracker = running()
+  for (const signal of signals) tracker.signalled("c", signal)
+  expect(tracker.died("c", 137)).toEqual([{ type: "exited", containerId: "c", exitCode: 137, ...marks }])
+})
+
 test("a clean exit after a signal from the engine is marked", () => {
   const tracker = running()
   tracker.signalled("c", 1)
