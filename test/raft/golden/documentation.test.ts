@@ -9,7 +9,9 @@ const page = readFileSync(new URL("../../../docs/concepts/raft.md", import.meta.
 describe("docs/concepts/raft.md", () => {
   it("lists every script, and no other", () => {
     const list = page.slice(page.indexOf("## Example scripts"))
-    const listed = [...list.matchAll(/\]\(\.\.\/test\/raft\/golden\/([a-z0-9-]+\.txt)\)/g)].map(([, name]) => name)
+    const listed = [...list.matchAll(/\]\(\.\.\/\.\.\/test\/raft\/golden\/([a-z0-9-]+\.txt)\)/g)].map(
+      ([, name]) => name,
+    )
     const files = readdirSync(folder).filter((name) => name.endsWith(".txt"))
     expect(listed.sort()).toEqual(files.sort())
     expect(page).toContain(`has ${files.length} scripts`)
