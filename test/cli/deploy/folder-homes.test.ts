@@ -3,6 +3,9 @@ import { file, folder } from "../../../core/files/entry.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { onWorker, Shop, server } from "../../support/shop.ts"
 
+/** Any mention of the folder, other than the note on what the simulation assumes. */
+const problemWithFolder = /\/srv\/a(?! is assumed to exist)/
+
 const pgData = "/var/lib/postgresql/data"
 const local = (Inode: string, Birth = "1"): FolderFacts => ({ Inode, Birth, Storage: "local" })
 const nfs = (Inode: string): FolderFacts => ({ Inode, Storage: "network" })
@@ -122,7 +125,7 @@ describe("a database whose node is drained", () => {
     expect(await shop.does(`${move} worker2`)).not.toMatch(/copying|verifying|Warning/)
     await shop.does("compose start")
     expect(state()).toBe("150 on worker2")
-    expect(await why()).not.toContain("/srv/a")
+    expect(await why()).not.toMatch(problemWithFolder)
   })
 })
 
@@ -191,7 +194,7 @@ describe.each([false, true])("a database whose folder is gone (pinned: %s)", (is
     expect(shop.hosts("db")).toEqual([])
     put("worker1", "140", local("restored"))
     expect(state()).toBe("140 on worker1")
-    expect(await why()).not.toContain("/srv/a")
+    expect(await why()).not.toMatch(problemWithFolder)
   })
 
   it("waits also if that happens after its node has answered, until the user accepts it", async () => {
@@ -242,7 +245,7 @@ it("another service starts on a copy, and the deploy and why say so", async () =
   expect(state()).toBe("100 on worker2")
   for (const text of [await shop.deploys(), await why()]) expect(text).toContain("a copy that may be outdated")
   await shop.does("volume use /srv/a worker2")
-  expect(await why()).not.toContain("/srv/a")
+  expect(await why()).not.toMatch(problemWithFolder)
 })
 
 it("the cluster's list of volumes has a folder without an anchor, and a script is warned of it", async () => {

@@ -2,6 +2,9 @@ import { describe, expect, it } from "vitest"
 import * as api from "../../../client/api/index.ts"
 import { Shop, server } from "../../support/shop.ts"
 
+/** Any mention of the folder, other than the note on what the simulation assumes. */
+const problemWithFolder = /\/srv\/a(?! is assumed to exist)/
+
 const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
 const long = (target: string) => ({ type: "bind", source: "/srv/a", target })
 const volumes = { bound: { driver_opts: { type: "none", o: "bind", device: "/srv/a" } }, shared: {} }
@@ -125,7 +128,7 @@ describe("a database on a host folder", () => {
     expect((await shop.run("why")).text).toContain(`shop_db is waiting for its data in /srv/a on ${home}`)
     start()
     expect(row()).toBe("7")
-    expect((await shop.run("why")).text).not.toContain("/srv/a")
+    expect((await shop.run("why")).text).not.toMatch(problemWithFolder)
   })
 
   it("remembers its node through a stop and a manager's restart, and starts empty only after the command that it names", async () => {
@@ -140,7 +143,7 @@ describe("a database on a host folder", () => {
     await shop.does(commandIn(await shop.does("service ps --no-trunc shop_db")))
     shop.settle()
     expect(shop.hosts("db")).toEqual([other])
-    expect((await shop.run("why")).text).not.toContain("/srv/a")
+    expect((await shop.run("why")).text).not.toMatch(problemWithFolder)
   })
 
   it.each(["returns", "is given up"])("waits after down until its lost node %s", async (outcome) => {
@@ -203,7 +206,7 @@ describe("a database on a host folder", () => {
   it("fails over without a warning if the folder is per-node", async () => {
     const { shop } = await database({ deploy: { labels: { [`drydock.volume.${pgData}`]: "per-node" } } })
     await shop.drain("db")
-    expect((await shop.run("why")).text).not.toContain("/srv/a")
+    expect((await shop.run("why")).text).not.toMatch(problemWithFolder)
   })
 
   it("has a first plan that names all nodes with files", async () => {
@@ -211,7 +214,7 @@ describe("a database on a host folder", () => {
     shop.save({ db: { image: "redis:7", restart: "always", volumes: [long("/data")] } })
     expect(await shop.deploys()).toContain("has files on worker1, worker2, which may differ")
     expect(shop.shell("db", "cat /data/row")).toBe("precious")
-    expect((await shop.run("why")).text).not.toContain("/srv/a")
+    expect((await shop.run("why")).text).not.toMatch(problemWithFolder)
   })
 
   it("waits at its first start for another container of that database, but not for a backup program", async () => {
