@@ -78,7 +78,7 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "stop-first does not wait for the old task",
     file: "scheduler/orchestrator/starts.ts",
-    right: "isOccupied(tx, start.slot) ?",
+    right: "isOccupied(tx, start) ?",
     wrong: "false ?",
   },
   {
