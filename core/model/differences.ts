@@ -385,14 +385,14 @@ export const differences = {
   },
   showsEmptyVip: {
     area: "Networking",
-    when: "a missing `VIP` in `network inspect --verbose`",
+    when: "a missing `VIP` in `docker network inspect --verbose`",
     drydock: "empty",
     swarm: "`<nil>` before Docker 29",
     isSimulated: false,
   },
   keepsOwnEndpoint: {
     area: "Networking",
-    when: "`network disconnect --force` of the node's own endpoint, such as `ingress-endpoint`",
+    when: "`docker network disconnect --force` of the node's own endpoint, such as `ingress-endpoint`",
     drydock: "succeeds, but the endpoint stays while the node is on the network",
     swarm: "removes it, even if tasks use the network",
     isSimulated: false,
@@ -414,7 +414,7 @@ export const differences = {
   },
   leavesRaft: {
     area: "Membership",
-    when: "`swarm leave --force` on a manager",
+    when: "`docker swarm leave --force` on a manager",
     drydock: "hands over, and waits up to 8 s to leave Raft; otherwise removed once there is a quorum",
     swarm: "stays an unreachable member until demoted",
     isSimulated: false,

@@ -269,7 +269,8 @@ export function swarmNodeContract(what: string, { makeWorld, patient }: Contract
           "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster",
         )
         expect(cluster.node(1).state).toBe("inactive")
-        const nobody = { ...cluster.joining(1, Worker, 0), remoteAddrs: ["127.0.0.1:1"] }
+        const request = cluster.joining(1, Worker, 0)
+        const nobody = { ...request, remoteAddrs: request.remoteAddrs.map((at) => at.replace(/(:\d+)?$/, ":1")) }
         expect(await cluster.refused((reply) => cluster.node(1).join(nobody, reply))).toMatch(/^Timeout was reached/)
         expect(cluster.node(1).state).toBe("pending")
         await cluster.ok((reply) => cluster.node(1).leave(false, reply))
