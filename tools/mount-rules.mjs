@@ -27,7 +27,7 @@ const locationRules = [
   {
     names: /^(FolderHomes|FormerFolders|Inherited|folderHomeOf|stateOn|preferredNodes|nodeOfLastWriter)$/,
     // Their model, and the code that writes them.
-    isRefusedIn: /^(?!core\/|scheduler\/(data\/|volumes\/(folder-|inherited|preference)|orchestrator\/restart))/,
+    isRefusedIn: /^(?!core\/|scheduler\/(data\/|folders\/|volumes\/(inherited|preference)|orchestrator\/restart))/,
   },
   {
     names: /^(boundVolumes|slotLabelPrefix|Home|DataOn)$/,

@@ -3,7 +3,7 @@ import { ifAnswered } from "../../client/errors.ts"
 import { stackFilter } from "../../client/release/namespace.ts"
 import { linesOf } from "../../client/tasks/output.ts"
 import { cutImportWarning } from "../../scheduler/data/first-imports.ts"
-import { warningText } from "../../scheduler/data/left-folders.ts"
+import { warningText } from "../../scheduler/folders/advice.ts"
 import type { Cli } from "../cli.ts"
 
 /** Call it before these services are removed. The cluster's own warning goes with its service, but the data stays. */

@@ -2,7 +2,7 @@ import * as api from "../../client/api/index.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import type { ShownFolder } from "../../scheduler/data/left-folders.ts"
+import type { ShownFolder } from "../../scheduler/folders/advice.ts"
 import type { Cli } from "../cli.ts"
 import { type Listing, type ListStyle, renderList } from "../format/listing.ts"
 

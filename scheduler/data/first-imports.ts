@@ -5,9 +5,9 @@ import { initFolder } from "../../core/model/data/databases.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { scan, type Work } from "../../core/work.ts"
+import type { DataWarning } from "../folders/advice.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
-import type { DataWarning } from "./left-folders.ts"
 
 /** Nothing shows that a user has checked the data, so the warning has to end by itself. */
 const warning_ms = hours(24)

@@ -20,10 +20,6 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { newestOf } from "../tasks.ts"
-import { boundVolumes } from "../volumes/binding.ts"
-import { claimsOfTask } from "../volumes/claims.ts"
-import { preferredNodes } from "../volumes/preference.ts"
 import {
   awaitsAnswersFor,
   filesScore,
@@ -35,7 +31,11 @@ import {
   obstacleOn,
   runsAlone,
   stateOn,
-} from "./folders.ts"
+} from "../folders/rules.ts"
+import { newestOf } from "../tasks.ts"
+import { boundVolumes } from "../volumes/binding.ts"
+import { claimsOfTask } from "../volumes/claims.ts"
+import { preferredNodes } from "../volumes/preference.ts"
 import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
 import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 

@@ -11,10 +11,10 @@ import type {
   VolumeRecord,
 } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import type { ShownFolder } from "../data/left-folders.ts"
+import type { ShownFolder } from "../folders/advice.ts"
+import { anchoredFolder } from "../folders/anchors.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
-import { anchoredFolder } from "./host-folders.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
 import { originStatus } from "./project-files/words.ts"
 import { copyOn, hostOf } from "./records.ts"

@@ -9,8 +9,8 @@ import { volumeLabel } from "../../../core/model/labels/volume-labels.ts"
 import { attachingLabel, oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
-import { foldersOf } from "../../../scheduler/data/folders.ts"
 import { writesToHost } from "../../../scheduler/data/holdings.ts"
+import { foldersOf } from "../../../scheduler/folders/rules.ts"
 import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 
 /** How the container of `compose run` differs from those of its service. */

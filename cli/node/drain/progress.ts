@@ -4,7 +4,7 @@ import { limits } from "../../../core/limits.ts"
 import { isOnNode, isToRun } from "../../../core/model/task-state.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { slotCondition } from "../../../scheduler/condition/slot.ts"
-import { waitsForFolder } from "../../../scheduler/data/left-folders.ts"
+import { waitsForFolder } from "../../../scheduler/folders/advice.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import { DrainMoves } from "./moves.ts"
 

@@ -1,4 +1,4 @@
-// What the cluster knows of the host folders that a project mounts. The rules are in scheduler/data/folders.ts.
+// What the cluster knows of the host folders that a project mounts. The rules are in scheduler/folders/rules.ts.
 
 /** "unknown": the node cannot see its engine's files, or the folder does not respond. */
 export const folderStates = ["missing", "empty", "filled", "unknown"] as const

@@ -2,7 +2,7 @@ import { isDataFolder, isSameDatabase } from "../../../core/model/data/databases
 import { hasShareLabel, shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
-import { type FolderUse, foldersOf } from "../../../scheduler/data/folders.ts"
+import { type FolderUse, foldersOf } from "../../../scheduler/folders/rules.ts"
 import type { FolderWriter } from "../../engine/volumes.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import { serviceSpecOf } from "../service-spec.ts"

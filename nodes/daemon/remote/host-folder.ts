@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises"
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { folderStateOf } from "../../../scheduler/volumes/folder-orders.ts"
+import { folderStateOf } from "../../../scheduler/folders/orders.ts"
 import { folderId, type NodeFolder } from "../../protocol/node-folder.ts"
 import type { EngineRunner } from "../engine/engine-runner.ts"
 import { inspectVolume } from "./engine-volumes.ts"

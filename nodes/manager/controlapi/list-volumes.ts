@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { each, type Work } from "../../../core/work.ts"
 import { cutImports } from "../../../scheduler/data/first-imports.ts"
-import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/data/left-folders.ts"
+import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/folders/advice.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
 import {
   type ClusterVolumes,

@@ -13,9 +13,9 @@ import { noLogin } from "../../../core/registry-auth.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { portConflictAmong, portConflictMessage, publishesThroughIngress } from "../../../scheduler/allocator/ports.ts"
-import { formerFoldersOf, noteFormerFolders } from "../../../scheduler/data/former-folders.ts"
 import { volumeWarnings } from "../../../scheduler/data/warnings.ts"
 import { keepsRun } from "../../../scheduler/dependencies/run-once.ts"
+import { formerFoldersOf, noteFormerFolders } from "../../../scheduler/folders/former.ts"
 import {
   deleteRevisions,
   firstDeploy,

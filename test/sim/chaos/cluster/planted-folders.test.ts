@@ -1,14 +1,14 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as facts from "../../../../core/model/data/folders.ts"
-import * as homes from "../../../../scheduler/data/folder-homes.ts"
-import * as rules from "../../../../scheduler/data/folders.ts"
+import * as homes from "../../../../scheduler/folders/homes.ts"
+import * as rules from "../../../../scheduler/folders/rules.ts"
 import { folderKinds, runFolderSteps } from "../../../../sim/chaos/volumes/folders.ts"
 import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 
 vi.mock("../../../../core/model/data/folders.ts", { spy: true })
-vi.mock("../../../../scheduler/data/folder-homes.ts", { spy: true })
-vi.mock("../../../../scheduler/data/folders.ts", { spy: true })
+vi.mock("../../../../scheduler/folders/homes.ts", { spy: true })
+vi.mock("../../../../scheduler/folders/rules.ts", { spy: true })
 afterEach(() => void vi.resetAllMocks())
 
 function failureOf(seed: number): string {

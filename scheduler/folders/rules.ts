@@ -3,7 +3,7 @@
  *
  * 1. A single replica returns to the node where it has last run, its "folder home", if that can take it.
  * 2. Otherwise all nodes are asked, and it prefers one with files. Constraints and the homes of volumes come first.
- * 3. A replica that leaves its files for an empty folder or a copy, or finds its own emptied, gets a warning (folder-homes.ts).
+ * 3. A replica that leaves its files for an empty folder or a copy, or finds its own emptied, gets a warning (homes.ts).
  * 4. A known database with one replica waits instead, if that is its data folder. Another node's must be the same one.
  * 5. Whoever empties a folder after `down`, `stop` or a scaling to 0 means it, so that causes no wait.
  *

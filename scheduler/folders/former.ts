@@ -5,7 +5,7 @@ import type { FolderHome } from "../../core/model/data/folders.ts"
 import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { foldersOf } from "./folders.ts"
+import { foldersOf } from "./rules.ts"
 
 /** Nothing reports that a folder was deleted, so the oldest go. */
 const remembered_max = 100

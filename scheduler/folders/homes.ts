@@ -1,4 +1,4 @@
-// What a start adds to the record of a replica's host folders. The rules are in folders.ts.
+// What a start adds to the record of a replica's host folders. The rules are in rules.ts.
 
 import {
   compareFolders,
@@ -29,7 +29,7 @@ import {
   obstacleOn,
   runsAlone,
   stateOn,
-} from "./folders.ts"
+} from "./rules.ts"
 
 interface Start {
   readonly reader: Reader

@@ -1,4 +1,4 @@
-// Collects the facts for the rules in ../data/folders.ts.
+// Collects the facts for the rules in rules.ts.
 
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
@@ -7,7 +7,11 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { each, scan, type Work } from "../../core/work.ts"
-import { homeAfterStart, noteStop, putFolderHome } from "../data/folder-homes.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+import { isDesiredRunning } from "../tasks.ts"
+import { copies_max } from "../volumes/records.ts"
+import { homeAfterStart, noteStop, putFolderHome } from "./homes.ts"
+import { withLooks } from "./orders.ts"
 import {
   canAnswer,
   databaseFoldersOf,
@@ -17,11 +21,7 @@ import {
   mountingSpec,
   runsAlone,
   stateOn,
-} from "../data/folders.ts"
-import type { ControlLoop, CycleInput } from "../loop.ts"
-import { isDesiredRunning } from "../tasks.ts"
-import { withLooks } from "./folder-orders.ts"
-import { copies_max } from "./records.ts"
+} from "./rules.ts"
 
 /** How long a silent node can delay a start. */
 const survey_ms_max = seconds(5)

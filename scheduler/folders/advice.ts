@@ -14,8 +14,8 @@ import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { acceptsNode } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
-import { isHalted, putFolderHome } from "./folder-homes.ts"
-import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./folders.ts"
+import { isHalted, putFolderHome } from "./homes.ts"
+import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
 
 export interface DataWarning {
   /** Tells the warnings of one service apart. */

@@ -16,7 +16,10 @@ import type { Applied } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { putFolderHome } from "../data/folder-homes.ts"
+import { isEqualSpec } from "../spec-equality.ts"
+import { isDesiredRunning } from "../tasks.ts"
+import { copies_max } from "../volumes/records.ts"
+import { putFolderHome } from "./homes.ts"
 import {
   canAnswer,
   databaseFoldersOf,
@@ -26,10 +29,7 @@ import {
   homeFacts,
   mountingSpec,
   stateOn,
-} from "../data/folders.ts"
-import { isEqualSpec } from "../spec-equality.ts"
-import { isDesiredRunning } from "../tasks.ts"
-import { copies_max } from "./records.ts"
+} from "./rules.ts"
 
 /**
  * - `first`: a new task's survey. It stands until the task has a node, so a node that joins meanwhile answers too.
