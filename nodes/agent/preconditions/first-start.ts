@@ -1,4 +1,10 @@
-import { isDataFolder, isSameDatabase } from "../../../core/model/data/databases.ts"
+import {
+  imageNameOf,
+  isDataFolder,
+  isUsualFolder,
+  rowOfFolders,
+  rowOfImage,
+} from "../../../core/model/data/databases.ts"
 import { hasShareLabel, shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { stackNameOf } from "../../../core/model/stack.ts"
@@ -53,6 +59,13 @@ const isRival = (spec: ServiceSpec, use: FolderUse, writer: FolderWriter): boole
   stackNameOf({ Labels: writer.labels }) !== stackNameOf(spec) &&
   !hasShareLabel(writer.labels) &&
   isSameDatabase(spec, use, writer)
+
+function isSameDatabase(spec: ServiceSpec, own: FolderUse, other: FolderWriter): boolean {
+  const row = rowOfImage(imageNameOf(spec))
+  const usual = row ?? rowOfFolders([own.target])
+  if (other.target !== own.target && !(usual && isUsualFolder(usual, other.target))) return false
+  return !row || row.family === rowOfImage(other.image)?.family || /^(sha256:)?[\da-f]{12,}$/.test(other.image)
+}
 
 function describeRival({ Name }: ServiceSpec, { folder }: FolderUse, { name, labels }: FolderWriter): string {
   const service = labels["com.docker.swarm.service.name"]

@@ -1,0 +1,54 @@
+// Which programs a container's command runs, as far as its words show.
+
+/** One program of a command, without its folder. */
+export interface Call {
+  readonly program: string
+  readonly args: ReadonlyArray<string>
+}
+
+const shell = /^(ba|a|da|z)?sh$/
+/** Words after which the real program follows. */
+const wrapper = /^(exec|env|nohup|nice|time|tini|dumb-init|busybox|if|then|elif|else|while|until|do|!|\{)$/
+const wrapperWithArgument = /^(gosu|su-exec|su|runuser|timeout)$/
+const usualEntrypoint = /^docker-entrypoint(\.sh)?$/
+
+/** Programs of the shell and its toolbox, which start no server. */
+export const plainTools =
+  /^(sleep|tail|cat|echo|printf|true|false|test|\[\[?|ls|du|df|cp|mv|rm|mkdir|touch|chown|chmod|tar|gzip|gunzip|date|grep|sed|find|wget|curl|set|export|cd|exit|wait|for|fi|done|\}|:)$/
+
+const nameOf = (word: string): string => word.replace(/^.*\//, "")
+
+/** A call without a program passes its flags to the image's own server. */
+export function callsOf(words: ReadonlyArray<string>): ReadonlyArray<Call> {
+  const [first = "", ...args] = words
+  const program = nameOf(first)
+  if (words.length === 0 || first.startsWith("-")) return [{ program: "", args: words }]
+  if (usualEntrypoint.test(program)) return callsOf(args)
+  if (program.includes("entrypoint") && args.length > 0) return [{ program, args }, ...callsOf(args)]
+
+  const operands = args.slice(args.findIndex((word) => !word.startsWith("-")) >>> 0)
+  if (/^\w+=/.test(first) || wrapper.test(program)) return operands.length > 0 ? callsOf(operands) : []
+  const scriptAt = args.findIndex((word) => /^-[a-z]*c[a-z]*$/.test(word)) + 1
+  const takesScript = shell.test(program) || program === "su"
+  if (takesScript && scriptAt > 0) return callsOfScript(args.slice(scriptAt).join(" "))
+  if (wrapperWithArgument.test(program) && operands.length > 1)
+    return callsOf(operands.slice(1).filter((word) => word !== "--"))
+  return shell.test(program) && operands.length > 0 ? callsOf(operands) : [{ program, args }]
+}
+
+function callsOfScript(script: string): ReadonlyArray<Call> {
+  const code = script
+    .replace(/\\\n|(^|\s)#.*|\d?>&\d|&>/g, " ")
+    .replace(/\b(echo|printf)\s+("[^"]*"|'[^']*')/g, "$1")
+    .replace(/["']/g, "")
+  return code
+    .split(/[;&|\n`]|\$?\(|\)\S*/)
+    .map((command) => command.split(/\s+/).filter(Boolean))
+    .flatMap((command) => (command.length > 0 ? callsOf(command) : []))
+}
+
+/** Whether the command is a shell, or a file that may be a script. */
+export const startsWithScript = ([first = "", second = ""]: ReadonlyArray<string>): boolean =>
+  [first, usualEntrypoint.test(nameOf(first)) || wrapper.test(nameOf(first)) ? second : ""].some(
+    (word) => shell.test(nameOf(word)) || /^[^-].*\.(sh|bash|py)$|^\.?\//.test(word),
+  )

@@ -1,0 +1,204 @@
+/*
+ * Which containers run a database's server, on which directory, and which two must not run on one.
+ *
+ * 1. A server has its image's own command, or one that names the server.
+ * 2. Known clients, backup programs and the shell's tools are none.
+ * 3. Any other command leaves it open. It counts as a server only outside its own project. So does the own command of an
+ *    unknown image, except beside another container of that very image.
+ * 4. The label drydock.share allows any two.
+ */
+
+import { cleanPath } from "../../go/path.ts"
+import { hasShareLabel } from "../labels/volume-labels.ts"
+import { deployedImageLabel } from "../lifecycle.ts"
+import { boundDevice, type MountUse, usesOf } from "../mounts.ts"
+import type { ServiceSpec } from "../service.ts"
+import { stackNameOf } from "../stack.ts"
+import { type Call, callsOf, plainTools, startsWithScript } from "./command-line.ts"
+import { type DatabaseRow, databaseTable, fileTools } from "./database-table.ts"
+import {
+  chosenFolder,
+  imageNameOf,
+  isUsualFolder,
+  isWithin,
+  repositoryOf,
+  rowOfFolders,
+  rowOfImage,
+} from "./databases.ts"
+
+/** A mount, with the place that it shows: see `placeOfVolume`. */
+export interface PlacedMount {
+  readonly target: string
+  readonly place: string
+  readonly isWritable: boolean
+}
+
+/** What is known of a container, from its service or from its engine. */
+export interface Program<Mount extends PlacedMount = PlacedMount> {
+  /** The name by which its image is recognized. */
+  readonly image: string
+  /** Equal for two containers of one image. */
+  readonly imageId: string
+  /** Empty if it has its image's own. */
+  readonly command: ReadonlyArray<string>
+  /** That of its image, which only an engine knows. */
+  readonly imageCommand?: ReadonlyArray<string>
+  readonly env: ReadonlyArray<string>
+  readonly mounts: ReadonlyArray<Mount>
+  readonly project: string | undefined
+  readonly hasShareLabel: boolean
+}
+
+export interface Server {
+  readonly family: string
+  /** False if its command leaves it open. */
+  readonly isCertain: boolean
+  /** Redis and its kin. */
+  readonly canShare: boolean
+  /** Its data directory, as a place. Two nodes have the same one only on network storage. */
+  readonly directory: string
+  readonly project: string | undefined
+  readonly hasShareLabel: boolean
+  /** Its image, if it runs that image's own command. */
+  readonly ownImage: string | undefined
+}
+
+/** `mount`: the one with its data. */
+export type MountedServer<Mount extends PlacedMount = PlacedMount> = Server & { readonly mount: Mount }
+
+/**
+ * A place is a path on a node, or an address on network storage. Two volumes with the same device have the same place.
+ * `folder`: where the engine keeps the volume's files.
+ */
+export function placeOfVolume(
+  name: string,
+  options: Readonly<Record<string, string>> = {},
+  folder = `/var/lib/docker/volumes/${name}/_data`,
+): string {
+  const { type = "", o = "", device } = options
+  if (!device || !/^(nfs4?|cifs|smb3|ceph|glusterfs)$/.test(type)) return boundDevice(options) ?? folder
+  const [, host = "", path = ""] = /^(?:\/\/([^/]+)|[^/]*:)?(.*)$/.exec(device) ?? []
+  const address = host || /^([^/]+):/.exec(device)?.[1] || /(?:^|,)addr=([^,]+)/.exec(o)?.[1]
+  return `${address}:${cleanPath(path)}`
+}
+
+export const placeBelow = (place: string, path = ""): string => cleanPath(`${place}/${path}`)
+
+export type PlacedUse = MountUse & PlacedMount
+
+/** The place is empty if each container has its own, as with a tmpfs. Templates are not expanded. */
+function placed(use: MountUse): PlacedUse {
+  const { Subpath, DriverConfig } = use.mount.VolumeOptions ?? {}
+  const root = use.hostPath ?? (use.volume && placeOfVolume(use.volume, DriverConfig?.Options))
+  return { ...use, place: root ? placeBelow(root, Subpath) : "" }
+}
+
+export function programOf(spec: ServiceSpec): Program<PlacedUse> {
+  const { Image = "", Command = [], Args = [], Env = [], Labels } = spec.TaskTemplate.ContainerSpec ?? {}
+  return {
+    image: imageNameOf(spec),
+    imageId: spec.Labels?.[deployedImageLabel] ?? Image,
+    command: [...Command, ...Args],
+    env: Env,
+    mounts: usesOf(spec).map(placed),
+    project: stackNameOf(spec),
+    hasShareLabel: hasShareLabel(spec.Labels) || hasShareLabel(Labels),
+  }
+}
+
+/** Undefined if the service is no server, or keeps its data in no mount that another container could have. */
+export const serverOfService = (spec: ServiceSpec): MountedServer<PlacedUse> | undefined =>
+  spec.TaskTemplate.ContainerSpec?.Mounts?.length ? serverOf(programOf(spec)) : undefined
+
+export function serverOf<Mount extends PlacedMount>(program: Program<Mount>): MountedServer<Mount> | undefined {
+  const row = rowOf(program)
+  const role = row && roleOf(row, program)
+  if (row === undefined || role === "client") return undefined
+
+  const path = dataPathOf(row, program)
+  const [mount] = program.mounts
+    .filter(({ target }) => path !== undefined && isWithin(path, target))
+    .sort((a, b) => b.target.length - a.target.length)
+  if (!mount?.isWritable || !mount.place) return undefined
+  const directory = placeBelow(mount.place, path?.slice(mount.target.length))
+  const { family, canShare = false } = row
+  const { project, hasShareLabel, command, imageId } = program
+  const ownImage = command.length === 0 ? imageId : undefined
+  return { family, isCertain: role === "server", canShare, directory, project, hasShareLabel, ownImage, mount }
+}
+
+/** Whether two count as servers of one data directory, if they see the same disk. Ask `canShare` too. */
+export function areRivalServers(a: Server, b: Server): boolean {
+  if (a.family !== b.family || a.directory !== b.directory) return false
+  if (a.hasShareLabel || b.hasShareLabel) return false
+  const isOneProject = a.project !== undefined && a.project === b.project
+  const isOneProgram = a.ownImage !== undefined && a.ownImage === b.ownImage
+  return !isOneProject || (a.isCertain && b.isCertain) || isOneProgram
+}
+
+/** Whether it is a database's client, or a program such as restic that works on the files of others. */
+export function isKnownClient(program: Program): boolean {
+  const row = rowOf(program)
+  const calls = callsIn(program)
+  const isClient = ({ program }: Call): boolean => fileTools.test(program) || !!row?.clients?.test(program)
+  if (row && roleOf(row, program) === "server") return false
+  return isToolImage(program) || (calls.some(isClient) && calls.every((call) => isClient(call) || isPlain(call)))
+}
+
+/** Whether the compose file gives a database a shell or a script to run, and not just its server with flags. */
+export function runsScript(spec: ServiceSpec): boolean {
+  const program = programOf(spec)
+  const row = rowOf(program)
+  const isOther = (call: Call): boolean => call.program !== "" && !row?.servers.test(call.program)
+  return startsWithScript(program.command) && callsOf(program.command).some(isOther)
+}
+
+const isPlain = ({ program, args }: Call): boolean => plainTools.test(program) && !args.includes("-exec")
+
+const isToolImage = ({ image }: Program): boolean => !rowOfImage(image) && fileTools.test(repositoryOf(image))
+
+/** Flags alone go to the image's own command. */
+function callsIn({ command, imageCommand = [] }: Program): ReadonlyArray<Call> {
+  return callsOf(command).flatMap((call) => (call.program === "" ? callsOf([...imageCommand, ...call.args]) : call))
+}
+
+function rowOf(program: Program): DatabaseRow | undefined {
+  const targets = program.mounts.flatMap(({ target, isWritable }) => (isWritable ? target : []))
+  const known = rowOfImage(program.image) ?? rowOfFolders(targets)
+  if (known !== undefined || targets.length === 0) return known
+  // "start" is too common a word to show a database.
+  const names = callsIn(program).flatMap(({ program }) => (program === "start" ? [] : program))
+  return databaseTable.findLast(({ servers }) => names.some((name) => servers.test(name)))
+}
+
+function roleOf(row: DatabaseRow, program: Program): "server" | "client" | "open" {
+  const isQuestion = ({ program, args }: Call): boolean =>
+    args.some((word) => /^(--version|--help|--sentinel|-V)$/.test(word)) ||
+    (program === "pg_ctl" && !args.some((word) => /^(re)?start$/.test(word)))
+  const calls = callsIn(program).filter((call) => !isQuestion(call))
+  if (calls.length === 0) return "client"
+  if (calls.some((call) => row.servers.test(call.program))) return "server"
+
+  const hasOwnCommand = callsOf(program.command).some((call) => call.program === "")
+  if (hasOwnCommand && rowOfImage(program.image)) return "server"
+  const isClient = (call: Call): boolean =>
+    isPlain(call) || fileTools.test(call.program) || !!row.clients?.test(call.program)
+  return isToolImage(program) || calls.every(isClient) ? "client" : "open"
+}
+
+/** The data directory in the container. */
+function dataPathOf(row: DatabaseRow, { image, command, imageCommand = [], env, mounts }: Program): string | undefined {
+  const chosen = chosenFolder(row, { Env: env, Args: command.length > 0 ? command : imageCommand })
+  if (chosen !== undefined) return chosen
+  const [target] = mounts
+    .flatMap(({ target, isWritable }) => (isWritable && isUsualFolder(row, target) ? target : []))
+    .sort((a, b) => b.length - a.length)
+  if (target === undefined) return undefined
+
+  if (target === "/var/lib/postgresql" && rowOfImage(image)) {
+    // Before version 18, the image's own volume hides this mount.
+    const major = /:(?:.*pg)?(\d+)[^/]*$/.exec(image.replace(/@.*/, ""))?.[1]
+    return Number(major) < 18 ? undefined : `${target}/${major ?? "latest"}/docker`
+  }
+  return row.directories?.find((directory) => isWithin(directory, target)) ?? target
+}
