@@ -23,6 +23,16 @@ export interface ContainerStatus {
   readonly ExitCode?: number
 }
 
+export interface OtherServer {
+  /** Orders the reports. */
+  readonly Number: number
+  /** Absent once it has stopped. */
+  readonly Container?: string
+  readonly Remedy?: string
+  /** Both are Redis or its kin. */
+  readonly CanShare?: true
+}
+
 /** Err: why the task failed or is pending. Timestamp: by the reporter's clock. */
 export interface TaskStatus {
   readonly Timestamp: string
@@ -56,6 +66,8 @@ export interface TaskStatus {
   readonly ImportingSince?: string
   /** When the kernel last killed one of its processes for memory, to a minute (not shown by the Engine API). */
   readonly OutOfMemoryAt?: string
+  /** Of a database, once its node has seen a second server on its data (not shown by the Engine API). */
+  readonly OtherServer?: OtherServer
   /** The answer to `Task.Prefetch` (not shown by the Engine API). */
   readonly Prefetched?: { readonly Revision: number; readonly Failure?: Incident }
 }

@@ -23,6 +23,7 @@ import {
   isPruned,
   isSubnetTaken,
 } from "../engine/engine.ts"
+import type { ListedContainer } from "../engine/writers.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import {
   type Container,
@@ -37,6 +38,7 @@ import {
 } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
+import { Gate } from "./gate/gate.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
 import type { Demand } from "./open-pulls.ts"
 import { asUnderstood, refusalOf } from "./permission.ts"
@@ -120,7 +122,8 @@ export class TaskController implements LocalTask {
   readonly #fileTimes = new FileTimes()
   /** The engine creates missing folders with the container too. A disk may go away later, so the start has its own check. */
   readonly #beforeCreate = new NeededFolders()
-  readonly #beforeStart = preconditionsOfStart(this.#fileTimes)
+  readonly #gate = new Gate()
+  readonly #beforeStart = preconditionsOfStart(this.#fileTimes, this.#gate)
   readonly #health: TaskHealth
   #retirement: LocalTask["retirement"]
   #awaited: ReadonlyArray<string> = []
@@ -192,6 +195,10 @@ export class TaskController implements LocalTask {
   get mayWrite(): boolean {
     const { state, isRevived } = this.#container ?? {}
     return Boolean(state === "running" || isRevived || this.#busy === "start" || this.#hooks?.steps.isRunning)
+  }
+
+  get listedContainer(): ListedContainer | undefined {
+    return this.#gate.container
   }
 
   get hasRun(): boolean {
@@ -286,6 +293,14 @@ export class TaskController implements LocalTask {
 
   volumeChanged(news: TaskVolume): void {
     this.#progress.showVolumeNews(news)
+  }
+
+  /** Reports a second server on the data of a database that runs. */
+  lookForOtherServer(now: Instant): void {
+    if (this.#container?.state !== "running" || this.#shouldStop || this.status.State !== "running") return
+    this.#gate.findOtherServer(this.#launchOf(now, this.#container.id), (found) =>
+      this.#progress.showOtherServer(found),
+    )
   }
 
   drained(): void {
@@ -585,8 +600,15 @@ export class TaskController implements LocalTask {
 
   /** Starts the container once its preconditions are met. */
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
+    const launch = this.#launchOf(now, containerId)
+    const verdict = firstUnmet(this.#beforeStart, launch)
+    this.#progress.showWait(now, firstObstacle(this.#beforeStart, launch))
+    return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
+  }
+
+  #launchOf(now: Instant, containerId: string): Launch {
     const { node, policy, controllers, volumes } = this.#options
-    const launch: Launch = {
+    return {
       now,
       containerId,
       name: this.#name,
@@ -599,9 +621,6 @@ export class TaskController implements LocalTask {
       controllers,
       volumes,
     }
-    const verdict = firstUnmet(this.#beforeStart, launch)
-    this.#progress.showWait(now, firstObstacle(this.#beforeStart, launch))
-    return this.#follow(now, verdict, () => ({ op: "start", containerId, ...(this.hasData && { mayImport: true }) }))
   }
 
   /** Does what the verdict of a precondition says. */

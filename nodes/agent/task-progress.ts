@@ -4,6 +4,7 @@ import type { CheckResult } from "../../core/model/check.ts"
 import { type TaskVolume, taskVolumes_max, volumeText_max } from "../../core/model/data/kept-volumes.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Incident } from "../../core/model/history.ts"
+import type { OtherServer } from "../../core/model/task.ts"
 import { isTerminal, stateRank, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import type { Container } from "./container.ts"
 
@@ -79,6 +80,18 @@ export class TaskProgress {
     const { Spared } = this.#status
     if (Spared?.Since !== Since)
       this.#status = { ...this.#status, Spared: { Number: (Spared?.Number ?? 0) + 1, ...(Since && { Since }) } }
+  }
+
+  /** Returns whether that is news. */
+  showOtherServer(found: Omit<OtherServer, "Number">): boolean {
+    const { State, OtherServer: known } = this.#status
+    if (State !== "running" || known?.Container === found.Container?.slice(0, 255)) return false
+    const texts = found.Container && {
+      Container: found.Container.slice(0, 255),
+      Remedy: found.Remedy?.slice(0, 700) ?? "",
+    }
+    this.#status = { ...this.#status, OtherServer: { Number: (known?.Number ?? 0) + 1, ...found, ...texts } }
+    return true
   }
 
   showUnhealthy(): void {

@@ -1,4 +1,4 @@
-import { earliest, type Instant, type Millis, minutes, toRfc3339 } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis, minutes, seconds, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { factsIn } from "../../core/model/data/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
@@ -27,6 +27,9 @@ export interface TasksOptions {
 
 /** A worker may be killed at every request, and each report is written to the Raft log. */
 const memoryReport_ms_min = minutes(1)
+
+/** How often a node looks for a second server beside each of its databases. */
+const serverLook_ms = seconds(20)
 
 /** An agent's tasks: matches assignments with containers, drives a controller for each, and collects their statuses. */
 export class Tasks {
@@ -59,6 +62,7 @@ export class Tasks {
   /** Undefined until the engine has listed its containers. */
   #found: FoundContainers | undefined
   #isShuttingDown = false
+  #lookedForServersAt: Instant | undefined
   /** When the managers were recovered, as the last leader has said. */
   #restoredAt: number | undefined
   /** Until a leader has sent assignments to this process, it cannot rule out a recovery. */
@@ -91,6 +95,12 @@ export class Tasks {
 
   wake(): void {
     this.trends.wake(this.#now)
+    // This needs no timer, because every heartbeat wakes the agent.
+    this.#lookedForServersAt ??= this.#now
+    if (this.#now - this.#lookedForServersAt >= serverLook_ms) {
+      this.#lookedForServersAt = this.#now
+      for (const controller of this.controllers.values()) controller.lookForOtherServer(this.#now)
+    }
     for (let due = this.#timers.take(this.#now); due !== undefined; due = this.#timers.take(this.#now)) {
       this.#drive(due.item)
     }

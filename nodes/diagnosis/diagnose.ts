@@ -7,7 +7,7 @@ import { closedPortProblems } from "./closed-ports.ts"
 import { killedProcesses, repeatedCrashes, withKilledProcesses } from "./crashes.ts"
 import { depthOf, withDependencies } from "./dependencies.ts"
 import { type ClusterFacts, type Consequence, isProblem, type ProblemOrConsequence } from "./facts.ts"
-import { dataProblems } from "./folders.ts"
+import { dataProblems, secondServers } from "./folders.ts"
 import { withLastingOutages } from "./lasting-outages.ts"
 import { managersProblem } from "./managers.ts"
 import { networkProblems } from "./network.ts"
@@ -30,6 +30,7 @@ export function* diagnose(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
   for (const service of facts.reader.all("services")) {
     findings.push(...(yield* examineService(facts, room, service)))
     ofContainers.push(...(yield* revivedContainers(facts, service)), ...(yield* sparedReplicas(facts, service)))
+    ofContainers.push(...secondServers(facts, service))
     ofContainers.push(...dataProblems(facts, service), ...(yield* killedProcesses(facts, service)))
     yield
   }

@@ -50,3 +50,18 @@ export const heldStarts = (
       Cause: `${service.Spec.Name} on ${hostOf(reader, NodeID)} is ${Status.Err}`,
       Advice: `it starts by itself once ${Status.Err?.startsWith("waiting for its checkout") ? "the folder is back" : "that container has stopped"}`,
     }))
+
+/** Databases beside which somebody has started a second server. */
+export const secondServers = (facts: ClusterFacts, service: Service): ReadonlyArray<Problem> =>
+  facts.reader.find("tasks", "service", service.ID).flatMap(({ ID, NodeID = "", Status }): Problem | [] => {
+    const { Container, Remedy = "", CanShare } = Status.OtherServer ?? {}
+    if (Container === undefined || Status.State !== "running" || isOutOfAction(facts, NodeID)) return []
+    const harm = CanShare ? "so each replaces the files that the other has saved" : "which destroys the data"
+    return {
+      ...about("volume", ofService(service), `second server ${ID}`),
+      ...(CanShare && { Level: "warning" }),
+      Nodes: [NodeID],
+      Cause: `${service.Spec.Name} and the container ${Container} on ${hostOf(facts.reader, NodeID)} run on one data directory, ${harm}`,
+      Advice: CanShare ? "give each its own folder or volume" : `${Remedy}. Then check the data, or restore a backup`,
+    }
+  })

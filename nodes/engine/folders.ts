@@ -1,8 +1,7 @@
 // What real and simulated hosts answer about a host folder.
 
-import { isWithin } from "../../core/model/data/databases.ts"
 import { type FolderFacts, type FolderState, isReportablePath } from "../../core/model/data/folders.ts"
-import type { FolderJob, FolderWriter, Inspected } from "./volumes.ts"
+import type { FolderJob, Inspected } from "./volumes.ts"
 
 const foundAs = { missing: "absent", empty: "plain", filled: "plain", unknown: "not-local" } as const
 
@@ -12,11 +11,9 @@ export interface FoundFolder {
   readonly listing?: string | undefined
 }
 
-/** `all`: the writers of any folder, by its real path. */
 export function inspectedFolder(
   { name, id, path = name }: FolderJob,
   { state, facts, listing }: FoundFolder,
-  all: ReadonlyArray<FolderWriter>,
 ): Inspected {
   const { RealPath = path, ...others } = facts ?? {}
   return {
@@ -26,7 +23,6 @@ export function inspectedFolder(
     found: foundAs[state],
     isEmpty: state === "empty",
     containers: [],
-    writers: all.filter(({ folder }) => isWithin(folder, RealPath) || isWithin(RealPath, folder)),
     ...(facts && state === "filled" && { facts: isReportablePath(RealPath) ? facts : others }),
     ...(listing && { listing }),
   }

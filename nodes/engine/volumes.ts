@@ -5,6 +5,7 @@ import type { MovePeer } from "../../core/model/data/volume-orders.ts"
 import { hasShareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
 import type { VolumeContent } from "../protocol/node-volumes.ts"
+import type { WriterListing } from "./writers.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
 export interface VolumeJob {
@@ -16,7 +17,7 @@ export interface VolumeJob {
 export interface FolderJob extends VolumeJob {
   /** If the name is not its path. */
   readonly path?: string | undefined
-  readonly wants?: "writers" | "listing" | undefined
+  readonly wants?: "listing" | undefined
 }
 
 /** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
@@ -30,6 +31,8 @@ export type VolumeCommand =
   | { readonly op: "list" }
   /** First writes the mark that `markToWrite` returns. It also takes the path of a host folder. */
   | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & FolderJob)
+  /** `name` is the ID of a container. It needs no order, and `writers` answers it. */
+  | ({ readonly op: "list-writers" } & VolumeJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
   /** Accepts passes from one node. `receiving` answers it, and `sealed` follows the last pass. */
@@ -90,15 +93,6 @@ export function mountingContainer(name: string, labels: Labels, writes: boolean)
   return { name, ...(service && { service }), ...(nodeId && { nodeId }), ...(allowsWriters && { allowsWriters }) }
 }
 
-/** A running container's writable mount of a host folder. */
-export interface FolderWriter {
-  readonly name: string
-  readonly image: string
-  readonly labels: Labels
-  readonly folder: string
-  readonly target: string
-}
-
 export type PassProgress = Pick<MoveProgress, "Bytes" | "DoneBytes" | "Size">
 
 export type VolumeEvent =
@@ -114,11 +108,12 @@ export type VolumeEvent =
             readonly isEmpty?: boolean
             readonly containers: ReadonlyArray<MountingContainer>
             /** Only of a host folder. */
-            readonly writers?: ReadonlyArray<FolderWriter>
             readonly facts?: FolderFacts
             /** A digest of the names and sizes of its files. */
             readonly listing?: string
           }
+        /** It has no listing if the container does not exist. */
+        | { readonly type: "writers"; readonly listing: WriterListing | undefined }
         | { readonly type: "merged"; readonly note: string | undefined }
         | { readonly type: "copied" }
         | { readonly type: "receiving" }
@@ -137,6 +132,8 @@ export interface MarksListed {
 }
 
 export type Inspected = Extract<VolumeEvent, { readonly type: "inspected" }>
+
+export type WritersListed = Extract<VolumeEvent, { readonly type: "writers" }>
 
 export const contentOf = ({ isEmpty = false, containers }: Inspected): VolumeContent => ({
   IsEmpty: isEmpty,

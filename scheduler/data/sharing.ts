@@ -7,6 +7,7 @@ import { isKnownDatabase } from "../../core/model/data/databases.ts"
 import { filesImageOf } from "../../core/model/data/project-files.ts"
 import type { Sharing } from "../../core/model/data/volume-orders.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { hasShareLabel, overlapLabel } from "../../core/model/labels/volume-labels.ts"
 import { deployedImageLabel } from "../../core/model/lifecycle.ts"
 import { usesOf } from "../../core/model/mounts.ts"
@@ -32,6 +33,7 @@ import {
 import { type Claim, claimsOfService, claimsOfSpec } from "../volumes/claims.ts"
 import { dataOfPath, hasAnonymousData, keepsVolumes } from "../volumes/project-files/mounts.ts"
 import { isOwnData } from "./holdings.ts"
+import { waitsForItself } from "./second-servers.ts"
 
 /** `docker stack deploy` does not say what its file has, but creates its services within this time. */
 const oneDeploy_ms = seconds(30)
@@ -62,11 +64,12 @@ function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean 
   const servers = [earlier, later].filter(({ service }) => !modeOf(service.Spec).endsWith("job"))
   const stack = stackNameOf(a)
   const areReplicated = [a, b].every((spec) => modeOf(spec) === "replicated")
-  // The name of an image that a project builds changes with the project's.
-  if (areReplicated && stack !== stackNameOf(b)) return isSameImage || nameInStack(a) === nameInStack(b)
+  const hasShipped = [a, b].some((spec) => isShipped(repository(spec) ?? ""))
+  // The name of a built image changes with its project's. Of other stacks, nobody knows who has built their images.
+  const mayBeBuilt = hasShipped || ![a, b].every(({ Labels }) => isOfProject(Labels))
+  if (areReplicated && stack !== stackNameOf(b)) return isSameImage || (mayBeBuilt && nameInStack(a) === nameInStack(b))
 
   // A shipped image is named after its service, so another name proves nothing.
-  const hasShipped = [a, b].some((spec) => isShipped(repository(spec) ?? ""))
   const mayBeSameImage = isSameImage || (hasShipped && stack === stackNameOf(b))
   if (servers.length === 0 || !mayBeSameImage || !isEqualSpec(commandOf(a), commandOf(b))) return false
   // A program whose replicas share the folder expects other writers.
@@ -137,10 +140,11 @@ export function secondWriters(
 }
 
 /** Whether the task's replacement must not start before it has stopped, because both would write to one folder. */
-export const mustStopFirst = (reader: Reader, service: Service, task: Task): boolean =>
-  isBoundTask(reader, task)
-    ? !overlapsAtHome(reader, service, task)
-    : (hasAnonymousData(task) && keepsVolumes(reader, service)) || returningWriter(reader, service) !== undefined
+export function mustStopFirst(reader: Reader, service: Service, task: Task): boolean {
+  if (waitsForItself(service.Spec)) return true
+  if (isBoundTask(reader, task)) return !overlapsAtHome(reader, service, task)
+  return (hasAnonymousData(task) && keepsVolumes(reader, service)) || returningWriter(reader, service) !== undefined
+}
 
 /** Whether two of its containers may use its volumes at once. Only its own label says so. */
 export const allowsOverlap = (spec: ServiceSpec): boolean =>

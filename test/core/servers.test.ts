@@ -26,6 +26,8 @@ it.each<[string, ContainerSpec]>([
   ["open", { Image: "example/db" }],
   ["open", { Command: ["/start.sh"] }],
   ["open", { Args: ["bash"] }],
+  ["open", { Args: ["sleep", "1d"] }],
+  ["none", { Image: "alpine", Args: ["sleep", "1d"] }],
   ["none", { Args: ["psql", "-U", "postgres", "-c", "select 1; postgres"] }],
   ["none", { Args: ["postgres", "--version"] }],
   ["none", { Args: ["gosu", "postgres", "pg_dump", "postgres"] }],

@@ -158,11 +158,18 @@ const isPlain = ({ program, args }: Call): boolean => plainTools.test(program) &
 const isToolImage = ({ image }: Program): boolean => !rowOfImage(image) && fileTools.test(repositoryOf(image))
 
 /** Flags alone go to the image's own command. */
-function callsIn({ command, imageCommand = [] }: Program): ReadonlyArray<Call> {
+function callsIn({ command, imageCommand = [] }: Outline): ReadonlyArray<Call> {
   return callsOf(command).flatMap((call) => (call.program === "" ? callsOf([...imageCommand, ...call.args]) : call))
 }
 
-function rowOf(program: Program): DatabaseRow | undefined {
+type Outline = Pick<Program, "image" | "command" | "imageCommand"> & {
+  readonly mounts: ReadonlyArray<Omit<PlacedMount, "place">>
+}
+
+/** False rules out that it is a server, whatever else is true of it. */
+export const mayBeDatabase = (outline: Outline): boolean => rowOf(outline) !== undefined
+
+function rowOf(program: Outline): DatabaseRow | undefined {
   const targets = program.mounts.flatMap(({ target, isWritable }) => (isWritable ? target : []))
   const known = rowOfImage(program.image) ?? rowOfFolders(targets)
   if (known !== undefined || targets.length === 0) return known
@@ -181,6 +188,8 @@ function roleOf(row: DatabaseRow, program: Program): "server" | "client" | "open
 
   const hasOwnCommand = callsOf(program.command).some((call) => call.program === "")
   if (hasOwnCommand && rowOfImage(program.image)) return "server"
+  // Somebody may start the server by hand in a container of its image that only idles.
+  if (rowOfImage(program.image) && calls.every((call) => /^(sleep|tail)$/.test(call.program))) return "open"
   const isClient = (call: Call): boolean =>
     isPlain(call) || fileTools.test(call.program) || !!row.clients?.test(call.program)
   return isToolImage(program) || calls.every(isClient) ? "client" : "open"

@@ -58,6 +58,11 @@ export class InitSteps {
     return this.#container?.state === "running"
   }
 
+  /** Whether the next command starts a step. */
+  get isAboutToStart(): boolean {
+    return this.#failure === undefined && this.#container?.state === "created"
+  }
+
   /** The next command; undefined while a step runs, and at the end. */
   next(context: StepContext): EngineCommand | undefined {
     const step = this.#steps[this.#index]

@@ -6,12 +6,21 @@ export class CopiesFirst implements Precondition {
   #made = 0
   #isCopying = false
   #error: string | undefined
+  readonly #askGate: Precondition["check"]
 
-  check({ volumes, assignment: { task }, containerId }: Launch): PreconditionState {
+  constructor(askGate: Precondition["check"]) {
+    this.#askGate = askGate
+  }
+
+  check(launch: Launch): PreconditionState {
+    const { volumes, containerId } = launch
+    const { task } = launch.assignment
     const copy = task.CopyFirst?.[this.#made]
     if (copy === undefined) return met
 
     if (!this.#isCopying && this.#error === undefined) {
+      const state = this.#askGate(launch)
+      if (state.type !== "met") return state
       this.#isCopying = true
       if (volumes === undefined) this.#ended(copy, "this node cannot copy volumes")
       else volumes.copyAside(task.ID, containerId, copy, (error) => this.#ended(copy, error))

@@ -1,24 +1,40 @@
+import type { Gate } from "../gate/gate.ts"
 import { unfencedPredecessors } from "../succession.ts"
 import { CopiesFirst } from "./copies-first.ts"
 import type { FileTimes } from "./file-times.ts"
-import { FirstStart } from "./first-start.ts"
 import { MountCheck } from "./mount-check.ts"
 import { NeededFolders } from "./needed-folders.ts"
 import { freeNetworkNames } from "./network-names.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
-import { Together } from "./together.ts"
 
 /** All that must hold before one task's container starts. Each attempt begins at the top, because the node may have changed. */
-export const preconditionsOfStart = (fileTimes: FileTimes): ReadonlyArray<Precondition> => [
-  fileTimes,
-  freeNetworkNames,
-  // Nothing else writes to its data, and that data is there.
-  fencedPredecessors,
-  new Together(() => [new MountCheck(), new FirstStart(), new NeededFolders()]),
-  // Its data is saved before anything runs on it.
-  new CopiesFirst(),
-  preStartSteps,
-]
+export function preconditionsOfStart(fileTimes: FileTimes, gate: Gate): ReadonlyArray<Precondition> {
+  const folders = new NeededFolders()
+
+  function askGate(launch: Launch, isSideWork: boolean): PreconditionState {
+    const wasHeld = gate.obstacle !== undefined
+    const state = gate.check(launch, isSideWork)
+    // A wait can last for days, during which a disk may go away.
+    if (wasHeld && state.type === "met" && folders.forget()) return { type: "wait" }
+    return state
+  }
+
+  return [
+    fileTimes,
+    freeNetworkNames,
+    // Its predecessors have stopped, and its data is there.
+    fencedPredecessors,
+    new MountCheck(),
+    folders,
+    // The gate is asked last before each copy, each step and the start.
+    new CopiesFirst((launch) => askGate(launch, true)),
+    preStartSteps((launch) => askGate(launch, true)),
+    {
+      check: (launch) => askGate(launch, launch.assignment.task.JobIteration !== undefined),
+      obstacle: () => gate.obstacle,
+    },
+  ]
+}
 
 const fencedPredecessors: Precondition = {
   check(launch: Launch): PreconditionState {
@@ -27,12 +43,15 @@ const fencedPredecessors: Precondition = {
   },
 }
 
-const preStartSteps: Precondition = {
+const preStartSteps = (askGate: Precondition["check"]): Precondition => ({
   check(launch: Launch): PreconditionState {
     const { hooks } = launch
     if (hooks === undefined || hooks.steps.hasSucceeded) return met
+    const state = hooks.steps.isAboutToStart ? askGate(launch) : met
+    if (state.type !== "met") return state
+
     const command = hooks.beforeStart(launch)
     if (hooks.startFailure) return { type: "fail", reason: hooks.startFailure }
     return command ? { type: "command", command } : { type: "busy" }
   },
-}
+})

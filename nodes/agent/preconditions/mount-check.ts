@@ -6,17 +6,9 @@ import { type Launch, met, type Precondition, type PreconditionState } from "./p
 /** Holds a task's container until its predecessors have stopped, and its volumes are shown to be its data. */
 export class MountCheck implements Precondition {
   #start: (PendingStart & { readonly containerId: string }) | undefined
-  /** Why the task waits, if that is for another writer. */
-  #obstacle: string | undefined
 
   check(launch: Launch): PreconditionState {
-    if (!this.#passes(launch)) return { type: "wait" }
-    this.#obstacle = undefined
-    return met
-  }
-
-  obstacle(): string | undefined {
-    return this.#obstacle
+    return this.#passes(launch) ? met : { type: "wait" }
   }
 
   #passes({ now, policy, controllers, volumes, assignment, name, mounts = [], containerId }: Launch): boolean {
@@ -25,11 +17,9 @@ export class MountCheck implements Precondition {
     for (const { ending } of controllers.values())
       if (ending && waitsForPredecessor({ name, mounts }, ending, isTracked)) return false
 
-    const isRetry = this.#start?.obstacle !== undefined
-    if (isRetry) this.#obstacle = this.#start?.obstacle
-    if (isRetry || this.#start?.containerId !== containerId) {
+    if (this.#start?.containerId !== containerId) {
       const { task, serviceName: service } = assignment
-      this.#start = { taskId: task.ID, containerId, name, service, written: writtenSources(mounts), isRetry }
+      this.#start = { taskId: task.ID, containerId, service, written: writtenSources(mounts) }
     }
 
     const names = mounts.flatMap(({ Source }) => Source ?? [])

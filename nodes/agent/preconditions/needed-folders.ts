@@ -25,6 +25,13 @@ export class NeededFolders implements Precondition {
     return { type: "wait" }
   }
 
+  /** Makes the next check look again. Returns whether there is anything to look at. */
+  forget(): boolean {
+    const hadFound = this.#found > 0
+    this.#found = 0
+    return hadFound
+  }
+
   obstacle({ assignment }: Pick<Launch, "assignment">): string | undefined {
     // The checkout is looked at first.
     const checkout = this.#isBlank && this.#found === 0 ? checkoutOf(assignment.serviceLabels) : undefined

@@ -2,6 +2,7 @@ import type { Instant } from "../../../core/instant.ts"
 import type { Network } from "../../../core/model/network.ts"
 import type { Policy } from "../../../core/store/policy.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
+import type { ListedContainer } from "../../engine/writers.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
 import type { TaskHooks } from "../hooks/task-hooks.ts"
 import type { MountingTask } from "../predecessor.ts"
@@ -13,6 +14,8 @@ import type { VolumeController } from "../volumes/controller.ts"
 export interface Neighbour extends LocalTask {
   readonly ending: MountingTask | undefined
   readonly networks: ReadonlyArray<Network>
+  /** Its container, as its gate has last listed it. */
+  readonly listedContainer: ListedContainer | undefined
 }
 
 /** A container that is created and not started yet, with its task and its node. */

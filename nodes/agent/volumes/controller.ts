@@ -3,10 +3,22 @@ import { limits } from "../../../core/limits.ts"
 import { isFolderName } from "../../../core/model/data/folders.ts"
 import type { RollbackCopy } from "../../../core/model/data/rollback-copy.ts"
 import { type MarkedVolume, markedVolumes_max } from "../../../core/model/data/volume-mark.ts"
-import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/data/volume-orders.ts"
+import {
+  type Sharing,
+  type VolumeOrder,
+  type VolumeReport,
+  volumeError_max,
+} from "../../../core/model/data/volume-orders.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
-import type { FolderJob, Inspected, MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
+import type {
+  FolderJob,
+  Inspected,
+  MarksListed,
+  VolumeCommand,
+  VolumeEvent,
+  WritersListed,
+} from "../../engine/volumes.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 import { GuardJob, type PendingStart } from "./guard-job.ts"
 import type { Job, JobContext } from "./job.ts"
@@ -55,6 +67,8 @@ export class VolumeController {
   readonly #copies = new Map<string, (error: string | undefined) => void>()
   /** The tasks' looks at host folders, by their ID. */
   readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
+  /** The same for the listings of their gates. */
+  readonly #listings = new Map<string, (now: Instant, answer: WritersListed | undefined) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The state that was last sent for each job, in this session. */
@@ -118,6 +132,12 @@ export class VolumeController {
     return this.#byVolume.has(name)
   }
 
+  /** The services whose starts on a protected volume are checked, and who may write to it together. */
+  guardOf(name: string): { readonly services: ReadonlyArray<string>; readonly sharing: Sharing } | undefined {
+    const guard = this.#byVolume.get(name)?.find((job) => job instanceof GuardJob)
+    return guard?.sharing && { services: guard.order.services, sharing: guard.sharing }
+  }
+
   /** Whether all volumes of a service's container have been shown to be its data. Begins the checks that are missing. */
   permits(now: Instant, start: PendingStart, volumes: ReadonlyArray<string>): boolean {
     const open = volumes
@@ -139,18 +159,34 @@ export class VolumeController {
   /** `done` gets nothing if the engine has failed, and returns whether to resume the task. */
   inspectFolder(
     taskId: string,
-    { name, wants }: Omit<FolderJob, "id">,
+    { name }: Pick<FolderJob, "name">,
     done: (found: Inspected | undefined) => boolean,
   ): void {
-    const id = `${wants ?? "files"} ${taskId}`
+    const id = `files ${taskId}`
     this.#searches.set(id, (found) => {
       this.#searches.delete(id)
       if (done(found)) this.#options.resume(taskId)
     })
-    this.#options.command({ op: "inspect", name, id, ...(wants && { wants }) })
+    this.#options.command({ op: "inspect", name, id })
+  }
+
+  /** Lists a task's container, and those that may write where it does. `done` is as for `inspectFolder`. */
+  listWriters(
+    taskId: string,
+    containerId: string,
+    done: (now: Instant, answer: WritersListed | undefined) => boolean,
+  ): void {
+    const id = `writers ${taskId}`
+    this.#listings.set(id, (now, answer) => {
+      this.#listings.delete(id)
+      if (done(now, answer)) this.#options.resume(taskId)
+    })
+    this.#options.command({ op: "list-writers", name: containerId, id })
   }
 
   handle(now: Instant, event: VolumeEvent | MarksListed): void {
+    if (event.type === "writers") this.#listings.get(event.id)?.(now, event)
+    if (event.type === "failed") this.#listings.get(event.id)?.(now, undefined)
     if (event.type === "inspected") this.#searches.get(event.id)?.(event)
     if (event.type === "failed") this.#searches.get(event.id)?.(undefined)
     if ((event.type === "copied" || event.type === "failed") && this.#copies.has(event.id)) {

@@ -1,28 +1,22 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
 import { type ExpectedCopy, isBehind, judgeCopy } from "../../../core/model/data/volume-mark.ts"
-import { sharers_max, type VolumeOrder } from "../../../core/model/data/volume-orders.ts"
-import type { Inspected, MountingContainer, VolumeEvent } from "../../engine/volumes.ts"
+import { type Sharing, sharers_max, type VolumeOrder } from "../../../core/model/data/volume-orders.ts"
+import type { Inspected, VolumeEvent } from "../../engine/volumes.ts"
 import { inspectionResult, Job } from "./job.ts"
-import { describeOtherWriter, findOtherWriter } from "./writers.ts"
 
 type GuardOrder = Extract<VolumeOrder, { readonly type: "guard" }>
 
 /** A task's container that is created and not started. The engine removes no volume that it mounts, so one check lasts. */
 export interface PendingStart {
   readonly taskId: string
-  readonly name: string
   readonly service: string
   /** The volumes that it can write to. */
   readonly written: ReadonlyArray<string>
-  /** An earlier start of this container has met another writer. */
-  readonly isRetry: boolean
-  /** Set by a guard that finds another writer. That voids the checks of all its volumes. */
-  obstacle?: string
 }
 
 const retry_ms = seconds(5)
 
-/** The home's part: it marks its copy, and checks the mark and other writers before each container starts. */
+/** The home's part: it marks its copy, and checks the mark before each container starts. */
 export class GuardJob extends Job<GuardOrder> {
   /** Starts that wait for the next inspection. One that began earlier may have seen a volume that is gone by now. */
   readonly #waiting = new Set<PendingStart>()
@@ -71,7 +65,7 @@ export class GuardJob extends Job<GuardOrder> {
     this.#checking = [...this.#waiting]
     this.#waiting.clear()
 
-    const isNewWriter = this.#checking.some((start) => this.#writes(start) && !start.isRetry)
+    const isNewWriter = this.#checking.some((start) => this.#writes(start))
     const advances = this.order.sharing !== undefined && (isNewWriter || this.#isRevisionDue)
     if (advances) this.#isWritten = false
     this.#isRevisionDue = false
@@ -83,7 +77,7 @@ export class GuardJob extends Job<GuardOrder> {
     if (starts === undefined || event.type === "removed") return
     this.#checking = undefined
     if (event.type !== "inspected") this.dueAt = now + retry_ms
-    else if (this.#judge(now, event)) for (const start of starts) this.#admit(start, event.containers)
+    else if (this.#judge(now, event)) for (const start of starts) this.#admit(start)
     if (this.#waiting.size > 0 || this.#isRevisionDue) this.dueAt = now
   }
 
@@ -91,33 +85,16 @@ export class GuardJob extends Job<GuardOrder> {
     return written.includes(this.order.name)
   }
 
-  #admit(start: PendingStart, running: ReadonlyArray<MountingContainer>): void {
-    const other = this.#writes(start) ? this.#otherWriter(start, running) : undefined
-    for (const earlier of this.#permitted) if (!this.#isUnderWay(earlier)) this.#permitted.delete(earlier)
-    if (other) start.obstacle = describeOtherWriter(this.order.name, other)
-    if (start.obstacle !== undefined) return
-
+  #admit(start: PendingStart): void {
+    for (const earlier of this.#permitted) if (!this.context.isActive(earlier.taskId)) this.#permitted.delete(earlier)
     this.#isWritten ||= this.#writes(start)
     this.#permitted.add(start)
     this.context.resume(start.taskId)
   }
 
-  #isUnderWay({ taskId, obstacle }: PendingStart): boolean {
-    return obstacle === undefined && this.context.isActive(taskId)
-  }
-
-  #otherWriter({ service }: PendingStart, running: ReadonlyArray<MountingContainer>): MountingContainer | undefined {
-    const { sharing } = this.order
-    if (sharing === undefined) return undefined
-    const { nodeId } = this.context
-    // The engine does not list a container that is about to start.
-    const starting = [...this.#permitted]
-      .filter((start) => this.#isUnderWay(start) && this.#writes(start))
-      .map((start) => ({ name: start.name, service: start.service, nodeId }))
-    return findOtherWriter({ service, nodeId }, [...running, ...starting], {
-      containers: this.#sharers ?? [],
-      ...sharing,
-    })
+  /** Who may write to the volume together. Leaders before 0.6.0 do not say. */
+  get sharing(): Sharing | undefined {
+    return this.order.sharing && { containers: this.#sharers ?? [], ...this.order.sharing }
   }
 
   get #hasNews(): boolean {
@@ -132,7 +109,9 @@ export class GuardJob extends Job<GuardOrder> {
     if (typeof mark === "object" && mark.id === this.order.expected?.mark.id) this.#revision = mark.revision ?? 0
     const others = containers.filter(({ nodeId }) => nodeId !== this.context.nodeId)
     const hasTask = others.length < containers.length
-    this.#isWritten ||= hasTask
+    // A task that the gate holds may start at any time, without another check.
+    const isDue = [...this.#permitted].some((start) => this.#writes(start) && this.context.isActive(start.taskId))
+    this.#isWritten ||= hasTask || isDue
     if (this.order.sharing === undefined) return
 
     // A copy that is marked already was in use before the upgrade, even if a reboot has stopped its task.

@@ -150,6 +150,9 @@ export class DockerVolumes implements DaemonVolumes {
       return emit(found)
     }
 
+    if (command.op === "list-writers")
+      return emit({ type: "writers", name, id, listing: await this.#engine.listWriters(name) })
+
     if (command.op === "copy-aside") {
       const copier = new EngineCopier(this.#options.address, this.#engine)
       const copied = this.#copies.then(() => copyAside(this.#engine, this.archives, copier, command))

@@ -4,17 +4,17 @@ import { basename } from "node:path"
 import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 import * as Schema from "effect/Schema"
-import { cleanPath } from "../../../core/go/path.ts"
 import { isFolderName } from "../../../core/model/data/folders.ts"
 import type { MarkedVolume } from "../../../core/model/data/volume-mark.ts"
-import { boundDevice } from "../../../core/model/mounts.ts"
 import { copyErrorLabel, userMappingLabel } from "../../../core/model/volume.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/http/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { inspectedFolder } from "../../engine/folders.ts"
-import { type FolderJob, type FolderWriter, type Inspected, mountingContainer } from "../../engine/volumes.ts"
+import { type FolderJob, type Inspected, mountingContainer } from "../../engine/volumes.ts"
+import type { WriterListing } from "../../engine/writers.ts"
 import { readFolder, readListing, readRealPath } from "./folder-state.ts"
+import { listWriters } from "./list-writers.ts"
 import { readMark } from "./marks.ts"
 import { copyError } from "./programs.ts"
 import { isEmptyFolder } from "./tree.ts"
@@ -27,9 +27,9 @@ export const decodeVolumeList = Schema.decodeUnknownSync(
   Schema.Struct({ Volumes: Schema.NullOr(Schema.Array(Schema.Struct({ ...Volume.fields, Name: Schema.String }))) }),
 )
 const Text = Schema.optionalKey(Schema.String)
-const Mounts = Schema.Array(Schema.Struct({ Name: Text, Source: Text, Destination: Text, RW: Schema.Boolean }))
+const Mounts = Schema.Array(Schema.Struct({ Name: Text, RW: Schema.Boolean }))
 const decodeContainers = Schema.decodeUnknownSync(
-  Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Image: Text, Labels: Texts, Mounts })),
+  Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Labels: Texts, Mounts })),
 )
 const decodeInfo = Schema.decodeUnknownSync(Schema.Struct({ ID: Schema.String, DockerRootDir: Schema.String }))
 
@@ -131,39 +131,17 @@ export class EngineVolumes {
   async #inspectFolder(job: FolderJob): Promise<Inspected> {
     const { name, path = name, wants } = job
     this.#sharesFiles ||= existsSync((await this.identify()).dataRoot)
-    const writers = wants === "writers" ? await this.#listWriters() : []
-    if (!this.#sharesFiles) return inspectedFolder(job, { state: "unknown" }, writers)
+    if (!this.#sharesFiles) return inspectedFolder(job, { state: "unknown" })
 
     const found = await readFolder(path)
     const listing = wants === "listing" && found.state === "filled" ? await readListing(path) : undefined
-    const resolved = await Promise.all(
-      writers.map(async (writer) => ({
-        ...writer,
-        folder: (found.facts && (await readRealPath(writer.folder))) || writer.folder,
-      })),
-    )
-    return inspectedFolder(job, { ...found, listing }, resolved)
+    return inspectedFolder(job, { ...found, listing })
   }
 
-  async #listWriters(): Promise<ReadonlyArray<FolderWriter>> {
-    const [running, listed] = await Promise.all([
-      this.#call({ path: "/containers/json" }),
-      this.#call({ path: "/volumes" }),
-    ])
-    const devices = new Map(
-      decodeVolumeList(listed).Volumes?.map(({ Name, Options }) => [Name, boundDevice(Options ?? {})]),
-    )
-    return decodeContainers(running).flatMap(({ Names: [first = ""], Image: image = "", Labels, Mounts }) =>
-      Mounts.filter(({ RW, Name, Source }) => RW && (Name || Source)).map(
-        ({ Name = "", Source = "", Destination = "" }) => ({
-          name: first.replace(/^\//, ""),
-          image,
-          labels: Labels ?? {},
-          folder: devices.get(Name) ?? cleanPath(Source),
-          target: cleanPath(Destination),
-        }),
-      ),
-    )
+  async listWriters(containerId: string): Promise<WriterListing | undefined> {
+    this.#sharesFiles ||= existsSync((await this.identify()).dataRoot)
+    const realPath = async (path: string) => (this.#sharesFiles ? await readRealPath(path) : undefined)
+    return listWriters({ find: (path, query) => this.#find(path, query), realPath }, containerId)
   }
 
   /** Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is away are missed. */
@@ -186,8 +164,8 @@ export class EngineVolumes {
     return (await send(this.#address, { ...request, signal: AbortSignal.timeout(request_ms) })).body
   }
 
-  #find(path: string): Promise<unknown> {
-    return this.#call({ path }).catch((error: unknown) => {
+  #find(path: string, query: ApiRequest["query"] = {}): Promise<unknown> {
+    return this.#call({ path, query }).catch((error: unknown) => {
       if (error instanceof StatusError && error.status === 404) return undefined
       throw error
     })

@@ -50,6 +50,7 @@ function renderStatus(status: TaskStatus): TaskStatus {
     NeverHealthy,
     IsUnhealthy,
     OutOfMemoryAt,
+    OtherServer,
     ...rest
   } = status
   return {

@@ -7,6 +7,7 @@ import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, type SpecRecord, stateRank, type Task } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
+import { projectDataOf } from "../../../scheduler/data/second-servers.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
 import { neededFolders, newDataFolders } from "../../../scheduler/folders/rules.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
@@ -51,6 +52,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     task,
     ...(needed.length > 0 && { neededFolders: needed }),
     ...(newFolders.length > 0 && { newFolders }),
+    ...(service && !isEnding(task) && projectDataOf(store, { ...service.Spec, TaskTemplate: spec })),
     ...(fileTimes.length > 0 && { fileTimes }),
     ...(hostname && { hostname }),
     ...(volumes && { volumes }),

@@ -24,7 +24,8 @@ export function applyReport(tx: Transaction, nodeId: string, taskId: string, sta
 
   if (!isProgress(task.Status, status)) return
   // A prefetch and other news about a container do not change since when the task has its state.
-  const hasNews = status.Check || status.Revived || status.Spared || status.IsUnhealthy || status.OutOfMemoryAt
+  const hasNews =
+    status.Check || status.Revived || status.Spared || status.IsUnhealthy || status.OutOfMemoryAt || status.OtherServer
   const Status = status.Prefetched || (hasNews && !isLater) ? { ...status, Timestamp: task.Status.Timestamp } : status
   write(tx, { ...task, Status, ...(endsUnready(task.Status, status) && { WasNeverReady: true }) })
 }
@@ -61,6 +62,8 @@ export function isProgress(before: TaskStatus, after: TaskStatus): boolean {
   if (prefetches !== 0) return prefetches > 0
   const changes = (after.Spared?.Number ?? 0) - (before.Spared?.Number ?? 0)
   if (changes !== 0) return changes > 0
+  const servers = (after.OtherServer?.Number ?? 0) - (before.OtherServer?.Number ?? 0)
+  if (servers !== 0) return servers > 0
   const results = (after.Check?.Number ?? 0) - (before.Check?.Number ?? 0)
   if (results !== 0) return results > 0
   if (after.Check) return (after.CheckTrend?.Number ?? 0) > (before.CheckTrend?.Number ?? 0)

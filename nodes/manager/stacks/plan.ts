@@ -9,6 +9,7 @@ import { type Policy, policies } from "../../../core/store/policy.ts"
 import type { Work } from "../../../core/work.ts"
 import type { DataConflict } from "../../../scheduler/data/finding.ts"
 import { dataFindings } from "../../../scheduler/data/findings.ts"
+import { secondServers } from "../../../scheduler/data/second-servers.ts"
 import { secondWriters } from "../../../scheduler/data/sharing.ts"
 import { creationOrder, hasPlainVolume } from "../../../scheduler/volumes/claims.ts"
 import { changesStack, type PlanOptions, type StackPlan, type WantedStack } from "../../protocol/release.ts"
@@ -41,6 +42,7 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
     ...dataFindings(wanted.Services, own, state.data),
   ]
 
+  checkServers(wanted, staying, remarks, state)
   refuseWaitsForChecks(wanted, own, remarks)
 
   const networks = planNetworks(wanted, state, remarks)
@@ -82,6 +84,28 @@ function checkWriters(
     Volume: volume,
     Message: message,
   }))
+}
+
+/** Refuses to add a second server on a database's directory. */
+function checkServers(
+  { Services }: WantedStack,
+  staying: ReadonlyArray<PresentService>,
+  remarks: Remarks,
+  { disks, policy = policies.drydock }: ClusterState,
+): void {
+  // The refusal of a renamed service says the same.
+  if (disks === undefined || !policy.knowsVolumes || remarks.Refusals.length > 0) return
+  const present = staying.map(({ Spec }) => Spec)
+  for (const { services, data, canShare } of secondServers(Services, present, disks)) {
+    const [added, other] = services
+    const fact = `${added} and ${other} would both run a database on ${data}`
+    const removal = Services.some(({ Name }) => Name === other)
+      ? ""
+      : ` If ${added} replaces ${other}, remove that first, as --prune does within a project.`
+    const advice = `Give each its own folder or volume.${removal} If both may write, give one the label ${shareLabel}=true`
+    if (canShare) remarks.Warnings.push(`Warning: ${fact}, so each replaces the files that the other has saved`)
+    else remarks.Refusals.push({ Message: `${fact}, which destroys the data. Nothing was changed. ${advice}` })
+  }
 }
 
 /** Each would wait for the other. The files cannot show it if only one of the two is deployed now. */

@@ -4,6 +4,7 @@ import type { Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { Policy } from "../../../core/store/policy.ts"
 import type { DataFacts } from "../../../scheduler/data/known-data.ts"
+import type { Disks } from "../../../scheduler/data/second-servers.ts"
 import type { FileKind } from "../../protocol/release.ts"
 
 export interface PresentService {
@@ -28,6 +29,8 @@ export interface ClusterState {
   /** The specs of the stack's kept releases. */
   readonly released: ReadonlyArray<ServiceSpec>
   readonly data: DataFacts
+  /** A client leaves second servers to the nodes. */
+  readonly disks?: Disks
   /** Whether all steps are committed together. Otherwise each must be valid at its turn. */
   readonly isAtomic: boolean
   /** Default: Drydock's. */

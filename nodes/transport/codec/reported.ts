@@ -151,6 +151,14 @@ export const ReportedStatus = Schema.Struct({
   Spared: Schema.optionalKey(Schema.Struct({ Number: Count, Since: Schema.optionalKey(Time) })),
   ImportingSince: Schema.optionalKey(Time),
   OutOfMemoryAt: Schema.optionalKey(Time),
+  OtherServer: Schema.optionalKey(
+    Schema.Struct({
+      Number: Count,
+      Container: Schema.optionalKey(Text(255)),
+      Remedy: Schema.optionalKey(Text(700)),
+      CanShare: Schema.optionalKey(Schema.Literal(true)),
+    }),
+  ),
   NeverHealthy: Schema.optionalKey(Schema.Literal(true)),
   Revived: Schema.optionalKey(Schema.Struct({ Number: Count, IsRunning: Schema.Boolean })),
   Prefetched: Schema.optionalKey(Schema.Struct({ Revision: Count, Failure: Schema.optionalKey(ReportedFailure) })),

@@ -38,15 +38,22 @@ export class DrivenNode {
   readonly policy = policies.drydock
   asksForDrain = false
   orders: Array<{ readonly name: string; readonly [key: string]: unknown }> = []
-  /** Why the guards permit no start. */
-  obstacle: string | undefined
+  /** Whether the guards have found the volumes to be the data. */
+  isMarked = true
+  now = 0
   /** Looks at folders and copies that have no answer yet. */
   readonly asked: Array<{ readonly name: string; answer(value?: unknown): void }> = []
 
   volumes = {
     ordersFor: (name: string) => this.orders.filter((order) => order.name === name),
     isTracked: (name: string) => this.orders.some((order) => order.name === name),
-    permits: (_: number, start: object) => Object.assign(start, { obstacle: this.obstacle }).obstacle === undefined,
+    permits: () => this.isMarked,
+    guardOf: () => undefined,
+    listWriters: (id: string, _: string, done: (now: number, answer: unknown) => boolean) =>
+      this.asked.push({
+        name: "writers",
+        answer: (listing) => done(this.now, listing && { listing }) && this.controllers.get(id)?.resume(),
+      }),
     inspectFolder: (id: string, { name }: { name: string }, done: (found: unknown) => boolean) =>
       this.asked.push({ name, answer: (found) => done(found) && this.controllers.get(id)?.resume() }),
     copyAside: (_: string, __: string, { Name }: { Name: string }, answer: () => void) =>
@@ -120,6 +127,7 @@ export class DrivenTask {
   /** Answers commands, and returns them. The command `open` gets no answer. The container of a step is "step". */
   drive = (now = 0, open?: string): ReadonlyArray<EngineCommand> => {
     const commands: Array<EngineCommand> = []
+    this.node.now = now
     for (let command = this.controller.next(now); command; command = this.controller.next(now)) {
       if (commands.push(command) > 50) throw new Error(`the controller keeps sending "${command.op}"`)
       const containerId = command.op === "create" && command.container.volumesFrom ? "step" : `c${this.#number}`

@@ -2,7 +2,6 @@
 
 import { describe, expect, it } from "vitest"
 import { inPlaceLabel } from "../../../core/model/in-place.ts"
-import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { namespaceLabel } from "../../../core/model/stack.ts"
 import { folder, guard, hook, hooked, project, taskWith, volume } from "./driven-task.ts"
 
@@ -18,48 +17,33 @@ const dataPath = "/var/lib/postgresql/data"
 const database = {
   container: { Image: "postgres:16", Mounts: [folder("/srv/db", dataPath), volume()] },
   serviceLabels: { ...project, [namespaceLabel]: "shop" },
-  newFolders: ["/srv/db"],
 }
-const otherWriter = "another container writes to data"
-const rival = { writers: [{ name: "old-db", image: "postgres:16", labels: {}, target: dataPath }] }
+const listed = (name: string, labels = {}) => ({
+  ...{ id: name, name, labels, image: "postgres:16", imageId: "16", command: [], env: [], isRunning: true },
+  mounts: [{ target: dataPath, place: "/srv/db", isWritable: true }],
+})
+const own = listed("own", { "com.docker.swarm.node.id": "node1", "com.docker.swarm.service.name": "web" })
+const nobody = { own, others: [] }
+const rival = { own, others: [listed("old-db")] }
 
-it("a task meets its preconditions one after the other, so nothing is copied or run beside another writer", () => {
+it("a task meets its preconditions one after the other, and asks the gate before each copy, step and start", () => {
   const old = taskWith({ container: { Mounts: [volume()] } }).ended()
-  const node = Object.assign(old.node, { orders: [guard()] })
-  node.obstacle = otherWriter
+  const node = Object.assign(old.node, { orders: [guard()], isMarked: false })
   const container = { ...database.container, ...hooked({ PreStart: [hook] }) }
   const task = node.add({ ...database, container, fileTimes, neededFolders: ["/srv/needed"], task: { CopyFirst } })
 
   expect([task.ops(), node.answer(filled), task.ops()]).toEqual([["pull"], "/srv/needed", ["create", "retime"]])
-  expect([task.ops(1_000), task.controller.awaited, task.status.Err]).toEqual([[], ["t1"], undefined])
+  expect([task.ops(1_000), task.controller.awaited]).toEqual([[], ["t1"]])
   old.retired().runs()
-  expect([task.ops(2_000), task.ops(3_000), task.controller.awaited, task.status.Err, node.asked]).toEqual([
-    [],
-    [],
-    [],
-    node.obstacle,
-    [],
-  ])
-  node.obstacle = undefined
-  const answers = [{ writers: [] }, filled, { writers: [] }, filled, undefined, undefined]
+  expect([task.ops(2_000), task.ops(3_000), task.controller.awaited, node.asked]).toEqual([[], [], [], []])
+  node.isMarked = true
+  const answers = [filled, nobody, undefined, nobody, undefined, nobody]
   expect(answers.flatMap((answer) => [...task.ops(4_000), node.answer(answer)])).toEqual([
-    "/srv/db",
-    "/srv/needed",
-    // It has met an obstacle, so it looks once more.
-    "/srv/db",
-    "/srv/needed",
-    "copy1",
-    "copy2",
+    ...["/srv/needed", "writers", "copy1", "writers", "copy2", "create", "writers"],
   ])
-  expect([task.ops(4_000), task.status.Err, task.controller.nextWake()]).toEqual([
-    ["create", "start"],
-    undefined,
-    undefined,
-  ])
-  expect([task.exits(0, { containerId: "step" }).ops(4_000), task.status.State]).toEqual([
-    ["remove", "start"],
-    "running",
-  ])
+  expect([task.ops(4_000), task.controller.nextWake()]).toEqual([["start"], undefined])
+  task.exits(0, { containerId: "step" })
+  expect([task.ops(4_000), node.answer(nobody), task.ops(4_000)]).toEqual([["remove"], "writers", ["start"]])
 })
 
 it("the times of files are set before the start, and again whenever the leader asks", () => {
@@ -91,31 +75,20 @@ it("a step of pre_start that fails keeps the container from starting", () => {
   ])
 })
 
-describe("a database's first start on a folder", () => {
+describe("a database beside another server", () => {
   function waiting(more = {}) {
     const task = taskWith({ ...database, ...more }).runs()
     task.node.answer(rival)
+    task.ops()
     task.ops(1_000)
     return task
   }
 
   it("names the container that runs there, and goes on when that has stopped", () => {
     const task = waiting()
-    expect(task.status.Err).toContain("docker stop old-db")
-    task.node.answer({ writers: [] })
-    expect([task.ops(1_000), task.status.Err]).toEqual([[], undefined])
-    task.node.answer({ writers: [] })
-    expect(task.ops(1_000)).toEqual(["start"])
-  })
-
-  it.each([
-    ["a task of its own project", { labels: { [namespaceLabel]: "shop" } }],
-    ["a container that may share the folder", { labels: { [shareLabel]: "true" } }],
-    ["a backup program", { image: "restic", target: "/source" }],
-  ])("does not wait for %s", (_, writer) => {
-    const task = taskWith(database).runs()
-    task.node.answer({ writers: [{ ...rival.writers[0], ...writer }] })
-    expect(task.ops()).toEqual(["start"])
+    expect(task.status.Err).toContain("'docker stop old-db'")
+    task.node.answer(nobody)
+    expect([task.ops(1_000), task.status.Err]).toEqual([["start"], undefined])
   })
 
   it("goes on waiting if the engine does not answer", () => {
@@ -124,8 +97,22 @@ describe("a database's first start on a folder", () => {
     expect(task.ops(2_000)).toEqual([])
   })
 
-  it("is the only start that looks for another database", () => {
-    expect(taskWith({ ...database, newFolders: ["/srv/logs"] }).ops()).toEqual(["pull", "create", "start"])
+  it("does not use a listing after something else has held it", () => {
+    const task = waiting()
+    task.node.answer(nobody)
+    task.node.isMarked = false
+    task.ops(1_000)
+    task.node.isMarked = true
+    expect([task.ops(2_000), task.node.answer(rival), task.ops(2_000)]).toEqual([[], "writers", []])
+  })
+
+  it("waits for a task that has started since its listing", () => {
+    const first = taskWith(database).runs()
+    const second = first.node.add({ ...database, task: { Slot: 2 } }).runs()
+    first.node.answer({ own: { ...own, id: "first", name: "first" }, others: [] })
+    first.node.answer(nobody)
+    expect([first.ops(), second.ops()]).toEqual([["start"], []])
+    expect(second.status.Err).toContain("the container first runs; run one replica")
   })
 
   it("reports nothing new while the times of its files are set again", () => {
@@ -137,21 +124,8 @@ describe("a database's first start on a folder", () => {
   it("reports nothing new while its volumes are checked again", () => {
     const task = waiting()
     const before = task.status
-    task.node.obstacle = "not known yet"
+    task.node.isMarked = false
     expect([task.ops(2_000), task.status]).toEqual([[], before])
-  })
-
-  it("no longer names a container that has stopped, although its volumes still hold it", () => {
-    const task = waiting()
-    task.node.obstacle = otherWriter
-    task.node.answer({ writers: [] })
-    expect([task.ops(2_000), task.status.Err]).toEqual([[], otherWriter])
-  })
-
-  it("no longer names that container once the leader stops counting the folder as new", () => {
-    const { controller, ops } = waiting()
-    controller.assign({ ...controller.assignment, newFolders: undefined } as never)
-    expect([ops(2_000, "start"), controller.status.Err]).toEqual([["start"], undefined])
   })
 })
 
@@ -167,10 +141,10 @@ describe("a service whose checkout goes away just before its start", () => {
 
   it.each([
     ["goes on naming the checkout while it is missing", absent, expect.stringContaining("its checkout /srv/shop")],
-    ["no longer names the checkout once it is back", filled, otherWriter],
+    ["no longer names the checkout once it is back", filled, undefined],
   ])("%s, when its volumes are checked again", (_, answer, reason) => {
     const task = waiting()
-    task.node.obstacle = otherWriter
+    task.node.isMarked = false
     task.node.answer(answer)
     expect([task.ops(1_000), task.status.Err]).toEqual([[], reason])
   })
@@ -190,14 +164,14 @@ describe("what has changed while something else held a database", () => {
     let now = 0
     function opsWith(checkout: object, writers: object) {
       return Array.from({ length: 5 }).flatMap(() => {
-        now += 1_000
         task.node.answer(task.node.asked[0]?.name === "/srv/shop" ? checkout : writers)
-        return task.ops(now)
+        const ops = task.ops(now)
+        now += 1_000
+        return [...ops, ...task.ops(now)]
       })
     }
     return { task, opsWith }
   }
-  const nobody = { writers: [] }
 
   it("is noticed: another database has started on its folder", () => {
     const { task, opsWith } = databaseInPlace()
@@ -206,17 +180,10 @@ describe("what has changed while something else held a database", () => {
     expect(opsWith(filled, nobody)).toEqual(["start"])
   })
 
-  it("is noticed: another container has started to write to its volume", () => {
+  it("is noticed: its checkout has gone away", () => {
     const { task, opsWith } = databaseInPlace()
-    // As with a real guard, a start that was permitted stays permitted.
-    const { permits } = task.node.volumes as { permits(now: number, start: object): boolean }
-    const permitted = new Set()
-    Object.assign(task.node.volumes, {
-      permits: (now: number, start: object) => permitted.has(start) || (permits(now, start) && !!permitted.add(start)),
-    })
-    opsWith(absent, nobody)
-    task.node.obstacle = otherWriter
-    expect([opsWith(filled, nobody), task.status.Err]).toEqual([[], otherWriter])
+    expect([opsWith(filled, rival), opsWith(absent, nobody)]).toEqual([["create"], []])
+    expect(task.status.Err).toContain("its checkout /srv/shop")
   })
 })
 

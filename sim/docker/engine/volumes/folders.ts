@@ -6,7 +6,7 @@ import { boundDevice, useOf } from "../../../../core/model/mounts.ts"
 import { inspectedFolder } from "../../../../nodes/engine/folders.ts"
 import type { FolderJob, Inspected } from "../../../../nodes/engine/volumes.ts"
 import type { FileSystem } from "../../files/file-system.ts"
-import { isUp, type SimulatedContainer } from "../containers/container.ts"
+import type { SimulatedContainer } from "../containers/container.ts"
 import type { LocalVolume } from "./mounts.ts"
 
 interface EngineFiles {
@@ -30,24 +30,18 @@ function sizeOf(entry: Entry | undefined): number {
 
 export function inspectFolder(engine: EngineFiles, job: FolderJob): Inspected {
   const { path = job.name } = job
-  const mounts = engine.containers().flatMap(({ Name: name, State, Request: { spec, labels } }) => {
-    const { Image: image = "", Mounts = [] } = spec.ContainerSpec ?? {}
-    return Mounts.map((mount) => useOf(mount)).flatMap(({ folder, target, isWritable }) =>
-      folder ? { name, image, labels, folder, target, writes: isWritable && isUp(State) } : [],
-    )
-  })
-  const writers = mounts.filter(({ writes }) => writes)
-
   // A simulated volume with `o: bind` keeps its files to itself.
   const bound = engine.volumes().filter(({ Options }) => boundDevice(Options) === path)
   const entries = [engine.hostEntry(bytesOf(path)), ...bound.map(({ Name }) => engine.volumeFiles(Name))]
   if (entries.some(holdsFiles)) {
     const listing = job.wants === "listing" ? entries.map(sizeOf).join() : undefined
-    return inspectedFolder(job, { state: "filled", facts: engine.hostFacts(path), listing }, writers)
+    return inspectedFolder(job, { state: "filled", facts: engine.hostFacts(path), listing })
   }
   // A mounted folder is created only when a program first looks at it.
-  const exists = entries.some(Boolean) || mounts.some(({ folder }) => folder === path)
-  return inspectedFolder(job, { state: exists ? "empty" : "missing" }, writers)
+  const mountsFolder = ({ Request }: SimulatedContainer): boolean =>
+    Request.spec.ContainerSpec?.Mounts?.some((mount) => useOf(mount).folder === path) ?? false
+  const exists = entries.some(Boolean) || engine.containers().some(mountsFolder)
+  return inspectedFolder(job, { state: exists ? "empty" : "missing" })
 }
 
 /** Whether a created container has init scripts and no data. */

@@ -30,6 +30,7 @@ import { layerBetween } from "../../files/layer.ts"
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 import { inspectFolder } from "./folders.ts"
+import { listWriters } from "./list-writers.ts"
 import { type LocalVolume, plainVolume } from "./mounts.ts"
 import { copyAside, installImport } from "./volume-archives.ts"
 
@@ -102,7 +103,7 @@ export class SimulatedVolumes {
     }
     this.#options.after(command_ms, () => {
       const { name, id } = command
-      if (command.op !== "inspect" && command.op !== "copy-aside" && !this.#isWanted(command)) return
+      if (!["inspect", "list-writers", "copy-aside"].includes(command.op) && !this.#isWanted(command)) return
       const engine = this.#options.engine()
       const error = engine ? this.#run(engine, command, emit) : engineDown
       if (error !== undefined) emit({ type: "failed", name, id, error })
@@ -162,6 +163,11 @@ export class SimulatedVolumes {
         this.#updateMark(engine, command)
         emit(inspect(engine, command))
         return undefined
+      case "list-writers": {
+        const { name, id } = command
+        emit({ type: "writers", name, id, listing: listWriters(engine, name, this.#options.now()) })
+        return undefined
+      }
       case "merge": {
         const { name, id, into } = command
         emit({ type: "merged", name, id, note: complete(mergeStray(engine.volumeFolder, name, into)) })

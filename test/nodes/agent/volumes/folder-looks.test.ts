@@ -25,7 +25,7 @@ it.each([
   for (let now = 0; now < minutes(4); now += 500) {
     controller.wake(now)
     if (now >= minutes(3)) looks += asked.length
-    for (const job of asked.splice(0)) controller.handle(now, inspectedFolder(job, { state: "missing" }, []))
+    for (const job of asked.splice(0)) controller.handle(now, inspectedFolder(job, { state: "missing" }))
   }
   expect(looks).toBe(expected)
 })

@@ -27,7 +27,7 @@ function guarding(expected: object = { mark }) {
     return inspection
   }
   controller.assign(0, [{ ...key, type: "guard", services: ["db"], expected, sharing }] as never)
-  const start = { taskId: "t1", name: "db.1", service: "db", written: ["data"], isRetry: false }
+  const start = { taskId: "t1", service: "db", written: ["data"] }
   return { controller, resumed, finds, start, mayStart: (now: number) => controller.permits(now, start, ["data"]) }
 }
 
@@ -41,7 +41,6 @@ it.each<[string, boolean, object, object?]>([
   ["no volume", false, { found: "absent", mark: undefined }],
   ["no volume, where a new one is expected", true, { found: "absent", mark: undefined }, { mark, adopts: "new" }],
   ["a copy whose mark cannot be written yet", true, { mark: "none" }, { mark, adopts: "any" }],
-  ["a copy that a standalone container writes to", false, { containers: [{ name: "manual" }] }],
 ])("a task may start on %s: %s", (_, isPermitted, found, expected) => {
   const { resumed, finds, mayStart } = guarding(expected)
   expect(mayStart(0)).toBe(false)
@@ -50,15 +49,15 @@ it.each<[string, boolean, object, object?]>([
 })
 
 it.each([
-  ["does not start beside a standalone writer of a newly protected volume", "own", false],
-  ["goes on beside one if an earlier release has protected the volume", undefined, true],
-])("a task %s", (_, adopts, isPermitted) => {
+  ["gets no right to share a newly protected volume", "own", []],
+  ["goes on sharing a volume that an earlier release has protected", undefined, ["manual"]],
+])("a standalone writer %s", (_, adopts, sharers) => {
   const { controller, finds, mayStart } = guarding()
   const order = { ...key, type: "guard", services: ["db"], expected: { mark, adopts } }
   controller.assign(0, [{ ...order, sharing: { rivals: [], open: [] } }] as never)
   mayStart(0)
   finds(0, { containers: [{ name: "manual" }] })
-  expect(mayStart(1)).toBe(isPermitted)
+  expect(controller.guardOf("data")?.sharing.containers).toEqual(sharers)
 })
 
 it("a service that the order does not name starts without a check", () => {

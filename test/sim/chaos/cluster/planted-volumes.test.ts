@@ -1,8 +1,8 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as marks from "../../../../core/model/data/volume-mark.ts"
+import * as gate from "../../../../nodes/agent/gate/rules.ts"
 import * as predecessor from "../../../../nodes/agent/predecessor.ts"
 import * as succession from "../../../../nodes/agent/succession.ts"
-import * as writers from "../../../../nodes/agent/volumes/writers.ts"
 import { HomeGate } from "../../../../scheduler/volumes/gate.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
 import * as otherCopies from "../../../../scheduler/volumes/other-copies.ts"
@@ -17,7 +17,7 @@ import { runSteps } from "../../volumes/chaos-steps.ts"
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
 vi.mock("../../../../core/model/data/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
-vi.mock("../../../../nodes/agent/volumes/writers.ts", { spy: true })
+vi.mock("../../../../nodes/agent/gate/rules.ts", { spy: true })
 vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
 vi.mock("../../../../nodes/agent/succession.ts", { spy: true })
 afterEach(() => {
@@ -88,7 +88,7 @@ it("a failed move that is never tried again is found", () => {
 })
 
 it("a task that starts beside a standalone writer is found", () => {
-  vi.mocked(writers.findOtherWriter).mockReturnValue(undefined)
+  vi.mocked(gate.findObstacle).mockReturnValue(undefined)
   expect(runSteps(["keep writing at home", "restart writer"]).failure?.kind).toBe("one writer")
 })
 

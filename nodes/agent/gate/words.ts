@@ -1,0 +1,28 @@
+import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
+import { oneOffLabel } from "../../../core/model/lifecycle.ts"
+import type { Obstacle, Writer } from "./rules.ts"
+
+/** How to get another container off the data, so that it does not return at the next boot either. */
+export function remedyFor(own: Writer, { name, labels, hasRestartPolicy }: Writer): string {
+  const service = labels["com.docker.swarm.service.name"]
+  if (service === undefined) {
+    const update = hasRestartPolicy ? `docker update --restart=no ${name} && ` : ""
+    return `stop it with '${update}docker stop ${name}' on that node`
+  }
+  if (service === own.service) return "run one replica, or give each its own folder"
+  if (oneOffLabel in own.labels) return `stop the service ${service} first`
+  return `remove the service ${service} if this one replaces it`
+}
+
+/** As `docker service ps` shows it. */
+export function describeObstacle(own: Writer, { other, mount, isServer }: Obstacle): string {
+  const data = mount.volume === undefined ? mount.place : `volume ${mount.volume}`
+  const fact = isServer
+    ? `on which the database in the container ${other.name} runs`
+    : `which the container ${other.name} writes to`
+  // A service's new label does not reach a task that is assigned already, except through a volume's guard.
+  const share = isServer
+    ? `run 'docker service update --force --label-add ${shareLabel}=true ${own.service}'`
+    : `set the label ${shareLabel}=true`
+  return `waiting for ${data}, ${fact}; ${remedyFor(own, other)}, or ${share} if both may write`
+}

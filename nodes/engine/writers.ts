@@ -1,0 +1,32 @@
+// What real and simulated engines list for the gate of a task's start (nodes/agent/gate/).
+
+import type { Instant } from "../../core/instant.ts"
+import type { Labels } from "../../core/model/common.ts"
+import { databaseTable } from "../../core/model/data/database-table.ts"
+import type { PlacedMount, Program } from "../../core/model/data/servers.ts"
+
+export interface ListedMount extends PlacedMount {
+  /** The name of its volume, if it has one. */
+  readonly volume?: string
+}
+
+export interface ListedContainer extends Omit<Program<ListedMount>, "project" | "hasShareLabel"> {
+  readonly id: string
+  readonly name: string
+  readonly labels: Labels
+  /** Also while it is paused, or its engine is about to restart it. */
+  readonly isRunning: boolean
+  readonly hasRestartPolicy: boolean
+  /** Its last run, by the engine's clock. One that goes on ends at the time of the listing. */
+  readonly ran?: { readonly from: Instant; readonly to: Instant }
+}
+
+/** `others`: at least those that mount one of its volumes, and the running ones that may be a database. */
+export interface WriterListing {
+  readonly own: ListedContainer
+  readonly others: ReadonlyArray<ListedContainer>
+}
+
+/** Only the variables that choose a data directory leave the engine. The others may be passwords. */
+export const directoryVariables = (env: ReadonlyArray<string>): ReadonlyArray<string> =>
+  env.filter((pair) => databaseTable.some(({ variable }) => variable && pair.startsWith(`${variable}=`)))

@@ -1,0 +1,126 @@
+// What the leader knows of second servers on a database's directory. The nodes decide about each start (nodes/agent/gate/).
+
+import { isWithin } from "../../core/model/data/databases.ts"
+import {
+  areRivalServers,
+  type MountedServer,
+  type PlacedUse,
+  programOf,
+  type Server,
+  serverOfService,
+} from "../../core/model/data/servers.ts"
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
+import { hooksLabel } from "../../core/model/labels/values/hooks.ts"
+import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
+import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
+
+/** The server of a service that is meant to run, and is no job. */
+function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | undefined {
+  const isMeantToRun = modeOf(spec) === "global" || (modeOf(spec) === "replicated" && replicasOf(spec) > 0)
+  return isMeantToRun && !isStopped(spec) ? serverOfService(spec) : undefined
+}
+
+/** Whether a project's new task would wait for the one that it replaces. */
+export function waitsForItself(spec: ServiceSpec): boolean {
+  const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined
+  return server !== undefined && !server.canShare && areRivalServers(server, server)
+}
+
+/** What the node of a job, or of a task with steps, has to know about its project. */
+export function projectDataOf(
+  reader: Reader,
+  spec: ServiceSpec,
+): { readonly project?: string; readonly databases?: ReadonlyArray<readonly [string, Server]> } {
+  const isSideWork = modeOf(spec).endsWith("job") || hooksLabel.isIn(spec.TaskTemplate.ContainerSpec?.Labels)
+  if (!isSideWork || mountsOf(spec).length === 0) return {}
+  const copied = spec.Labels?.[oneOffLabel]
+  const origin = copied === undefined ? spec : reader.find("services", "name", copied)[0]?.Spec
+  const project = origin && isOfProject(origin.Labels) ? stackNameOf(origin) : undefined
+  if (project === undefined) return {}
+
+  const places = programOf(spec).mounts.flatMap(({ place, isWritable }) => (isWritable && place) || [])
+  const databases = reader.find("services", "stack", project).flatMap(({ Spec }) => {
+    const found = Spec.Name === spec.Name ? undefined : lastingServer(Spec)
+    if (found === undefined || found.canShare) return []
+    const { mount: _, ...server } = found
+    const isWritten = places.some((place) => isWithin(server.directory, place) || isWithin(place, server.directory))
+    return isWritten ? [[Spec.Name, server] as const] : []
+  })
+  return { ...(copied && { project }), ...(databases.length > 0 && { databases }) }
+}
+
+export interface SecondServer {
+  readonly services: readonly [added: string, other: string]
+  /** The volume or folder, for a message. */
+  readonly data: string
+  readonly canShare: boolean
+}
+
+/** What decides whether two services get the same disk. */
+export interface Disks {
+  readonly nodes: () => Iterable<NodeAttributes>
+  readonly isProtected: (volume: string) => boolean
+}
+
+interface Database {
+  readonly spec: ServiceSpec
+  readonly server: MountedServer<PlacedUse>
+}
+
+const databasesIn = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Database> =>
+  specs.flatMap((spec) => {
+    const server = lastingServer(spec)
+    return server?.isCertain && !server.directory.includes("{{") ? { spec, server } : []
+  })
+
+/**
+ * The pairs of servers that a deploy would newly put on one directory. Where that is not certain, the node decides.
+ * `wanted`: the services of the deploy. `present`: those that exist, and that it does not remove.
+ */
+export function secondServers(
+  wanted: ReadonlyArray<ServiceSpec>,
+  present: ReadonlyArray<ServiceSpec>,
+  disks: Disks,
+): ReadonlyArray<SecondServer> {
+  const deployed = databasesIn(wanted)
+  const before = deployed.length > 0 ? databasesIn(present) : []
+  const staying = before.filter(({ spec }) => !wanted.some(({ Name }) => Name === spec.Name))
+  // A service that is stopped for now has been there all the same.
+  const isAdded = ({ spec, server }: Database): boolean =>
+    !present.some((old) => old.Name === spec.Name && serverOfService(old)?.directory === server.directory)
+
+  const added = deployed.filter(isAdded)
+  const others = [...staying, ...deployed.filter((database) => !added.includes(database))]
+  return added.flatMap((own, index) => {
+    const other = [...others, ...added.slice(0, index)].find(
+      (other) => areRivalServers(own.server, other.server) && mustMeet(own, other, disks),
+    )
+    if (other === undefined) return []
+    const { mount, canShare } = own.server
+    const data = mount.isVolume ? `volume ${mount.volume}` : (mount.volume ?? "")
+    return { services: [own.spec.Name, other.spec.Name] as const, data, canShare }
+  })
+}
+
+function mustMeet(a: Database, b: Database, disks: Disks): boolean {
+  const isProtected = ({ server: { mount } }: Database): boolean =>
+    mount.kind === "named" && (mount.policy ? mount.policy !== "per-node" : disks.isProtected(mount.volume ?? ""))
+  if ([a, b].every((database) => modeOf(database.spec) === "replicated" && isProtected(database))) return true
+  if (!isOfProject(a.spec.Labels)) return false
+
+  const isOnNetwork = !a.server.directory.startsWith("/")
+  const anchorOf = ({ spec, server }: Database): string | undefined =>
+    mountsOf(spec).find(({ Target }) => Target === anchorTarget(server.mount.volume ?? ""))?.Source
+  if (isOnNetwork || (anchorOf(a) !== undefined && anchorOf(a) === anchorOf(b))) return true
+
+  const [ours = [], theirs = []] = [a, b].map(({ spec }) => {
+    const constraints = constraintsOf(spec.TaskTemplate)
+    return [...disks.nodes()].filter((node) => nodeMatches(constraints, node))
+  })
+  return ours.length === 1 && theirs.length === 1 && ours[0]?.ID === theirs[0]?.ID
+}

@@ -1,0 +1,48 @@
+import { cleanPath } from "../../../../core/go/path.ts"
+import { fromRfc3339, type Instant, zeroTime } from "../../../../core/instant.ts"
+import { placeBelow, placeOfVolume } from "../../../../core/model/data/servers.ts"
+import { directoryVariables, type ListedContainer, type WriterListing } from "../../../../nodes/engine/writers.ts"
+import { isUp, type SimulatedContainer } from "../containers/container.ts"
+import type { SimulatedEngine } from "../simulated-engine.ts"
+
+/** Undefined if the container does not exist. */
+export function listWriters(engine: SimulatedEngine, containerId: string, now: Instant): WriterListing | undefined {
+  const containers = engine.containers()
+  const own = containers.find(({ Id }) => Id === containerId)
+  if (own === undefined) return undefined
+  const options = new Map(engine.volumes().map(({ Name, Options }) => [Name, Options]))
+
+  function describe(container: SimulatedContainer): ListedContainer {
+    const { Id, Name, Image, ImageID, Defaults = {}, Request, Settings, State } = container
+    const { Command = [], Args = [], Env = [], Mounts = [] } = Request.spec.ContainerSpec ?? {}
+    const names = [...container.Volumes]
+    const mounts = Mounts.map(({ Type = "volume", Source = "", Target = "", ReadOnly, VolumeOptions }) => {
+      const volume = Type === "volume" ? names.shift() : undefined
+      const root = volume ? placeOfVolume(volume, options.get(volume)) : Source && engine.hostFacts(Source).RealPath
+      const place = root ? placeBelow(root, VolumeOptions?.Subpath) : ""
+      return { target: cleanPath(Target), place, isWritable: !ReadOnly, ...(volume && { volume }) }
+    })
+    const to = isUp(State) ? now : fromRfc3339(State.FinishedAt)
+    return {
+      id: Id,
+      name: Name,
+      labels: Request.labels,
+      image: Image,
+      imageId: ImageID,
+      command: [...Command, ...Args],
+      imageCommand: [...(Defaults.Entrypoint ?? []), ...(Defaults.Cmd ?? [])],
+      env: directoryVariables([...Env, ...(Defaults.Env ?? [])]),
+      mounts,
+      isRunning: isRunning(container),
+      hasRestartPolicy: (Settings?.RestartPolicy?.Name || "no") !== "no",
+      ...(State.StartedAt !== zeroTime && { ran: { from: fromRfc3339(State.StartedAt), to } }),
+    }
+  }
+
+  const isRelevant = (other: SimulatedContainer): boolean =>
+    other.Volumes.some((name) => own.Volumes.includes(name)) ||
+    (isRunning(other) && (other.Request.spec.ContainerSpec?.Mounts ?? []).length > 0)
+  return { own: describe(own), others: containers.filter((other) => other !== own && isRelevant(other)).map(describe) }
+}
+
+const isRunning = ({ State }: SimulatedContainer): boolean => isUp(State) || State.Status === "restarting"

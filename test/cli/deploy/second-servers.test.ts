@@ -1,0 +1,141 @@
+// Two servers on one data directory, and neighbours that are none.
+
+import { describe, expect, it } from "vitest"
+import { Shop } from "../../support/shop.ts"
+
+const data = "/var/lib/postgresql/data"
+const postgres = (mount: unknown, more = {}) => ({
+  ...{ image: "postgres:16", restart: "always", environment: { POSTGRES_PASSWORD: "x" }, volumes: [mount] },
+  ...more,
+})
+const long = { type: "bind", source: "/srv/db", target: data }
+const volumes = { data: {} }
+const runOld = `run -d --name old --restart always -e POSTGRES_PASSWORD=x -v /srv/db:${data} postgres:16`
+
+const newShop = (workers = 0) => new Shop({ workers }, { servesMachines: true })
+
+const serversOf = ({ cluster }: Shop): ReadonlyArray<string> =>
+  cluster.world.hosts
+    .flatMap(({ engine }) => engine.containers())
+    .filter(({ State, Image, Argv }) => State.Status === "running" && /postgres|redis/.test(Image) && !Argv.length)
+    .map(({ Name }) => Name.replace(/\..*/, ""))
+
+describe("a deploy that adds a second server", () => {
+  it.each([
+    ["a volume", `data:${data}`, 1],
+    ["a pinned folder", `/srv/db:${data}`, 1],
+    ["a folder of the only node", long, 0],
+  ])("is refused on %s, until --prune removes the first", async (_, mount, workers) => {
+    const shop = newShop(workers)
+    shop.save({ db: postgres(mount) }, { volumes })
+    await shop.deploys()
+    shop.save({ db: postgres(mount), copy: postgres(mount) }, { volumes })
+    expect(await shop.deploys(1)).toMatch(/shop_copy and shop_db would both run a database on .* Nothing was changed/)
+    shop.save({ copy: postgres(mount) }, { volumes })
+    expect(await shop.deploys(1)).toContain("--prune")
+    await shop.deploys(0, "--prune")
+    expect(serversOf(shop)).toEqual(["shop_copy"])
+  })
+
+  it("goes ahead if the two have different directories, nodes, or the label", async () => {
+    const shop = newShop(1)
+    const on = (host: string) => ({ deploy: { placement: { constraints: [`node.hostname==${host}`] } } })
+    const services = {
+      first: postgres(`data:${data}`),
+      below: postgres(`data:${data}`, { environment: { POSTGRES_PASSWORD: "x", PGDATA: `${data}/below` } }),
+      labelled: postgres(`data:${data}`, { deploy: { labels: { "drydock.share": "true" } } }),
+      here: postgres(long, on("manager1")),
+      there: postgres(long, on("worker1")),
+    }
+    shop.save(services, { volumes })
+    await shop.deploys()
+    expect(serversOf(shop)).toHaveLength(5)
+  })
+
+  it("only warns of two of Redis, and so does why", async () => {
+    const shop = newShop()
+    const redis = { image: "redis:7", restart: "always", volumes: ["/srv/cache:/data"] }
+    shop.save({ cache: redis, queue: redis })
+    expect(await shop.deploys()).toContain("each replaces the files that the other has saved")
+    shop.cluster.run("1m")
+    expect(serversOf(shop)).toHaveLength(2)
+    expect((await shop.run("why")).text).toContain("give each its own folder or volume")
+  })
+})
+
+it("a second replica waits, and a start-first update stops the old server first", async () => {
+  const shop = newShop()
+  for (const TZ of ["UTC", "CET"]) {
+    const environment = { POSTGRES_PASSWORD: "x", TZ }
+    shop.save({ db: postgres(long, { environment, deploy: { update_config: { order: "start-first" } } }) })
+    await shop.deploys()
+  }
+  await shop.does("service scale -d shop_db=2")
+  shop.cluster.run("1m")
+  expect([shop.started("db").length, serversOf(shop)]).toEqual([2, ["shop_db"]])
+  expect((await shop.run("why")).text).toContain("run one replica")
+})
+
+it("compose run starts a client beside the database, and no second server", async () => {
+  const shop = newShop()
+  shop.save({ db: postgres(`/srv/db:${data}`) })
+  await shop.deploys()
+  await shop.does("compose run -T db ls /")
+  await shop.does("compose run -d -e TZ=UTC db")
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual(["shop_db"])
+  expect(shop.cluster.tasks().map(({ Status }) => Status.Err)).toContainEqual(expect.stringContaining("shop_db first"))
+})
+
+it("a step waits with its database, and both start once the old server has stopped", async () => {
+  const shop = newShop()
+  await shop.does(runOld)
+  const pre_start = [{ image: "alpine", command: `touch ${data}/upgraded` }]
+  shop.save({ db: postgres(`/srv/db:${data}`, { pre_start }) })
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect(await shop.does(`exec old ls ${data}`)).not.toContain("upgraded")
+
+  expect((await shop.run("why")).text).toContain("'docker update --restart=no old && docker stop old'")
+  await shop.does("stop old")
+  shop.cluster.run("1m")
+  expect(shop.shell("db", `ls ${data}`)).toContain("upgraded")
+  expect(serversOf(shop)).toEqual(["shop_db"])
+})
+
+it("why names a server that somebody starts later as a failure, until it stops", async () => {
+  const shop = newShop()
+  shop.save({ db: postgres(`/srv/db:${data}`) })
+  await shop.deploys()
+  await shop.does(runOld)
+  shop.cluster.run("1m")
+  expect(shop.cluster.request({ op: "why", name: "shop_db" }).Problems).toMatchObject([
+    { Level: "failure", Cause: expect.stringContaining("the container old on manager1 run on one data directory") },
+  ])
+  await shop.does("stop old")
+  shop.cluster.run("1m")
+  expect((await shop.run("why")).text).not.toContain("old on manager1")
+})
+
+it("a database restarts beside a backup container that it has run beside", async () => {
+  const shop = newShop()
+  shop.save({ db: postgres(`data:${data}`) }, { volumes })
+  await shop.deploys()
+  await shop.does("run -d --name backup -v shop_data:/source alpine sleep 1d")
+  shop.cluster.run("2m")
+  await shop.does("service update -d --force shop_db")
+  shop.cluster.run("1m")
+  expect([shop.started("db").length, serversOf(shop)]).toEqual([2, ["shop_db"]])
+})
+
+it("two projects share a volume although their different programs have one name", async () => {
+  const shop = newShop()
+  for (const image of ["nginx", "httpd"]) {
+    shop.save(
+      { app: { image, restart: "always", volumes: ["media:/data"] } },
+      { volumes: { media: { name: "media" } } },
+    )
+    await shop.deploys(0, "-p", image)
+  }
+  expect(["nginx_app", "httpd_app"].map((name) => shop.cluster.running(name).length)).toEqual([1, 1])
+})
