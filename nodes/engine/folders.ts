@@ -23,7 +23,7 @@ export function inspectedFolder(
     found: foundAs[state],
     isEmpty: state === "empty",
     containers: [],
-    ...(facts && state === "filled" && { facts: isReportablePath(RealPath) ? facts : others }),
+    ...(facts && (state === "filled" || state === "empty") && { facts: isReportablePath(RealPath) ? facts : others }),
     ...(listing && { listing }),
   }
 }

@@ -1,5 +1,6 @@
 import type { Labels } from "../../core/model/common.ts"
 import type { MountTimes } from "../../core/model/data/file-times.ts"
+import type { FolderFacts } from "../../core/model/data/folders.ts"
 import type { TaskVolume } from "../../core/model/data/kept-volumes.ts"
 import type { Server } from "../../core/model/data/servers.ts"
 import type { MarkedVolume } from "../../core/model/data/volume-mark.ts"
@@ -238,6 +239,8 @@ export interface Assignment {
   readonly project?: string
   /** The host folders that must have files. */
   readonly neededFolders?: ReadonlyArray<string>
+  /** Those of them that may be empty, if they are still the folders with these facts. */
+  readonly emptiedFolders?: ReadonlyArray<readonly [string, FolderFacts]>
   readonly serviceLabels?: Labels
   /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
   readonly rotatesLog?: true

@@ -15,6 +15,7 @@ import type { Task } from "../../core/model/task.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import { mayStartEmpty } from "./emptied.ts"
 import {
   expectsFiles,
   type FolderUse,
@@ -28,6 +29,7 @@ import {
   mountingSpec,
   obstacleOn,
   runsAlone,
+  scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
 
@@ -49,7 +51,12 @@ export function homeAfterStart(reader: Reader, task: Task, nodeId: string): Fold
     return Object.fromEntries(entries.flatMap(([path, value]) => (value === undefined ? [] : [[path, value]])))
   }
 
+  const scripted = scriptedFoldersOf(reader, task)
+  const StartedOnFiles = scripted.filter((path) => stateOn(task, path, nodeId) === "filled")
+  const SelfEmptied = scripted.filter((path) => before?.Node === nodeId && mayStartEmpty(task, before, path))
   return {
+    ...(StartedOnFiles.length > 0 && { StartedOnFiles }),
+    ...(SelfEmptied.length > 0 && { SelfEmptied }),
     Node: nodeId,
     Paths: pathsWhere(({ folder, isWritable }) => isWritable || !isBlank(stateOn(task, folder, nodeId))),
     Left: Object.fromEntries(Object.entries(byPath(nodeWithLeftFiles)).filter(([, other]) => other !== nodeId)),
@@ -63,7 +70,8 @@ export function homeAfterStart(reader: Reader, task: Task, nodeId: string): Fold
 function factsOfFiles({ task, nodeId, before }: Start, { folder }: FolderUse): FolderFacts | undefined {
   const state = stateOn(task, folder, nodeId)
   if (state === "filled") return factsOn(task, folder, nodeId) ?? {}
-  return !isBlank(state) && before?.Node === nodeId ? before.Filled?.[folder] : undefined
+  const isStillExpected = !isBlank(state) || mayStartEmpty(task, before, folder)
+  return isStillExpected && before?.Node === nodeId ? before.Filled?.[folder] : undefined
 }
 
 function nodeWithLeftFiles(

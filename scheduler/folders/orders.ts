@@ -19,6 +19,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { copies_max } from "../volumes/records.ts"
+import { homeAfterLook, isSameWhenEmpty } from "./emptied.ts"
 import { putFolderHome } from "./homes.ts"
 import {
   canAnswer,
@@ -28,6 +29,7 @@ import {
   guardedFolders,
   homeFacts,
   mountingSpec,
+  scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
 
@@ -60,11 +62,13 @@ function questionsOf(reader: Reader, task: Task, nodeId: string): ReadonlyArray<
 
   const home = isWatched(task) ? folderHomeOf(reader, task) : undefined
   if (home === undefined || home.Node !== task.NodeID) return []
-  if (nodeId === home.Node)
+  if (nodeId === home.Node) {
+    const scripted = [...(home.StartedOnFiles ?? []), ...(home.SelfEmptied ?? [])]
     return ask(
       "watch",
-      home.Paths.filter((path) => !home.Filled?.[path]?.Inode),
+      home.Paths.filter((path) => !home.Filled?.[path]?.Inode || scripted.includes(path)),
     )
+  }
   const spec = mountingSpec(reader, task)
   return checkoutOf(spec?.Labels) ? [] : ask("watch", databaseFoldersOf(spec))
 }
@@ -111,14 +115,22 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
   const State = folderStateOf(report.state, report.isEmpty)
   const look = { State, ...(State === "filled" && report.facts && { Facts: report.facts }) }
   const home = folderHomeOf(reader, task)
+  const isHome = home?.Node === nodeId
+  const ownLook = { State, ...(report.facts && { Facts: report.facts }) }
   if (purpose === "watch") {
-    const seen = home && homeWith(home, path, nodeId, look)
+    const seen = home && ((isHome && homeAfterLook(home, path, ownLook)) || homeWith(home, path, nodeId, look))
     return seen && ((tx) => putFolderHome(tx, task, seen))
   }
 
+  const wasEmptied = task.Folders?.Emptied?.includes(path) ?? false
+  const isEmptied = isHome
+    ? State === "empty" && isSameWhenEmpty(home, path, report.facts) && scriptedFoldersOf(reader, task).includes(path)
+    : wasEmptied
   if (purpose === "again") {
     const isSame =
-      State === stateOn(task, path, nodeId) && isEqualSpec(look.Facts ?? {}, factsOn(task, path, nodeId) ?? {})
+      isEmptied === wasEmptied &&
+      State === stateOn(task, path, nodeId) &&
+      isEqualSpec(look.Facts ?? {}, factsOn(task, path, nodeId) ?? {})
     // Files that appear on another node are somebody's copy, unless the facts say otherwise.
     const isUnproven =
       State === "filled" &&
@@ -128,13 +140,19 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
     if (isSame || isUnproven || State === "unknown") return undefined
   }
   const Folders = withLooks(task.Folders ?? { Answers: {} }, path, [[nodeId, look]])
-  return (tx) => void tx.update("tasks", { ...task, Folders })
+  const Emptied = [...(Folders.Emptied ?? []).filter((other) => other !== path), ...(isEmptied ? [path] : [])]
+  const refilled = isHome && State === "filled" ? homeAfterLook(home, path, look) : undefined
+  return (tx) => {
+    tx.update("tasks", { ...task, Folders: isEmptied === wasEmptied ? Folders : { ...Folders, Emptied } })
+    if (refilled) putFolderHome(tx, task, refilled)
+  }
 }
 
 /** Undefined if the record stays as it is. The home's files are not forgotten when they vanish. */
 function homeWith(home: FolderHome, path: string, nodeId: string, look: FolderLook): FolderHome | undefined {
   if (nodeId === home.Node) {
-    const isNews = look.State === "filled" && (home.Filled?.[path] === undefined || look.Facts?.Inode !== undefined)
+    const known = home.Filled?.[path]
+    const isNews = look.State === "filled" && (known === undefined || (!known.Inode && look.Facts?.Inode !== undefined))
     return isNews ? { ...home, Filled: { ...home.Filled, [path]: look.Facts ?? {} } } : undefined
   }
 

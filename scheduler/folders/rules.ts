@@ -5,7 +5,8 @@
  * 2. Otherwise all nodes are asked, and it prefers one with files. Constraints and the homes of volumes come first.
  * 3. A replica that leaves its files for an empty folder or a copy, or finds its own emptied, gets a warning (homes.ts).
  * 4. A known database with one replica waits instead, if that is its data folder. Another node's must be the same one.
- * 5. Whoever empties a folder after `down`, `stop` or a scaling to 0 means it, so that causes no wait.
+ * 5. Whoever empties a folder after `down`, `stop` or a scaling to 0 means it, so that causes no wait. Nor does a
+ *    database wait whose own script has emptied it (emptied.ts).
  *
  * What a node does not know causes neither a warning nor a wait.
  */
@@ -21,6 +22,7 @@ import {
   isBlank,
   isReportablePath,
 } from "../../core/model/data/folders.ts"
+import { runsScript } from "../../core/model/data/servers.ts"
 import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { supports } from "../../core/model/features.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
@@ -34,6 +36,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { copyOn } from "../volumes/records.ts"
+import { mayStartEmpty } from "./emptied.ts"
 
 export interface FolderUse extends MountUse {
   readonly folder: string
@@ -132,7 +135,7 @@ export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: str
   if (home === undefined || (home.Node === nodeId && !expectsFiles(home, path))) return undefined
   const state = stateOn(task, path, nodeId)
   if (state === undefined && canAnswer(reader.get("nodes", nodeId), path)) return "unanswered"
-  if (home.Node === nodeId) return isBlank(state) ? "blank" : undefined
+  if (home.Node === nodeId) return isBlank(state) && !mayStartEmpty(task, home, path) ? "blank" : undefined
   if (state === "filled" && isChosenFor(reader, task, path, nodeId)) return undefined
 
   const relation = compareFolders(homeFacts(task, home, path), factsOn(task, path, nodeId))
@@ -164,6 +167,20 @@ export function neededFolders(reader: Reader, task: Task): ReadonlyArray<string>
   return guardedFolders(reader, task).filter(
     (path) => expectsFiles(home, path) && (home.Node === task.NodeID || hadFiles(path)),
   )
+}
+
+/** Those of them that may be empty, each with the facts that show it to be the same folder. */
+export function emptiedFolders(reader: Reader, task: Task): ReadonlyArray<readonly [string, FolderFacts]> {
+  const home = task.Folders?.Emptied && folderHomeOf(reader, task)
+  if (home === undefined || home.Node !== task.NodeID) return []
+  return Object.entries(home.Filled ?? {}).filter(([path]) => mayStartEmpty(task, home, path))
+}
+
+/** The data folders of a database whose own script may empty them. */
+export function scriptedFoldersOf(reader: Reader, task: Task): ReadonlyArray<string> {
+  const spec = mountingSpec(reader, task)
+  const paths = databaseFoldersOf(spec)
+  return spec && paths.length > 0 && runsScript(spec) ? paths : []
 }
 
 /** The data folders of a database that starts on them for the first time. */

@@ -2,7 +2,8 @@
 
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
-import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
+import type { Node } from "../../core/model/node.ts"
+import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -10,6 +11,7 @@ import { each, scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
 import { copies_max } from "../volumes/records.ts"
+import { homeAfterEnd } from "./emptied.ts"
 import { homeAfterStart, noteStop, putFolderHome } from "./homes.ts"
 import { withLooks } from "./orders.ts"
 import {
@@ -20,6 +22,7 @@ import {
   isChosenFor,
   mountingSpec,
   runsAlone,
+  scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
 
@@ -50,6 +53,9 @@ export class FolderSurveyor implements ControlLoop {
     if (first) yield* each([...tx.all("services")], (service) => noteStop(tx, service))
     yield* scan(changes, ({ table, before, after }) => {
       if (table === "tasks" && after && before?.Status.State !== "running") note(after)
+      if (table === "tasks" && before && after) noteEnd(tx, before, after)
+      if (table === "nodes" && after?.Status.State === "ready" && before?.Status.State !== "ready")
+        for (const task of reopenSurveys(tx, after)) due.add(task.ID)
       if (table === "services" && after) noteStop(tx, tx.get("services", after.ID))
     })
     yield* each(due, (id) => this.#follow(tx, now, tx.get("tasks", id)))
@@ -83,6 +89,22 @@ export class FolderSurveyor implements ControlLoop {
     if (opens) tx.update("tasks", asking)
     if ((opens || task.Folders?.IsOpen) && !this.#open.has(task.ID)) this.#open.set(task.ID, now + survey_ms_max)
   }
+}
+
+function noteEnd(tx: Transaction, before: Task, after: Task): void {
+  const home = isTerminal(after.Status.State) ? folderHomeOf(tx, after) : undefined
+  if (home) putFolderHome(tx, after, homeAfterEnd(home, before, after, scriptedFoldersOf(tx, after)))
+}
+
+/** A survey is closed without the nodes that are down. A home that returns may have lost its files, so it gets time to answer. */
+function reopenSurveys(tx: Transaction, node: Node): ReadonlyArray<Task> {
+  return tx.find("tasks", "state", "surveying").flatMap((task) => {
+    const { Folders } = task
+    if (Folders === undefined || Folders.IsOpen || folderHomeOf(tx, task)?.Node !== node.ID) return []
+    if (Object.keys(Folders.Answers).every((path) => stateOn(task, path, node.ID) || !canAnswer(node, path))) return []
+    tx.update("tasks", { ...task, Folders: { ...Folders, IsOpen: true } })
+    return task
+  })
 }
 
 function recordHome(tx: Transaction, task: Task): void {

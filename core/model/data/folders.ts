@@ -56,6 +56,8 @@ type ByPathAndNode<A> = ByPath<Readonly<Record<string, A>>>
 export interface FolderSurvey {
   readonly Answers: ByPathAndNode<FolderState>
   readonly Facts?: ByPathAndNode<FolderFacts>
+  /** The folders that are empty at its home, and still the same ones that had files. */
+  readonly Emptied?: ReadonlyArray<string>
   /** The task still waits for answers. */
   readonly IsOpen?: true
 }
@@ -81,6 +83,10 @@ export interface FolderHome {
   readonly Doubts?: ByPath<FolderDoubt>
   /** The folders that were emptied while the user had stopped it, before its last start. */
   readonly Reset?: ReadonlyArray<string>
+  /** Of a database with a script: the folders that had files at its last start. */
+  readonly StartedOnFiles?: ReadonlyArray<string>
+  /** Those that its own script may have emptied since they last had files (scheduler/folders/emptied.ts). */
+  readonly SelfEmptied?: ReadonlyArray<string>
   /** Its service was removed since. Meanwhile the folder may have been moved, or given to another container. */
   readonly WasRemoved?: true
   /** Its service was stopped or scaled to 0 since. */

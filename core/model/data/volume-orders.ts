@@ -124,7 +124,7 @@ export interface VolumeReport {
   /** With "plain", from a node that can read them. */
   readonly mark?: CopyMark | "none"
   readonly isEmpty?: boolean
-  /** Of a host folder with files. */
+  /** Of a host folder that exists. Nodes before 0.12.0 send none if it is empty. */
   readonly facts?: FolderFacts
   /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
   readonly isOlder?: boolean

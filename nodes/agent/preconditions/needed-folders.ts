@@ -1,3 +1,4 @@
+import { type FolderFacts, haveSameIdentity } from "../../../core/model/data/folders.ts"
 import { checkoutOf } from "../../../core/model/in-place.ts"
 import type { VolumeController } from "../volumes/controller.ts"
 import { type Launch, met, type Precondition, type PreconditionState } from "./precondition.ts"
@@ -21,7 +22,7 @@ export class NeededFolders implements Precondition {
     const fact = `its ${name === checkout ? "checkout" : "data folder"} ${name}`
     if (this.#isBlank && (name !== checkout || task.JobIteration))
       return { type: "fail", reason: `${fact} is missing or empty` }
-    if (!this.#isLooking) this.#look(volumes, task.ID, name)
+    if (!this.#isLooking) this.#look(volumes, task.ID, name, new Map(assignment.emptiedFolders).get(name))
     return { type: "wait" }
   }
 
@@ -40,15 +41,15 @@ export class NeededFolders implements Precondition {
     return `waiting for its checkout ${checkout.Folder}, which is missing or empty. ${remedy}`
   }
 
-  /** Resumes the task as soon as there is news. */
-  #look(volumes: VolumeController, taskId: string, name: string): void {
+  /** Resumes the task as soon as there is news. The folder may be empty if it has the facts `emptied`. */
+  #look(volumes: VolumeController, taskId: string, name: string, emptied: FolderFacts | undefined): void {
     this.#isLooking = true
     volumes.inspectFolder(taskId, { name }, (answer) => {
       this.#isLooking = false
       // A look that has timed out does not show that the files are back.
       const wasBlank = this.#isBlank
       if (answer === undefined || (wasBlank && answer.found === "not-local")) return false
-      this.#isBlank = answer.found === "absent" || answer.isEmpty === true
+      this.#isBlank = answer.found === "absent" || (answer.isEmpty === true && !haveSameIdentity(emptied, answer.facts))
       if (!this.#isBlank) this.#found++
       return !(wasBlank && this.#isBlank)
     })

@@ -9,7 +9,7 @@ import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { projectDataOf } from "../../../scheduler/data/second-servers.ts"
 import { fileTimesOf } from "../../../scheduler/file-timer.ts"
-import { neededFolders, newDataFolders } from "../../../scheduler/folders/rules.ts"
+import { emptiedFolders, neededFolders, newDataFolders } from "../../../scheduler/folders/rules.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
 import { withInherited } from "../../../scheduler/volumes/inherited.ts"
 import { volumesToMount } from "../../../scheduler/volumes/project-files/mounts.ts"
@@ -47,10 +47,12 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
   const fileTimes = isEnding(task) ? [] : fileTimesOf(store, spec)
   const hostname = keptHostname(service, spec, task)
   const needed = neededFolders(store, task)
+  const emptied = emptiedFolders(store, task)
   const newFolders = newDataFolders(store, task)
   return {
     task,
     ...(needed.length > 0 && { neededFolders: needed }),
+    ...(emptied.length > 0 && { emptiedFolders: emptied }),
     ...(newFolders.length > 0 && { newFolders }),
     ...(service && !isEnding(task) && projectDataOf(store, { ...service.Spec, TaskTemplate: spec })),
     ...(fileTimes.length > 0 && { fileTimes }),

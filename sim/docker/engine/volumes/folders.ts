@@ -41,7 +41,7 @@ export function inspectFolder(engine: EngineFiles, job: FolderJob): Inspected {
   const mountsFolder = ({ Request }: SimulatedContainer): boolean =>
     Request.spec.ContainerSpec?.Mounts?.some((mount) => useOf(mount).folder === path) ?? false
   const exists = entries.some(Boolean) || engine.containers().some(mountsFolder)
-  return inspectedFolder(job, { state: exists ? "empty" : "missing" })
+  return inspectedFolder(job, exists ? { state: "empty", facts: engine.hostFacts(path) } : { state: "missing" })
 }
 
 /** Whether a created container has init scripts and no data. */
