@@ -20,6 +20,7 @@ import { ImageReaper } from "./image-reaper.ts"
 import { checkWrite } from "./invariants.ts"
 import type { ControlLoop, CycleInput } from "./loop.ts"
 import { ConstraintEnforcer } from "./orchestrator/enforcer.ts"
+import { LostTasks } from "./orchestrator/lost-tasks.ts"
 import { Orchestrator } from "./orchestrator/orchestrator.ts"
 import { Reaper } from "./orchestrator/reaper.ts"
 import { RestartSupervisor } from "./orchestrator/restart.ts"
@@ -185,6 +186,7 @@ function newStages(options: ControlPlaneOptions): ReadonlyArray<Stage> {
     new RollbackCopyKeeper(),
     allocator.nodes,
     new ConstraintEnforcer(),
+    new LostTasks(),
     new FileTimer(),
     new HostnameKeeper(),
     new ImportRecorder(),

@@ -1,10 +1,12 @@
 import { newId } from "../core/id.ts"
 import type { Instant } from "../core/instant.ts"
 import type { EndpointSpec } from "../core/model/endpoint.ts"
+import { isSpared } from "../core/model/health.ts"
 import { type Cause, isMove } from "../core/model/history.ts"
 import type { Service } from "../core/model/service.ts"
 import { isOnNode, isToRun, specId, stateRank, type Task, type TaskState } from "../core/model/task.ts"
 import type { Random } from "../core/random.ts"
+import { policyOf } from "../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../core/store/reader.ts"
 import { createdAt, updatedAt } from "../core/store/steady-time.ts"
 import type { Transaction } from "../core/store/transaction.ts"
@@ -104,8 +106,22 @@ export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remov
   const task = tx.get("tasks", id)
   if (!task || stateRank(task.DesiredState) >= stateRank(state)) return
   const isKnown = cause !== undefined && isDesiredRunning(task)
-  tx.update("tasks", withFields(task, isKnown ? { DesiredState: state, StopCause: cause } : { DesiredState: state }))
+  const stopped = withFields(task, isKnown ? { DesiredState: state, StopCause: cause } : { DesiredState: state })
+  const service = isKnown && wasOnLostNode(stopped) && isServing(task) && tx.get("services", task.ServiceID)
+  // The loop in orchestrator/lost-tasks.ts ends this.
+  if (service && task.NetworksAttachments?.length && policyOf(tx).routesToLostTasks)
+    tx.update("tasks", { ...stopped, LastResort: { ServiceVersion: service.SpecVersion.Index } })
+  else tx.update("tasks", stopped)
 }
+
+/** Takes the traffic that a task has kept on a node that is down. */
+export function endLastResort(tx: Transaction, { LastResort, ...task }: Task): void {
+  if (LastResort) tx.update("tasks", task)
+}
+
+/** Whether new connections go to the task. */
+export const isServing = (task: Task): boolean =>
+  task.Status.State === "running" && task.DesiredState === "running" && !isSpared(task)
 
 /** Whether a task should be running, now or soon. Tasks of jobs should complete, and count even after they have. */
 export const isDesiredRunning = (task: Task): boolean => isToRun(task.DesiredState)

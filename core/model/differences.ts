@@ -81,6 +81,14 @@ export const differences = {
     swarm: "all its tasks are replaced",
     isSimulated: true,
   },
+  routesToLostTasks: {
+    area: "Availability",
+    when: "a `Down` node's containers still run",
+    drydock:
+      "they [get connections while no other task serves](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
+    swarm: "they get none",
+    isSimulated: true,
+  },
   allowsLiveRestore: {
     area: "Availability",
     when: "`live-restore`",

@@ -379,6 +379,19 @@ export const features = {
     shownBy: "response",
     what: "the processes in `compose top`",
   },
+
+  "lost-tasks": {
+    since: "0.12.0",
+    on: "the managers and the client's node",
+    shownBy: "nothing",
+    what: "[connections to a node whose daemon or engine is away](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
+  },
+  "engine-returns": {
+    since: "0.12.0",
+    on: "the task's node",
+    shownBy: "nothing",
+    what: "keeping containers and their DNS through a [long restart of Docker](maintenance.md#upgrade-docker-or-reboot-a-host)",
+  },
 } as const satisfies Readonly<Record<string, FeatureRow>>
 
 export type Feature = keyof typeof features

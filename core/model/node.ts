@@ -79,6 +79,9 @@ export const lowSpaceLabel = "drydock.low-space"
  */
 export const networkFaultLabels = { nat: "drydock.no-nat", dns: "drydock.no-dns" } as const
 
+/** The same with the error, while a host cannot change its devices or nftables rules. */
+export const staleRulesLabel = "drydock.stale-rules"
+
 export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned", "lacks-cpu"] as const
 export const nodeProblems_max = 20
 
@@ -111,6 +114,9 @@ export function describeDisk(name: string, { State, FlushMillis }: DiskReport): 
   return `the disk of ${name} is ${State}${flush}`
 }
 
+/** The `Detail` of a node that is down because it has left. */
+export const leftDetail = "left the swarm"
+
 export const NodeStatus = struct("swarm.NodeStatus", {
   State: always(word("swarm.NodeState", ["unknown", "down", "ready", "disconnected"])),
   Message: text,
@@ -124,6 +130,8 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   /** When it was marked down, in steady time (store/steady-time.ts). Managers of 0.4.0 do not write it. */
   DownSince: own(int64),
   Problems: own(listOf(NodeProblem)),
+  /** The IDs of nodes that are down, and whose hosts still answer this one's probes. */
+  Answering: own(listOf(text)),
   /** Absent while its disk is well. */
   Disk: own(DiskReport),
   /** What it cannot send to another node, and why. */

@@ -97,6 +97,8 @@ export interface Task extends Meta {
   readonly DrainDeadline?: number
   /** Its host is shutting down, so new connections go to the other tasks of its service. */
   readonly Withdrawn?: true
+  /** It has kept its traffic when its node went down, while its service had this spec version. See `isLastResort`. */
+  readonly LastResort?: { readonly ServiceVersion: number }
   /** Its node has registered without its container, and has yet to report its end (not shown by the Engine API). */
   readonly IsMissing?: true
   /** It was stopped or has failed before it was "running" (not shown by the Engine API). */
@@ -142,6 +144,15 @@ export interface SpecRecord extends Meta {
 
 /** Whether the task still runs but is being replaced, because of a rebalance or a drain. */
 export const isLeaving = (task: Task): boolean => task.Moving === true || task.DrainDeadline !== undefined
+
+/** Whether it was given up with its node, and still gets its service's traffic while no other task serves. */
+export const isLastResort = ({ LastResort, DesiredState, Status, StopCause }: Task): boolean =>
+  LastResort !== undefined &&
+  DesiredState === "shutdown" &&
+  Status.State === "running" &&
+  // A leader of an earlier release leaves the field in a task that it adopts.
+  typeof StopCause === "object" &&
+  StopCause.Type === "node-down"
 
 /** Whether nodes are asked about its host folders. */
 export const isBeingSurveyed = ({ Folders, Status, DesiredState }: Task): boolean =>

@@ -123,7 +123,7 @@ export const indexes = {
     slot: (task: Task) => slotKey(task),
     network: (task: Task) => task.NetworksAttachments?.map(({ NetworkID }) => NetworkID),
     spec: (task: Task) => specId(task.ServiceID, task.SpecVersion),
-    state: (task: Task) => (isBeingSurveyed(task) ? "surveying" : undefined),
+    state: (task: Task) => (isBeingSurveyed(task) ? "surveying" : task.LastResort && "lost"),
   },
   attachments: {
     node: ({ NodeID }: ContainerAttachment) => NodeID,
@@ -186,7 +186,7 @@ const sameTaskKeys: Readonly<Record<IndexName<"tasks">, (a: Task, b: Task) => bo
   network: (a, b) => a.NetworksAttachments === b.NetworksAttachments,
   slot: (a, b) => sameService(a, b) && a.Slot === b.Slot && (a.Slot !== undefined || a.NodeID === b.NodeID),
   spec: (a, b) => sameService(a, b) && a.SpecVersion.Index === b.SpecVersion.Index,
-  state: (a, b) => isBeingSurveyed(a) === isBeingSurveyed(b),
+  state: (a, b) => isBeingSurveyed(a) === isBeingSurveyed(b) && a.LastResort === b.LastResort,
 }
 
 const everySameKeys: {

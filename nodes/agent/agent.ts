@@ -135,6 +135,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "clone-refused") this.#connection.reportClone(input.clone)
     else if (input.type === "unsent") this.#leftOut(input.reason)
     else if (input.type === "problems") this.#connection.problems = input.problems
+    else if (input.type === "answering") this.#connection.answering = input.nodes
     else if (input.type === "disk") this.#connection.disk = input.disk
     else if (input.type === "applied") this.#applied()
     else if (input.type === "leave") this.#leave()
@@ -227,6 +228,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       this.#command({ op: "list" }, undefined)
     }
     if (!this.#mayConnect) return
+    if (this.#engine.error === undefined && this.#leaving === undefined) this.#connection.engineAnswers(this.#now)
     this.#tasks.wake()
     this.#volumes?.wake(this.#now)
     if (this.#leaving === undefined) this.#connection.wake(this.#now)
@@ -380,7 +382,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       }
       // Orders come first, because they may keep these tasks from starting.
       if (complete || message.volumes) this.#volumes?.assign(this.#now, message.volumes ?? [])
-      for (const assignment of message.assign) this.#tasks.assign(assignment, complete)
+      for (const assignment of message.assign) {
+        // Nothing can be stopped without the engine, and at its return the leader may want the task after all.
+        if (this.#engine.error === undefined || !this.#tasks.mayBeAdopted(assignment))
+          this.#tasks.assign(assignment, complete)
+      }
       if (complete || message.volumes) this.#tasks.reviewEnded()
     }
     this.#confirm(manager, received.session)
@@ -446,7 +452,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "back":
         if (!this.#engine.heard(event)) break
         if (event.type === "back") this.#volumes?.checkDisk(this.#now)
-        this.#connection.setEngineError(this.#now, this.#engine.error)
+        if (this.#engine.error !== undefined) this.#connection.engineLost(this.#now, this.#engine.error)
         this.#outputs.push({ type: "engine", error: this.#engine.error })
         break
       case "exited":

@@ -42,6 +42,8 @@ export type AgentInput =
   /** The IDs of all nodes that this one cannot reach over the swarm networks. */
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
   /** All that the host knows to be broken. */
+  /** The nodes that are down, and whose hosts answer this one's probes. */
+  | { readonly type: "answering"; readonly nodes: ReadonlyArray<string> }
   | { readonly type: "problems"; readonly problems: ReadonlyArray<NodeProblem> }
   | { readonly type: "disk"; readonly disk: DiskReport | undefined }
   /** A link of this host has dropped a message that its peer would refuse. */

@@ -85,6 +85,7 @@ export class Session {
   #outgoing: Array<Outgoing> = []
   /** Sent with every heartbeat. */
   problems: ReadonlyArray<NodeProblem> = []
+  answering: ReadonlyArray<string> = []
   disk: DiskReport | undefined
   /** Sent with every registration. */
   address: Pick<AgentOptions, "addr" | "managerAddr">
@@ -138,10 +139,17 @@ export class Session {
     this.#register(now, isThere ? current : this.#choose(undefined))
   }
 
-  /** Reports a change of the engine's availability at once. Every later heartbeat repeats it. */
-  setEngineError(now: Instant, error: string | undefined): void {
+  /** Reports at once that the engine is away. Every later heartbeat repeats it. */
+  engineLost(now: Instant, error: string): void {
     this.#engineError = error
     this.#tellEngineError(now)
+  }
+
+  /** Registers again, so that the leader hears which tasks have outlived the engine before it has any of them stopped. */
+  engineAnswers(now: Instant): void {
+    if (this.#engineError === undefined) return
+    this.#engineError = undefined
+    this.describe(now, this.#description, this.#managers)
   }
 
   /** Only other managers meet a clone of the leader. It is refused repeatedly, so a report may be lost. */
@@ -340,12 +348,13 @@ export class Session {
     { manager, session }: Extract<Phase, { readonly kind: "connected" }>,
     news?: { readonly clone?: RefusedClone; readonly confirms?: Instant },
   ): void {
-    const { problems, disk } = this
+    const { problems, answering, disk } = this
     this.#send(manager, {
       type: "heartbeat",
       session,
       ...this.#engineState(),
       ...(problems.length > 0 && { problems }),
+      ...(answering.length > 0 && { answering }),
       ...(disk && { disk }),
       ...news,
     })

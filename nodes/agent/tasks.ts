@@ -2,8 +2,9 @@ import { earliest, type Instant, type Millis, minutes, seconds, toRfc3339 } from
 import { limits } from "../../core/limits.ts"
 import { factsIn } from "../../core/model/data/kept-volumes.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
-import { stateRank } from "../../core/model/task-state.ts"
+import { isTerminal, stateRank } from "../../core/model/task-state.ts"
 import { TimerQueue } from "../../core/timer-queue.ts"
+import { wasOnLostNode } from "../../scheduler/tasks.ts"
 import type { ContainerSummary, EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import type { Assignment, AssignmentMessage } from "../protocol/dispatcher.ts"
 import { CheckTrends } from "./check-trends.ts"
@@ -116,6 +117,13 @@ export class Tasks {
       if (isUp && ending === undefined && !isRemoving) running.push(taskId)
     }
     return running.length === 0 ? {} : { running: running.slice(0, limits.statusesPerBatch) }
+  }
+
+  /** Whether the task is to stop only because this node is down, and its container has been started. */
+  mayBeAdopted({ task }: Assignment): boolean {
+    if (task.DesiredState !== "shutdown" || !wasOnLostNode(task) || isTerminal(task.Status.State)) return false
+    const container = this.controllers.get(task.ID)?.container
+    return container ? container.state === "running" : this.#found?.runningTaskIds.includes(task.ID) === true
   }
 
   withdraw(): void {

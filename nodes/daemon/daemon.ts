@@ -153,8 +153,9 @@ export const startDaemon: (
         guarded(() => live?.node.runtime.engineEvent(event))
       },
       attachments: (requests) => guarded(() => live?.node.runtime.attach(requests)),
-      unreachable: (excluded, silent) => {
+      unreachable: (excluded, silent, answering) => {
         peers = { excluded, silent }
+        guarded(() => live?.node.runtime.setAnswering(answering))
         guarded(() => live?.node.runtime.setUnreachable(excluded))
       },
     })

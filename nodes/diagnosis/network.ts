@@ -1,4 +1,4 @@
-import { type Node, type NodeProblem, networkFaultLabels, nodeName } from "../../core/model/node.ts"
+import { type Node, type NodeProblem, networkFaultLabels, nodeName, staleRulesLabel } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
@@ -18,7 +18,7 @@ export function* networkProblems(facts: ClusterFacts): Work<ReadonlyArray<Proble
 
   yield* each(reader.all("nodes"), (node) => {
     if (isOutOfAction(facts, node.ID)) return
-    for (const problem of hostFaults(reader, node)) problems.set(problem.ID, problem)
+    for (const problem of [...hostFaults(reader, node), ...staleRules(reader, node)]) problems.set(problem.ID, problem)
     for (const report of problemsOf(node, find)) {
       if (report.Type === "lacks-cpu") continue
       const Cause = describeProblem(node, report, find)
@@ -70,6 +70,21 @@ function hostFaults(reader: Reader, node: Node): ReadonlyArray<Problem> {
   })
 }
 
+function staleRules(reader: Reader, node: Node): ReadonlyArray<Problem> {
+  const error = node.Description.Engine?.Labels?.[staleRulesLabel]
+  if (error === undefined) return []
+  const host = nodeName(node)
+  return [
+    {
+      ...about("network", ofNode(node), "rules"),
+      Cause: `${host} cannot update its network rules, so it may send connections to tasks that are gone`,
+      Evidence: [error],
+      Services: servicesOn(reader, node.ID),
+      Advice: `check that the daemon on ${host} can run nft and ip, and that the host has free memory and process IDs. The daemon keeps trying`,
+    },
+  ]
+}
+
 const serviceNamesOf = (reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<string> => [
   ...new Set(tasks.flatMap(({ ServiceID }) => reader.get("services", ServiceID)?.Spec.Name ?? [])),
 ]
@@ -92,8 +107,13 @@ function servicesOf(reader: Reader, { Type, Subject }: NodeProblem): ReadonlyArr
       )
       .map(({ Spec }) => Spec.Name)
   }
+  return servicesOn(reader, Subject)
+}
+
+/** Those with a task on the node that is on a network. */
+function servicesOn(reader: Reader, nodeId: string): ReadonlyArray<string> {
   const tasks = reader
-    .find("tasks", "node", Subject)
+    .find("tasks", "node", nodeId)
     .filter((task) => isDesiredRunning(task) && task.NetworksAttachments?.length)
   return serviceNamesOf(reader, tasks)
 }

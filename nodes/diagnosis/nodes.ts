@@ -7,8 +7,12 @@ import {
   nodeName,
   onProblemLabel,
 } from "../../core/model/node.ts"
+import { isLastResort } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
+import { slotName } from "../../scheduler/causes.ts"
 import { describeLackOfCpu } from "../../scheduler/condition/node-problems.ts"
+import { isServing } from "../../scheduler/tasks.ts"
 import { hasOnlyLostEngine, isStopped } from "../manager/dispatcher/node-records.ts"
 import { undescribed } from "../protocol/dispatcher.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -127,18 +131,42 @@ const diskProblem = (node: Node, disk: DiskReport): Problem => ({
 function lostNode(facts: ClusterFacts, node: Node, consequences: ReadonlyArray<Consequence>): Problem {
   // Data that exists nowhere else matters most.
   const sorted = consequences.toSorted((a, b) => Number(Boolean(b.lastResort)) - Number(Boolean(a.lastResort)))
-  const texts = [...new Set(sorted.map(({ text }) => text))]
+  const isUp = hostAnswers(facts, node.ID)
+  const serving = isUp ? servingTasksOn(facts.reader, node) : []
+  const texts = [...new Set([...serving, ...sorted].map(({ text }) => text))]
   const more = texts.length > consequences_max ? [`and ${texts.length - consequences_max} more`] : []
   const LastResort = sorted[0]?.lastResort
 
   return {
     ...about("node", ofNode(node)),
-    ...lossOf(facts, node),
+    ...lossOf(facts, node, isUp),
     Evidence: [...texts.slice(0, consequences_max), ...more, ...quorumMargin(facts, node)],
-    Services: [...new Set(sorted.map(({ service }) => service))],
-    ...(node.Status.IsStopped && sorted.length > 0 && { MayStillServe: true }),
+    Services: [...new Set([...sorted, ...serving].map(({ service }) => service))],
+    ...(((node.Status.IsStopped && sorted.length > 0) || serving.length > 0) && { MayStillServe: true }),
     ...(LastResort && { LastResort }),
   }
+}
+
+/** Whether only its daemon or its engine is known to be away. */
+export function hostAnswers(facts: ClusterFacts, nodeId: string): boolean {
+  const node = facts.reader.get("nodes", nodeId)
+  const fault = facts.hosts?.get(nodeId)
+  if (fault !== undefined && fault !== "disk full") return fault === "frozen" || fault === "no engine"
+  if (node?.Status.State !== "down") return false
+  if (hasOnlyLostEngine(node.Status) && !isUnreachable(facts, node)) return true
+  return [...facts.reader.all("nodes")].some(
+    ({ Status }) => Status.State !== "down" && Status.Answering?.includes(node.ID),
+  )
+}
+
+/** The tasks of a node that is down which no task elsewhere relieves. */
+function servingTasksOn(reader: Reader, { ID: nodeId }: Node): ReadonlyArray<Consequence> {
+  return reader.find("tasks", "node", nodeId).flatMap((task) => {
+    const service = isLastResort(task) && reader.get("services", task.ServiceID)
+    if (!service || reader.find("tasks", "service", service.ID).some(isServing)) return []
+    const text = `${slotName(reader, service.Spec.Name, task)} still gets traffic there, but nothing restarts it if it fails`
+    return { nodeId, service: service.Spec.Name, text }
+  })
 }
 
 function quorumMargin({ managers }: ClusterFacts, node: Node): ReadonlyArray<string> {
@@ -148,7 +176,7 @@ function quorumMargin({ managers }: ClusterFacts, node: Node): ReadonlyArray<str
   return isLast ? [`${reachable} of ${voters} managers are left: one more failure loses the quorum`] : []
 }
 
-function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"> {
+function lossOf(facts: ClusterFacts, node: Node, isHostUp: boolean): Remedy & Pick<Problem, "Cause"> {
   const name = nodeName(node)
   const { State, Message, Detail } = node.Status
   switch (facts.hosts?.get(node.ID)) {
@@ -173,8 +201,9 @@ function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"
       return { Cause: `${name} is locked since its restart`, Advice: "unlock it with the swarm's unlock key" }
   }
 
+  const butAnswers = isHostUp ? ", but its host still answers" : ""
   if (isStopped(node.Status))
-    return { Cause: `the daemon of ${name} was shut down`, Advice: `start the daemon on ${name}` }
+    return { Cause: `the daemon of ${name} was shut down${butAnswers}`, Advice: `start the daemon on ${name}` }
   if (Message?.includes(undescribed))
     return {
       Cause: `${name} gets no tasks: ${Message.slice(Message.indexOf(undescribed))}`,
@@ -183,11 +212,16 @@ function lossOf(facts: ClusterFacts, node: Node): Remedy & Pick<Problem, "Cause"
   if (State === "disconnected")
     return { Cause: `${name} gets no tasks: ${Message ?? "it is disconnected"}`, Advice: `restart Docker on ${name}` }
   if (hasOnlyLostEngine(node.Status) && !isUnreachable(facts, node))
-    return { Cause: `${name} is down: ${Message}`, Advice: `restart Docker on ${name}` }
+    return { Cause: `${name} is down${butAnswers}: ${Message}`, Advice: `restart Docker on ${name}` }
   const Advice = `check that ${name} is on, that Docker and the daemon run there, and that it reaches the managers on port 2377`
   if (State !== "down") return { Cause: `${name} is unreachable for the other managers`, Advice }
 
-  const Cause = `${name} is down: ${Detail ? `it ${Detail}` : (Message ?? "it does not answer")}`
+  const Cause = `${name} is down${butAnswers}: ${Detail ? `it ${Detail}` : (Message ?? "it does not answer")}`
+  if (isHostUp)
+    return {
+      Cause,
+      Advice: `check that the daemon and Docker run on ${name}, and that it reaches the managers on port 2377. Its containers keep running meanwhile`,
+    }
   if (!isSuperseded(facts, node)) return { Cause, Advice: `${Advice}. If it has left for good, remove the node` }
   return {
     Cause,

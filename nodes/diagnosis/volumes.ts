@@ -2,9 +2,11 @@ import { listed } from "../../core/counted.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { isLastResort } from "../../core/model/task.ts"
 import { isToRun } from "../../core/model/task-state.ts"
 import { mayHaveTies } from "../../core/model/together.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
+import { slotKey } from "../../core/store/tables.ts"
 import { each, type Work } from "../../core/work.ts"
 import { requiredVolumes } from "../../scheduler/data/whereabouts.ts"
 import { showGroups } from "../../scheduler/groups/split.ts"
@@ -28,6 +30,7 @@ import {
   ofService,
   type ProblemOrConsequence,
 } from "./facts.ts"
+import { hostAnswers } from "./nodes.ts"
 
 /** Services that run without their data or have lost it, and moves that get no further. */
 export function* volumeProblems(facts: ClusterFacts): Work<ReadonlyArray<Problem>> {
@@ -156,7 +159,9 @@ export function examineVolumeWait(
     const nodeId = Import?.To ?? Home
     const exists = reader.get("nodes", nodeId) !== undefined
     if (Fixed && exists && isOutOfAction(facts, nodeId)) {
-      const text = `${Name} waits for its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
+      const isServed = reader.find("tasks", "slot", slotKey(task)).some(isLastResort) && hostAnswers(facts, nodeId)
+      const state = isServed ? "cannot move without" : "waits for"
+      const text = `${Name} ${state} its volume ${ID}, which is on ${hostOf(reader, nodeId)}`
       return [{ nodeId, service: Name, text, lastResort: lastResortOf(facts, service, record) }]
     }
     // These end by themselves.

@@ -92,11 +92,19 @@ export interface Endpoint {
   /** It is unhealthy, or its host is shutting down: it gets new connections only if no other endpoint can take them. */
   readonly isWithdrawn?: true
   /**
+   * It is inactive only because its node is down. If its host answers, it gets connections while no other task serves,
+   * and keeps these further names while no other has them. Nodes before 0.12.0 send it nothing.
+   */
+  readonly lost?: { readonly names: ReadonlyArray<string> }
+  /**
    * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster
    * chose it. Absent: the task has the ports of the service's record.
    */
   readonly ports?: ReadonlyArray<PublishedPort>
 }
+
+export const mayGetConnections = ({ isActive, isStarting, lost }: Endpoint): boolean =>
+  isActive || isStarting === true || lost !== undefined
 
 /** What became of the networks that a node is on. Applied in this order. */
 export interface RecordChanges {

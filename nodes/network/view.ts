@@ -3,7 +3,7 @@ import { KeyIndex } from "../../core/store/key-index.ts"
 import { type Policy, policies } from "../../core/store/policy.ts"
 import { byGatewayOrder } from "./gateway-order.ts"
 import type { AttachedNetwork, Endpoint, NetworkRecord, Peer, RecordChanges, ServiceRecord } from "./record.ts"
-import { isSameRecord, keyOf } from "./record.ts"
+import { isSameRecord, keyOf, mayGetConnections } from "./record.ts"
 
 /** A record that became another; undefined: there was none, or is none any more. */
 export interface AppliedRecord {
@@ -175,10 +175,13 @@ export class NetworkView {
     if (known !== undefined) return known
     const endpoints = [...(members?.endpoints.get(serviceId)?.values() ?? [])]
     const healthy = endpoints.filter(({ isActive }) => isActive)
-    const active = healthy.length > 0 ? healthy : endpoints.filter(({ isStarting }) => isStarting)
+    const lost = endpoints.filter((endpoint) => endpoint.lost && !this.#unreachable.has(endpoint.nodeId))
+    const serves = ({ nodeId, isWithdrawn }: Endpoint): boolean => !isWithdrawn && !this.#unreachable.has(nodeId)
+    const usual = healthy.length > 0 ? healthy : endpoints.filter(({ isStarting }) => isStarting)
+    const active = lost.length > 0 && !healthy.some(serves) ? lost : usual
     active.sort((a, b) => (a.taskId < b.taskId ? -1 : 1))
     const reachable = active.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
-    const staying = reachable.filter(({ isWithdrawn }) => !isWithdrawn)
+    const staying = reachable.filter(serves)
     // An endpoint that may fail is better than none.
     const lastResort = reachable.length > 0 ? reachable : active
     const chosen = staying.length === 0 && this.#policy.routesToLastTask ? lastResort : staying
@@ -282,7 +285,7 @@ export class NetworkView {
   #lookUp(id: string, name: string, asker: Asker): Resolution | undefined {
     const ofTasks = name.startsWith("tasks.")
     const services = this.#find(id, "named", ofTasks ? name.slice("tasks.".length) : name).filter(isService)
-    const containers = this.#find(id, "named", name).filter(isEndpoint)
+    const containers = this.#containersNamed(id, name)
     if (services.length + containers.length === 0) return undefined
 
     const own = this.endpointOf(id, asker.taskId)
@@ -309,6 +312,12 @@ export class NetworkView {
     return addresses.length > 0 || services.some(keepsNames) ? { addresses } : { addresses, isMissing: true }
   }
 
+  #containersNamed(id: string, name: string): ReadonlyArray<Endpoint> {
+    const all = this.#find(id, "named", name).filter(isEndpoint)
+    const present = all.filter(({ lost, names }) => !lost || names.some((own) => own.toLowerCase() === name))
+    return present.length > 0 ? present : all.filter(({ nodeId }) => !this.#unreachable.has(nodeId))
+  }
+
   /** Docker names a service from when its first task is healthy until its last one has exited, or its node is lost. */
   #hasBackend(id: string, serviceId: string): boolean {
     const endpoints = [...(this.#networks.get(id)?.endpoints.get(serviceId)?.values() ?? [])]
@@ -319,7 +328,7 @@ export class NetworkView {
 
   /** Without the task's predecessor or successor. None until it is healthy, or its health check could reach them. */
   #otherReplicas(own: Endpoint): ReadonlyArray<Endpoint> {
-    if (!own.isActive) return []
+    if (!own.isActive && !own.lost) return []
     return this.activeEndpoints(own.networkId, own.serviceId).filter((other) => slotOf(other) !== slotOf(own))
   }
 
@@ -332,7 +341,7 @@ export class NetworkView {
     if (record.kind === "service") members.services.set(record.serviceId, record)
     if (record.kind !== "endpoint") return
     const { serviceId, taskId } = record
-    if (record.isActive || record.isStarting) members.active.delete(serviceId)
+    if (mayGetConnections(record)) members.active.delete(serviceId)
     const endpoints = members.endpoints.get(serviceId)
     if (endpoints) endpoints.set(taskId, record)
     else members.endpoints.set(serviceId, new Map([[taskId, record]]))
@@ -347,7 +356,7 @@ export class NetworkView {
     if (record.kind === "service") members.services.delete(record.serviceId)
     if (record.kind === "endpoint") {
       const { serviceId, taskId } = record
-      if (record.isActive || record.isStarting) members.active.delete(serviceId)
+      if (mayGetConnections(record)) members.active.delete(serviceId)
       const endpoints = members.endpoints.get(serviceId)
       endpoints?.delete(taskId)
       if (endpoints?.size === 0) members.endpoints.delete(serviceId)
@@ -382,7 +391,7 @@ const keepsNames = (service: ServiceRecord): boolean =>
 const slotOf = ({ names: [name = ""] }: Endpoint): string => name.slice(0, name.lastIndexOf("."))
 
 /** IPv4 first. */
-const addressesOf = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<string> => [
+export const addressesOf = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<string> => [
   ...endpoints.map(({ address }) => address),
   ...endpoints.flatMap(({ address6 }) => address6 ?? []),
 ]
@@ -396,7 +405,8 @@ function indexOf(records: ReadonlyMap<string, NetworkRecord>): KeyIndex<string> 
 /** Under what a record is looked up. */
 function placesOf(record: NetworkRecord): ReadonlyArray<string> {
   if (record.kind === "network" || record.kind === "peer") return []
-  const { networkId, names } = record
+  const { networkId } = record
+  const names = record.kind === "endpoint" && record.lost ? [...record.names, ...record.lost.names] : record.names
   const address = record.kind === "service" ? record.virtualIp : record.address
   return [
     ...names.map((name) => `${networkId} named ${name.toLowerCase()}`),

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Cluster } from "../../core/model/cluster.ts"
-import { type DiskReport, isSameDisk, type NodeProblem } from "../../core/model/node.ts"
+import { type DiskReport, isSameDisk, type NodeProblem, nodeProblems_max } from "../../core/model/node.ts"
 import { type MemberId, type PersistentState, recoverAlone, type Save } from "../../raft/index.ts"
 import type { Agent } from "../agent/agent.ts"
 import type { EngineEvent } from "../engine/engine.ts"
@@ -288,6 +288,11 @@ export class NodeRuntime {
   /** Replaces the list of nodes that do not respond to this node's probes. */
   setUnreachable(nodes: ReadonlyArray<string>): void {
     this.#agent?.input({ type: "unreachable", nodes })
+  }
+
+  /** Replaces the list of nodes that are down, and whose hosts respond all the same. */
+  setAnswering(nodes: ReadonlyArray<string>): void {
+    this.#agent?.input({ type: "answering", nodes: nodes.toSorted().slice(0, nodeProblems_max) })
   }
 
   setProblems(problems: ReadonlyArray<NodeProblem>): void {

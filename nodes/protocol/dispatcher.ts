@@ -75,6 +75,8 @@ export type AgentMessage =
       readonly engineError?: string
       /** All that the node knows to be broken. Managers before 0.5.0 ignore it. */
       readonly problems?: ReadonlyArray<NodeProblem>
+      /** For `NodeStatus.Answering`. Managers before 0.12.0 ignore it. */
+      readonly answering?: ReadonlyArray<string>
       /** Absent while its disk is well. */
       readonly disk?: DiskReport
       /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */

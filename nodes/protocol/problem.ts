@@ -27,7 +27,7 @@ export interface Problem {
   readonly Evidence: ReadonlyArray<string>
   /** The names of the services that suffer from it. */
   readonly Services: ReadonlyArray<string>
-  /** Their containers were left running by a daemon that was shut down, so they may still answer. */
+  /** Their containers were left running by a daemon or an engine that is away, so they may still answer. */
   readonly MayStillServe?: true
   /** The IDs of further nodes that have a part in it. */
   readonly Nodes?: ReadonlyArray<string>

@@ -36,6 +36,7 @@ import { newestOf } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { preferredNodes } from "../volumes/preference.ts"
+import { copyOn } from "../volumes/records.ts"
 import { volumesOfTask, writesData, writtenFolders, writtenHostPaths } from "./holdings.ts"
 import { hadContainer, hasRefused, nodeOfLastWriter, type PastData } from "./past-tasks.ts"
 
@@ -265,3 +266,12 @@ export const volumesOn = (reader: Reader, { Spec }: Service, nodeId: string): Re
 
 export const namesOf = (reader: Reader, nodes: Iterable<string>): ReadonlyArray<string> =>
   [...nodes].map((id) => reader.get("nodes", id)?.Description.Hostname ?? id).sort()
+
+/** Whether another copy has taken the place of a protected volume that the task mounts, or is about to. */
+export const hasLeftData = (reader: Reader, task: Task): boolean =>
+  claimsOfTask(reader, task).some(({ name }) => {
+    const record = reader.get("volumes", name)
+    if (record === undefined || !(record.Fixed || record.Import)) return false
+    // A foreign copy never was the volume's home.
+    return record.Import !== undefined || (copyOn(record, task.NodeID)?.Kind ?? "foreign") !== "foreign"
+  })

@@ -12,7 +12,7 @@ import { isUnderWay } from "./update/status.ts"
 /**
  * A node that was down is back, and still runs these tasks. Those that found no other node meanwhile are kept:
  * Docker's swarm would stop them and start their replacements in the same place. This is the only case in which a
- * desired state goes back. It is safe because the node has not been told to stop them.
+ * desired state goes back. It is safe because the node has not begun to stop them.
  */
 export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
   for (const taskId of running) {
@@ -22,7 +22,7 @@ export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArr
     if (others.some(hasTakenOver)) continue
     const cause = onNode("node-returned", tx.get("nodes", nodeId))
     for (const other of others) if (isDesiredRunning(other)) stopTask(tx, other.ID, "remove", cause)
-    const { StopCause: _, ...kept } = task
+    const { StopCause: _, LastResort: _lastResort, ...kept } = task
     tx.update("tasks", { ...kept, DesiredState: "running" })
   }
 }

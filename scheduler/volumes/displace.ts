@@ -12,7 +12,15 @@ import type { CycleInput } from "../loop.ts"
 import { mayGetTask } from "../orchestrator/nodes.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
 import type { DelayedStarts } from "../orchestrator/starts.ts"
-import { isDesiredRunning, isOfIteration, mayBeAlive, newTask, slotOrNodeOf, stopTask } from "../tasks.ts"
+import {
+  endLastResort,
+  isDesiredRunning,
+  isOfIteration,
+  mayBeAlive,
+  newTask,
+  slotOrNodeOf,
+  stopTask,
+} from "../tasks.ts"
 import { acceptsNode, bindingOf, homesOfGlobal, isKeptForMove, isSpread, type LiveUser, liveUsers } from "./binding.ts"
 import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
 
@@ -60,6 +68,7 @@ function returnTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeReco
   const { tx } = turn
   for (const { user, service, tasks } of liveUsers(tx, record)) {
     const away = tasks.filter((task) => user.Returns && hasNode(task) && task.NodeID !== user.Node)
+    for (const task of away) endLastResort(tx, task)
     for (const task of away.filter(isDesiredRunning)) replace(turn, starts, service, task, leaving(tx, record, task))
   }
   changeVolume(tx, record.ID, { Users: record.Users.map((user) => ({ ...user, Returns: undefined })) })

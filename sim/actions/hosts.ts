@@ -14,6 +14,7 @@ export interface HostActions {
   stop: OnHost
   "shut-down": OnHost
   freeze: OnHost
+  "kill-daemon": OnHost
   thaw: OnHost
   clock: OnHost & { readonly step_ms: Millis }
   disk: OnHost & { readonly fault: DiskName | DiskFaults }
@@ -79,6 +80,12 @@ export const hostRows: ClusterRows<HostActions> = {
       (host) => ({ type: "thaw", host }),
     ),
     draws: { freeze: draw("conditions", 2, ({ host }) => ({ do: "freeze", host })) },
+    ending: ({ host }) => ({ do: "thaw", host }),
+  },
+  // The undo of "freeze" ends it too.
+  "kill-daemon": {
+    fields: { host },
+    apply: ({ host }) => [{ type: "freeze", host, isKilled: true }],
     ending: ({ host }) => ({ do: "thaw", host }),
   },
   thaw: {

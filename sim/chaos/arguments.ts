@@ -34,13 +34,14 @@ export function parseArguments(words: ReadonlyArray<string>): Result.Result<Chao
     ...(given.has("--volumes") && { volumes: true }),
     ...(given.has("--shipping") && { shipping: true }),
     ...(given.has("--sizes") && { sizes: true }),
+    ...(given.has("--serving") && { serving: true }),
     log: given.has("--log"),
     ...(steps && { steps }),
     ...(clients && { clients }),
   })
 }
 
-const switches = ["--log", "--cluster", "--dependencies", "--volumes", "--shipping", "--sizes"]
+const switches = ["--log", "--cluster", "--dependencies", "--volumes", "--shipping", "--sizes", "--serving"]
 const names = ["--seed", "--seeds", "--minutes", "--steps", "--clients", ...switches]
 
 function places(text: string | undefined): ReadonlyArray<number> | undefined | "invalid" {

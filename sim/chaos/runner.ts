@@ -1,6 +1,7 @@
 import { clusterSuite } from "./cluster/run.ts"
 import { dependencySuite } from "./dependencies/run.ts"
 import { raftSuite } from "./raft/run.ts"
+import { servingSuite } from "./serving/run.ts"
 import { shippingSuite } from "./shipping/run.ts"
 import { type PlanParts, selectParts, shrink } from "./shrink.ts"
 import { sizeSuite } from "./sizes/run.ts"
@@ -18,6 +19,7 @@ export interface ChaosOptions {
   readonly shipping?: boolean
   /** The largest inputs, on slow links. */
   readonly sizes?: boolean
+  readonly serving?: boolean
   /** The first seed. */
   readonly seed: number
   readonly seeds: number
@@ -54,6 +56,7 @@ const logLines_max = 400
 export function runChaos(options: ChaosOptions, io: ChaosIo): boolean {
   if (options.dependencies) return runSuite(dependencySuite, options, io)
   if (options.shipping) return runSuite(shippingSuite, options, io)
+  if (options.serving) return runSuite(servingSuite, options, io)
   if (options.sizes) return runSuite(sizeSuite, options, io)
   if (options.volumes) return runSuite(volumeSuite, options, io)
   return options.cluster ? runSuite(clusterSuite, options, io) : runSuite(raftSuite, options, io)

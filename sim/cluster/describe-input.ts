@@ -27,7 +27,7 @@ export function describeDisturbance(input: Disturbance): string {
     case "isolate":
       return `${input.host} cut off`
     case "freeze":
-      return `${input.host} frozen`
+      return input.isKilled ? `daemon of ${input.host} killed` : `${input.host} frozen`
     case "skip":
       return `${duration(input.span_ms)} skipped`
     case "thaw":

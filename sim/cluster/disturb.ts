@@ -60,10 +60,11 @@ export function disturb(world: World, input: Disturbance, hostNamed: (name: stri
       )
       break
     case "freeze":
-      if (hostNamed(input.host).running) hostNamed(input.host).conditions.freeze(world.now)
+      if (input.isKilled) hostNamed(input.host).killDaemon()
+      else if (hostNamed(input.host).running) hostNamed(input.host).conditions.freeze(world.now)
       break
     case "thaw":
-      hostNamed(input.host).conditions.thaw(world.now)
+      hostNamed(input.host).thaw()
       break
     case "clock":
       hostNamed(input.host).conditions.stepClock(input.step_ms)

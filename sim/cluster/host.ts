@@ -5,7 +5,7 @@ import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer
 import type { NodeDescription, Role } from "../../core/model/node.ts"
 import type { Random } from "../../core/random.ts"
 import type { Policy } from "../../core/store/policy.ts"
-import type { NetworkOutline } from "../../nodes/agent/node-networks.ts"
+import type { NetworkOutline, NodeNetworks } from "../../nodes/agent/node-networks.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
@@ -119,6 +119,9 @@ export class Host {
   #engineFault: "stopped" | "hangs" | undefined
   /** Whether a standalone container has ever asked for an overlay network. Other engines need no news of networks. */
   #hasAttached = false
+  #isDaemonKilled = false
+  /** What a killed daemon has left in the kernel. It holds until the next one has heard from the leader. */
+  #leftNetworks: NodeNetworks | undefined
 
   constructor(options: HostOptions, world: HostEnvironment) {
     this.name = options.name
@@ -174,11 +177,17 @@ export class Host {
 
   /** What its node believes of its networks. */
   get view(): NetworkView | undefined {
-    return this.node?.agent?.view
+    return this.#networks?.view
   }
 
   get outline(): NetworkOutline | undefined {
-    return this.node?.agent?.records
+    return this.#networks
+  }
+
+  get #networks(): NodeNetworks | undefined {
+    const own = this.node?.agent?.records
+    if (this.#leftNetworks && own?.networks.length) this.#leftNetworks = undefined
+    return this.#leftNetworks ?? own
   }
 
   get engine(): SimulatedEngine {
@@ -234,7 +243,7 @@ export class Host {
     // Docker's managers notice a stop as they do a crash, and its tasks count as failed whatever their exit codes.
     if (!this.#world.policy.announcesStop) this.crash()
     // A daemon must run in order to shut down.
-    this.conditions.thaw(this.#world.queue.now)
+    this.thaw()
     const stopping = this.#running
     this.#stopping = stopping
     const { nodeId } = this
@@ -252,7 +261,7 @@ export class Host {
   shutDown(timeout: Millis): void {
     if (!this.#world.policy.announcesStop) this.crash()
     if (this.isStopping) return
-    this.conditions.thaw(this.#world.queue.now)
+    this.thaw()
     const stopping = this.#running
     this.#stopping = stopping
     stopping?.node.runtime.withdraw(withdraw_ms, () =>
@@ -262,12 +271,40 @@ export class Host {
     )
   }
 
+  /** Only the daemon dies. Its containers run on, and connections are forwarded as before. `thaw` starts it again. */
+  killDaemon(): void {
+    if (!this.#running) return
+    this.#isDaemonKilled = true
+    this.conditions.freeze(this.#world.queue.now)
+    for (const { name } of this.#world.hosts().filter((host) => host !== this))
+      this.#world.network.send(this.name, name, { kind: "closed", nodeId: this.nodeId })
+  }
+
+  thaw(): void {
+    if (!this.#isDaemonKilled) {
+      this.conditions.thaw(this.#world.queue.now)
+      return
+    }
+    const { hasEngine } = this
+    const networks = this.#networks
+    this.#end(true)
+    this.#leftNetworks = networks
+    this.start()
+    if (!hasEngine) this.#running?.engine.stop(true)
+  }
+
   /** Power is lost: processes, containers and whatever was not yet on disk are gone. */
   crash(): void {
+    this.#end(false)
+  }
+
+  #end(keepsContainers: boolean): void {
     const running = this.#running
     if (!running) return
     this.#running = undefined
     this.#engineFault = undefined
+    this.#isDaemonKilled = false
+    this.#leftNetworks = undefined
     this.volumes.copier = undefined
     this.conditions.crash()
     running.platform.end()
@@ -276,7 +313,7 @@ export class Host {
     this.#world.network.detach(this.name)
     this.#disk.crash()
     this.#identity.crash()
-    this.#engine = this.#newEngine(running.engine.engine.durable())
+    this.#engine = this.#newEngine(running.engine.engine.durable(), keepsContainers)
     this.engineClients.disconnect()
   }
 

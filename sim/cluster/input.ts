@@ -79,7 +79,9 @@ export type Disturbance =
   | { readonly type: "skip"; readonly span_ms: number }
   | { readonly type: "rejoin"; readonly host: string }
   | ({ readonly type: "messages" } & MessageFault)
-  | { readonly type: "freeze" | "thaw"; readonly host: string }
+  /** `isKilled`: the thaw starts a new daemon, which knows only what is on its disk and in its engine. */
+  | { readonly type: "freeze"; readonly host: string; readonly isKilled?: true }
+  | { readonly type: "thaw"; readonly host: string }
   | { readonly type: "clock"; readonly host: string; readonly step_ms: number }
   /** A unit of the manager's work takes so many microseconds from now on. 0, the default: work takes no time. */
   | { readonly type: "cpu"; readonly host: string; readonly work_us: number }

@@ -55,8 +55,6 @@ it.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)(
     const slowly = { every_ms: 2_000 }
 
     writeFileSync(join(cluster.folder, "compose.yaml"), project)
-    // A killed daemon's node is down after one period, and its database then gets no connections. A busy host needs longer to restart it.
-    await drydock("swarm update --dispatcher-heartbeat 40s")
     await drydock("deploy db")
     await drydock("deploy")
     const first = minuteOf(Date.now() + 2_000) + 1

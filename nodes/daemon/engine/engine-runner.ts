@@ -8,7 +8,8 @@ import { type ApiError, apiError } from "../../../core/errors.ts"
 import { routesLabel } from "../../../core/model/host-addresses.ts"
 import type { Network } from "../../../core/model/network.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
-import { lowSpaceLabel, networkFaultLabels, networksLabel } from "../../../core/model/node.ts"
+import { lowSpaceLabel, networkFaultLabels, networksLabel, staleRulesLabel } from "../../../core/model/node.ts"
+import { oneLine } from "../../agent/engine-availability.ts"
 import type { HostFolders } from "../../api/backend.ts"
 import { objectAt } from "../../api/http/json.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
@@ -16,6 +17,7 @@ import { moveFilesOutOfDataDir, releaseIfEmpty, taskFilesFolder } from "../../en
 import type { NetworkLease } from "../../engine/docker/networks.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
 import { NetworkExaminer } from "../../network/doctor/examiner.ts"
+import type { ProbeListener } from "../../network/driver/driver.ts"
 import { makeNetworkDriver } from "../../network/driver/host-networks.ts"
 import { hostFeatures, missingFeatures, missingForOverlay } from "../../network/driver/support.ts"
 import type { Underlay } from "../../network/driver/underlay.ts"
@@ -106,8 +108,7 @@ export interface EngineRunnerOptions {
   readonly event: (event: EngineEvent) => void
   /** All containers that are no tasks and belong on the cluster's networks. */
   readonly attachments: (requests: ReadonlyArray<AttachmentRequest>) => void
-  /** Told every second which nodes do not answer on the networks. `silent`: see FailureDetector.silent. */
-  readonly unreachable: (nodes: ReadonlyArray<string>, silent: ReadonlyArray<string>) => void
+  readonly unreachable: ProbeListener
 }
 
 export type OpenEngine = (options: EngineRunnerOptions) => Effect.Effect<EngineRunner, never, Scope.Scope>
@@ -182,8 +183,8 @@ const dockerRunner: (
           dataDir: options.dataDir,
           features,
           underlay: options.underlay,
-          unreachable: (nodes, silent) => {
-            if (current?.nodeId === nodeId) options.unreachable(nodes, silent)
+          unreachable: (...findings) => {
+            if (current?.nodeId === nodeId) options.unreachable(...findings)
           },
         }),
       )
@@ -198,6 +199,7 @@ const dockerRunner: (
       daemon: `${hostname()}:${resolve(options.dataDir)}`,
       filesFolder,
       event: (event) => {
+        if (event.type === "away" || event.type === "back") networks?.setEngineAway(event.type === "away")
         if (current?.nodeId === nodeId) options.event(event)
       },
       warn: (message) => options.log.warn(message),
@@ -237,10 +239,11 @@ const dockerRunner: (
       const { info, description } = yield* engineFacts
       lowSpace = yield* findLowSpace([String(objectAt(info).DockerRootDir ?? ""), resolve(options.dataDir)], lowSpace)
       const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
-      const { nat = [], dns = [] } = current?.networks?.faults() ?? {}
+      const { nat = [], dns = [], rules } = current?.networks?.faults() ?? {}
       const own = {
         ...(nat.length > 0 && { [networkFaultLabels.nat]: labelOfNetworks(nat) }),
         ...(dns.length > 0 && { [networkFaultLabels.dns]: labelOfNetworks(dns) }),
+        ...(rules && { [staleRulesLabel]: oneLine(rules) }),
         ...volumeLabels(info),
         ...(lowSpace && { [lowSpaceLabel]: lowSpace }),
         ...(routes !== "" && { [routesLabel]: routes }),

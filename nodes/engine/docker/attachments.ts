@@ -228,8 +228,9 @@ export class Attachments {
     let isDue = false
 
     const changed = (line: string): void => {
-      const { Actor }: Message = JSON.parse(line)
-      const { container, "com.docker.swarm.task.id": task } = Actor?.Attributes ?? {}
+      const { Action, Actor }: Message = JSON.parse(line)
+      const { container, name = "", "com.docker.swarm.task.id": task } = Actor?.Attributes ?? {}
+      if (Action === "connect" && container && isTask(container)) this.#options.driver.joined(container, name)
       if (task !== undefined || isDue || isTask(container ?? "")) return
       isDue = true
       const look = Effect.suspend(() => {
@@ -360,6 +361,7 @@ export class Attachments {
 
 /** An event of the engine. */
 interface Message {
+  readonly Action?: string
   readonly Actor?: { readonly Attributes?: Readonly<Record<string, string>> }
 }
 

@@ -121,6 +121,7 @@ export class Networks {
 
       const taskId = Config.Labels[taskLabel] ?? ""
       const aliases = Object.values(NetworkSettings.Networks).flatMap(({ Aliases }) => Aliases ?? [])
+      const hasLinks = Object.values(NetworkSettings.Networks).some(({ Links }) => Links?.length)
       const container = {
         id: Id,
         pid: State.Pid,
@@ -129,8 +130,8 @@ export class Networks {
         addresses,
         nameServers,
         clusterServers,
-        engineNames: [Name.replace(/^\//, ""), Config.Hostname ?? "", ...aliases],
-        hasOtherNetworks: own.length < attached.size,
+        engineNames: [Name.replace(/^\//, ""), Id.slice(0, 12), Config.Hostname ?? "", ...aliases],
+        hasEngineOnlyNames: own.length < attached.size || hasLinks,
         hasHealthCheck: hasHealthCheck(Config),
       }
 

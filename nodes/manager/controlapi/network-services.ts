@@ -27,7 +27,10 @@ export function networkDetails(view: NetworkView, { ID, Spec }: Network, verbose
     .services(ID)
     .map(({ serviceId, names: [name = ""], virtualIp = noAddress, ports = [] }, index) => {
       const Ports = ports.map(({ targetPort, publishedPort }) => `Target: ${targetPort}, Publish: ${publishedPort}`)
-      const Tasks = view.activeEndpoints(ID, serviceId).map(shown)
+      const Tasks = view
+        .activeEndpoints(ID, serviceId)
+        .filter(({ lost }) => !lost)
+        .map(shown)
       return [name, { VIP: virtualIp, Ports, LocalLBIndex: firstFirewallMark + index, Tasks }] as const
     })
   const containers = view.activeEndpoints(ID, "").map(shown)

@@ -132,9 +132,9 @@ function orphanTasks(context: ControlContext, node: Node): void {
 function renderNode(stored: Node, managers: Managers): Node {
   const { Features: _features, ...known } = withShownVersion(withoutEmptyLabels(stored))
   const { Role: _, RaftID: __, JoinID: ___, Attachments: ____, ...shown } = known
-  const { Detail, Problems, IsStopped, IsUnseen, DownSince, Unsent, IsOverfilled, ...Status } = shown.Status
+  const { Detail, Problems, Answering, IsStopped, IsUnseen, DownSince, Unsent, IsOverfilled, ...Status } = shown.Status
   const node =
-    (Detail ?? Problems ?? IsStopped ?? IsUnseen ?? DownSince ?? Unsent ?? IsOverfilled) === undefined
+    (Detail ?? Problems ?? Answering ?? IsStopped ?? IsUnseen ?? DownSince ?? Unsent ?? IsOverfilled) === undefined
       ? shown
       : { ...shown, Status }
   if (node.ManagerStatus === undefined) return node

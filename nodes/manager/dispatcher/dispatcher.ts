@@ -1,6 +1,6 @@
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
-import { newLeaderMessage } from "../../../core/model/node.ts"
+import { leftDetail, newLeaderMessage } from "../../../core/model/node.ts"
 import type { WorkMeter } from "../../../core/portion.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied } from "../../../core/store/change.ts"
@@ -352,7 +352,7 @@ export class Dispatcher {
     this.#left.set(nodeId, this.#sessions.get(nodeId)?.attempt ?? "")
     this.#incoming.registrations.delete(nodeId)
     this.#sessions.end(nodeId)
-    if (setNodeState(tx, nodeId, "down", "node left the swarm", "left the swarm")) this.#liveness.down(now, nodeId)
+    if (setNodeState(tx, nodeId, "down", "node left the swarm", leftDetail)) this.#liveness.down(now, nodeId)
     deleteAttachments(tx, nodeId)
     demoteLeavingManager(tx, nodeId)
   }

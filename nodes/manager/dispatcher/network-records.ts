@@ -1,17 +1,17 @@
 import * as Result from "effect/Result"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
-import { isSpared } from "../../../core/model/health.ts"
 import { earlyNamesLabel, isOfProject, opensNetwork } from "../../../core/model/labels/project-labels.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
 import { networksLabel } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { isOnNode, type Task } from "../../../core/model/task.ts"
+import { isLastResort, isOnNode, type Task } from "../../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { complete, each, scan, type Work } from "../../../core/work.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import { keptHostname } from "../../../scheduler/hostnames.ts"
+import { isServing } from "../../../scheduler/tasks.ts"
 import { expand, templateContext } from "../../agent/template/context.ts"
 import {
   dataPathAddrLabel,
@@ -168,9 +168,6 @@ function ofService(store: Reader, { ID, Spec, Endpoint }: Service): ReadonlyArra
   })
 }
 
-const isServing = (task: Task): boolean =>
-  task.Status.State === "running" && task.DesiredState === "running" && !isSpared(task)
-
 const isReachedEarly = (store: Reader, task: Task): boolean =>
   task.Status.State === "starting" &&
   task.DesiredState === "running" &&
@@ -182,6 +179,7 @@ const keepsEndpoints = (store: Reader, { before, after }: AppliedTo<"tasks">): b
   after !== undefined &&
   !isServing(before) &&
   !isServing(after) &&
+  isLastResort(before) === isLastResort(after) &&
   (before.Status.State === "running") === (after.Status.State === "running") &&
   isReachedEarly(store, before) === isReachedEarly(store, after) &&
   isOnNode(before.Status.State) === isOnNode(after.Status.State) &&
@@ -217,6 +215,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     isActive,
     ...(!isActive && Status.State === "running" && { hasServed: true }),
     ...(isActive && (task.Withdrawn || Status.IsUnhealthy) && { isWithdrawn: true }),
+    ...(isLastResort(task) && { lost: { names: containerNames(store, task, name) } }),
   }).map(forItsNetwork)
   // A container on the host network has no address on other networks.
   return isOnHost ? endpoints.map(({ address6: _, ...endpoint }) => ({ ...endpoint, address: "" })) : endpoints
@@ -247,7 +246,7 @@ const ofContainer = ({ ID, NodeID, Names, NetworksAttachments }: ContainerAttach
 
 function endpointsOf(
   attachments: ReadonlyArray<NetworkAttachment>,
-  container: Pick<Endpoint, "taskId" | "serviceId" | "nodeId" | "names" | "isActive" | "isWithdrawn" | "hasServed">,
+  container: Omit<Endpoint, "kind" | "networkId" | "address">,
 ): ReadonlyArray<Endpoint> {
   return attachments.flatMap(({ NetworkID: networkId, Addresses }) => {
     const [address, address6] = Addresses.map(withoutPrefix)

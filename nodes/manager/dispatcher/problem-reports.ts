@@ -5,7 +5,7 @@ import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 
 type Heartbeat = Extract<AgentMessage, { readonly type: "heartbeat" }>
-type Report = Pick<NodeStatus, "Problems" | "Disk" | "Unsent" | "IsOverfilled">
+type Report = Pick<NodeStatus, "Problems" | "Answering" | "Disk" | "Unsent" | "IsOverfilled">
 
 /** A refused clone soon stops trying, so nothing says when it is gone. */
 const cloneReport_ms = minutes(10)
@@ -17,7 +17,7 @@ export class ProblemReports {
 
   /** A refused clone counts only from a manager, and is written with the next heartbeat of the cloned node. */
   heard(now: Instant, node: Node | undefined, heartbeat: Heartbeat, isOverfilled = false): void {
-    const { problems: reported = [], clone: refused, disk, unsent } = heartbeat
+    const { problems: reported = [], answering = [], clone: refused, disk, unsent } = heartbeat
     if (node === undefined) return
     if (refused && node.ManagerStatus)
       this.#clones.set(refused.nodeId, { address: refused.address, until: now + cloneReport_ms })
@@ -27,6 +27,7 @@ export class ProblemReports {
 
     const isKnown =
       isEqualSpec(node.Status.Problems ?? [], problems) &&
+      isEqualSpec(node.Status.Answering ?? [], answering) &&
       isSameDisk(node.Status.Disk, disk) &&
       node.Status.Unsent === unsent &&
       (node.Status.IsOverfilled ?? false) === isOverfilled
@@ -34,6 +35,7 @@ export class ProblemReports {
     else
       this.#news.set(node.ID, {
         ...(problems.length > 0 && { Problems: problems }),
+        ...(answering.length > 0 && { Answering: answering }),
         ...(disk && { Disk: disk }),
         ...(unsent !== undefined && { Unsent: unsent }),
         ...(isOverfilled && { IsOverfilled: true }),
@@ -48,7 +50,14 @@ export class ProblemReports {
     for (const [id, report] of this.#news) {
       const node = tx.get("nodes", id)
       if (node === undefined) continue
-      const { Problems: _, Disk: _disk, Unsent: _unsent, IsOverfilled: _overfilled, ...Status } = node.Status
+      const {
+        Problems: _,
+        Answering: _answering,
+        Disk: _disk,
+        Unsent: _unsent,
+        IsOverfilled: _overfilled,
+        ...Status
+      } = node.Status
       tx.update("nodes", { ...node, Status: { ...Status, ...report } })
     }
     this.#news.clear()

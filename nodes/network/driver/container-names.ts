@@ -21,12 +21,15 @@ export const nameServerOf = ({ Allocation }: Network): string | undefined => All
 
 const namesOf = (containerId: string): string => `names for container ${containerId.slice(0, 12)}`
 
-/** Redirects the DNS queries of those containers whose engine would not pass them to the cluster's name server. */
+/**
+ * Redirects containers' DNS queries to the cluster's name server, which outlives the engine. A container for which the
+ * engine has names of its own asks that first, except while it is away.
+ */
 export class ContainerNames {
+  isEngineAway = false
   readonly #options: ContainerNamesOptions
-  /** Those that have the rules which they need whatever names there are. */
-  readonly #prepared = new WeakSet<AttachedContainer>()
-  readonly #askingClusterFirst = new WeakSet<AttachedContainer>()
+  /** For each container that has its rules: whether it asks the cluster in place of its engine. */
+  readonly #asksCluster = new WeakMap<AttachedContainer, boolean>()
   readonly #lock = Semaphore.makeUnsafe(1)
 
   constructor(options: ContainerNamesOptions) {
@@ -35,24 +38,17 @@ export class ContainerNames {
 
   /** Gives these containers, all of this host's, the rules that they lack. */
   update(containers: ReadonlyMap<string, AttachedContainer>): Effect.Effect<void> {
-    return this.#lock.withPermit(Effect.suspend(() => this.#updateAll([...containers.values()])))
-  }
-
-  #updateAll(containers: ReadonlyArray<AttachedContainer>): Effect.Effect<void> {
-    const shadowed = this.#shadowedNetworks(containers)
     const { warnings, isRunning } = this.#options
     const update = (container: AttachedContainer): Effect.Effect<void> => {
-      const retryLater = Effect.sync(() => {
-        this.#prepared.delete(container)
-        this.#askingClusterFirst.delete(container)
-      })
-      const redirect = this.#update(container, shadowed).pipe(
+      const redirect = Effect.suspend(() => this.#update(container)).pipe(
         Effect.catch(unlessExited),
-        Effect.tapError(() => retryLater),
+        Effect.tapError(() => Effect.sync(() => this.#asksCluster.delete(container))),
       )
       return warnings.attempt(namesOf(container.id), redirect, () => isRunning(container))
     }
-    return Effect.forEach(containers, update, { concurrency: 4, discard: true })
+    return this.#lock.withPermit(
+      Effect.suspend(() => Effect.forEach([...containers.values()], update, { concurrency: 4, discard: true })),
+    )
   }
 
   /** A container that is no task may run on without the cluster's networks. It then asks its engine alone. */
@@ -61,40 +57,21 @@ export class ContainerNames {
     return taskId === "" ? restoreNames(pid) : Effect.void
   }
 
-  /**
-   * The networks on which the engine would give a wrong answer. It answers for the hostnames and aliases of its own
-   * containers without asking the cluster, even if a service or containers on other hosts have the same name.
-   */
-  #shadowedNetworks(containers: ReadonlyArray<AttachedContainer>): ReadonlySet<string> {
-    const { view, nodeId } = this.#options
-    return new Set(
-      containers.flatMap(({ networkIds, engineNames = [] }) =>
-        networkIds.filter((id) => engineNames.some((name) => view.isNamedElsewhere(id, name, nodeId))),
-      ),
-    )
-  }
-
-  #update(container: AttachedContainer, shadowed: ReadonlySet<string>): Effect.Effect<void, HostNetworkError> {
-    const { pid, networkIds, clusterServers, hasOtherNetworks } = container
+  #update(container: AttachedContainer): Effect.Effect<void, HostNetworkError> {
+    const { pid, networkIds, clusterServers, hasEngineOnlyNames } = container
     const places = this.#places(container)
-    // Only the engine knows the names on networks that end at this host.
-    const canAskFirst = clusterServers.length > 0 && !hasOtherNetworks && places.length === networkIds.length
-    const isToAskFirst = canAskFirst && networkIds.some((id) => shadowed.has(id))
-    if (isToAskFirst ? this.#askingClusterFirst.has(container) : this.#prepared.has(container)) return Effect.void
-    const [first] = places
-    if (first === undefined) return Effect.void
-    this.#prepared.add(container)
-    if (isToAskFirst) {
-      this.#askingClusterFirst.add(container)
-      return askClusterFirst(pid, first.server)
-    }
+    // The network on which it asks decides between the addresses of a name that is on several.
+    const first = places.find(({ server }) => server === clusterServers[0]) ?? places[0]
+    const needsEngine = hasEngineOnlyNames === true || places.length < networkIds.length
+    const asksCluster = clusterServers.length > 0 && (!needsEngine || this.isEngineAway)
+    if (first === undefined || this.#asksCluster.get(container) === asksCluster) return Effect.void
+    this.#asksCluster.set(container, asksCluster)
+    if (asksCluster) return askClusterFirst(pid, first.server)
     // It was connected to the cluster's networks after it was created.
     if (clusterServers.length === 0) return redirectNames(pid, first)
     // It was created to ask where an earlier release answered.
     const others = clusterServers.filter((asked) => !places.some(({ server }) => server === asked))
-    if (others.length > 0) return redirectServers(pid, others, first.server)
-    // It may have asked the cluster first, on the networks that it had before.
-    return this.restore(container)
+    return others.length > 0 ? redirectServers(pid, others, first.server) : restoreNames(pid)
   }
 
   #places({ networkIds }: AttachedContainer) {

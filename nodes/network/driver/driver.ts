@@ -28,9 +28,18 @@ export interface NetworkDriverOptions {
   readonly warn: (message: string) => void
   /** Where the networks are made; this host's own unless said otherwise. */
   readonly kernel?: HostKernel
-  /** Called every second with the nodes that fail their probes. For `silent`, see FailureDetector.silent. */
-  readonly unreachable?: (nodes: ReadonlyArray<string>, silent: ReadonlyArray<string>) => void
+  readonly unreachable?: ProbeListener
 }
+
+/**
+ * Called every second with the nodes that fail their probes. For `silent`, see FailureDetector.silent. `answering`: the
+ * nodes that are down, and pass them.
+ */
+export type ProbeListener = (
+  nodes: ReadonlyArray<string>,
+  silent: ReadonlyArray<string>,
+  answering: ReadonlyArray<string>,
+) => void
 
 export interface Bridge {
   /** In CIDR form. */
@@ -70,9 +79,18 @@ export interface NetworkDriver {
   /** Completes once the first lookups and connections of a created container will work. Usually they do already. */
   readonly beforeStart: (containerId: string) => Effect.Effect<void, HostNetworkError>
   readonly started: (container: AttachedContainer) => Effect.Effect<void>
+  /** The engine has connected a task's container to the network of this name, as for `docker network connect`. */
+  readonly joined: (containerId: string, network: string) => void
   readonly stopped: (containerId: string) => void
+  /** While the engine is away, all containers ask the cluster for names. */
+  readonly setEngineAway: (isAway: boolean) => void
   /** The IDs of the networks on which this host's containers cannot reach the outside, or resolve no names. */
-  readonly faults: () => { readonly nat: ReadonlyArray<string>; readonly dns: ReadonlyArray<string> }
+  readonly faults: () => {
+    readonly nat: ReadonlyArray<string>
+    readonly dns: ReadonlyArray<string>
+    /** Why the host's devices or rules have been outdated for a while. */
+    readonly rules?: string | undefined
+  }
   /** Whether a node answers the failure detector. */
   readonly answers: (nodeId: string) => boolean
   /** With the addresses of the nodes on this one's networks. */

@@ -60,6 +60,11 @@ export class FailureDetector {
     })
   }
 
+  /** Whether a node has missed its last probes, even if it has never answered one. */
+  isMissing(nodeId: string): boolean {
+    return (this.#unanswered.get(nodeId) ?? 0) >= misses_max
+  }
+
   /** The nodes that have never answered, or no longer do on some network. That is reported, but excludes nobody. */
   silent(peers: PeerAddresses): ReadonlyArray<string> {
     return [...peers].flatMap(([nodeId, addresses]) => {

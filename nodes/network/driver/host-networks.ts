@@ -136,8 +136,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return this.#probed.addresses
   }
 
-  readonly probe = async ({ address }: Probe): Promise<boolean> =>
-    (await this.#probed.probers.get(address)?.mayBeReachable()) ?? false
+  readonly probe = async ({ nodeId, address }: Probe): Promise<boolean> =>
+    (await this.#probed.probers.get(address)?.mayBeReachable(this.#probed.lost.includes(nodeId))) ?? false
 
   /** Resolves when the work has ended, also if the driver was closed meanwhile. */
   #run(work: Effect.Effect<void>): Promise<void> {
@@ -166,19 +166,23 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly faults: NetworkDriver["faults"] = () => ({
     nat: [...this.#bridges.keys()].filter((id) => this.#withoutNat.includes(bridgeName(id))),
     dns: this.#names.service.failedNetworks,
+    rules: this.isUsed ? this.#warnings.lastingFailure(performance.now()) : undefined,
   })
 
   readonly answers = (nodeId: string): boolean => this.detector.answers(this.peers, nodeId)
 
-  /** Excludes exactly these nodes from new connections. */
-  avoid(nodes: ReadonlyArray<string>): void {
+  /** Excludes these nodes from new connections. A node that is down has to answer, even if it never has. */
+  avoid(unreachable: ReadonlyArray<string>): void {
+    const { lost } = this.#probed
+    const missing = lost.filter((id) => this.detector.isMissing(id) && !this.answers(id))
+    const nodes = [...new Set([...unreachable, ...missing])]
     const { revision } = this.view
     this.#pending.note(this.view, this.view.setUnreachable(nodes))
     if (this.view.revision !== revision) {
       this.#names.service.send({ type: "unreachable", nodes })
       void this.#run(this.#settle)
     }
-    this.#options.unreachable?.(nodes, this.detector.silent(this.peers))
+    this.#options.unreachable?.(nodes, this.detector.silent(this.peers), lost.filter(this.answers))
   }
 
   readonly apply = (changes: RecordChanges, complete = false): void => {
@@ -273,9 +277,9 @@ class HostNetworks implements NetworkDriver, KeptHost {
         void this.#run(this.#flows.cleanContainer(container))
       })
       // The host stands by for a task that was just started, so that it counts as running without its own rules.
-      if (this.#names.createdFor(container.id)) void this.#run(give)
-      else yield* give
-      yield* this.#containerNames.update(this.#containers)
+      const rules = Effect.andThen(give, this.#containerNames.update(this.#containers))
+      if (this.#names.createdFor(container.id)) void this.#run(rules)
+      else yield* rules
       yield* this.#devices.withPermit(this.#attach(container))
     })
 
@@ -289,6 +293,20 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#rules.forget(containerId)
     this.#warnings.succeeded(portsOf(containerId))
     if (container) void this.#run(this.#containerNames.restore(container))
+  }
+
+  readonly joined = (containerId: string, network: string): void => {
+    const container = this.#containers.get(containerId)
+    // The engine's network has the ID as a suffix where the plain name was taken.
+    const isKnown = (id: string): boolean => network === this.view.network(id)?.Spec.Name || network.endsWith(`.${id}`)
+    if (container === undefined || container.networkIds.some(isKnown)) return
+    this.#containers.set(containerId, { ...container, hasEngineOnlyNames: true })
+    void this.#run(this.#settle)
+  }
+
+  readonly setEngineAway = (isAway: boolean): void => {
+    this.#containerNames.isEngineAway = isAway
+    if (!this.#hasLeft) void this.#run(this.#containerNames.update(this.#containers))
   }
 
   readonly underlay = (): Underlay => {

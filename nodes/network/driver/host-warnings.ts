@@ -5,12 +5,14 @@ import { type HostUses, localOverlays } from "./wanted-host.ts"
 
 /** How much of what was restored is logged. */
 const restored_max = 5
+/** What has failed is tried again every few seconds. */
+const lasting_ms = 8_000
 
 /** The driver's warnings. What is tried or checked again and again is logged when it begins. */
 export class HostWarnings {
   readonly #warn: (message: string) => void
-  /** What fails, and why. */
-  readonly #failures = new Map<string, string>()
+  /** What fails, why, and since when by `performance.now()`. */
+  readonly #failures = new Map<string, { readonly message: string; readonly since: number }>()
   #collisions: ReadonlySet<string> = new Set()
 
   constructor(warn: (message: string) => void) {
@@ -20,6 +22,12 @@ export class HostWarnings {
   /** Whether something failed at its last attempt. */
   get isFailing(): boolean {
     return this.#failures.size > 0
+  }
+
+  /** The oldest failure, if a repair has had the time to end it. */
+  lastingFailure(now: number): string | undefined {
+    const [what, failure] = [...this.#failures][0] ?? []
+    return failure && now - failure.since >= lasting_ms ? `${what}: ${failure.message}` : undefined
   }
 
   /** `stillMatters`: asked after a failure, because what it was for may be gone by then. */
@@ -32,8 +40,9 @@ export class HostWarnings {
       onSuccess: () => this.succeeded(what),
       onFailure: ({ message }) => {
         if (!stillMatters()) return
-        if (this.#failures.get(what) !== message) this.#warn(`${what}: ${message}`)
-        this.#failures.set(what, message)
+        const known = this.#failures.get(what)
+        if (known?.message !== message) this.#warn(`${what}: ${message}`)
+        this.#failures.set(what, { message, since: known?.since ?? performance.now() })
       },
     })
   }

@@ -1,5 +1,5 @@
 import { macOf } from "../../../core/ip.ts"
-import type { NetworkRecord } from "../record.ts"
+import { mayGetConnections, type NetworkRecord } from "../record.ts"
 import type { AppliedRecord, NetworkView } from "../view.ts"
 
 /** The work that changes of the view cause on a host, by network, so that it need not reconcile everything. */
@@ -45,8 +45,8 @@ export class PendingChanges {
 
 /** Where new connections may go, and whether that is a first choice. */
 const targetOf = (record: NetworkRecord | undefined): string | undefined =>
-  record?.kind === "endpoint" && (record.isActive || record.isStarting)
-    ? `${record.address} ${record.isActive}`
+  record?.kind === "endpoint" && mayGetConnections(record)
+    ? `${record.address} ${record.isActive} ${record.isStarting}`
     : undefined
 
 const isWithdrawn = (record: NetworkRecord | undefined): boolean =>

@@ -15,14 +15,19 @@ export interface ProbedPeers {
   readonly addresses: PeerAddresses
   /** For each of those addresses. */
   readonly probers: ReadonlyMap<string, Prober>
+  /** The IDs of the nodes that are down, and whose tasks get connections only if they answer. */
+  readonly lost: ReadonlyArray<string>
 }
 
 /**
- * Where the failure detector probes other nodes: on the networks on which they have an active endpoint, and this host
+ * Where the failure detector probes other nodes: on the networks on which they have an active or lost endpoint, and this host
  * has a bridge. A bridge without running containers may be pruned at any time, and says nothing about its host.
  */
 export function probedPeers(view: NetworkView, nodeId: string, devices: HostState["devices"], nat?: Nat): ProbedPeers {
   const serving = taskAddresses(view)
+  const lost = new Set<string>()
+  for (const record of view.records.values()) if (record.kind === "endpoint" && record.lost) lost.add(record.nodeId)
+  lost.delete(nodeId)
   const addresses = new Map<string, ReadonlyArray<string>>()
   const probers = new Map<string, Prober>()
   for (const id of view.networks) {
@@ -32,7 +37,9 @@ export function probedPeers(view: NetworkView, nodeId: string, devices: HostStat
     if (own === undefined || !devices.has(isIngress ? ingressBridge : bridgeName(id))) continue
     // The ingress bridge has no address that a task could reply to.
     const source = isIngress ? { localAddress: localAddressOf(own, nat) } : {}
-    for (const peer of directPeers(network, own, view.peers(id))) {
+    // A tunnel ends with its daemon, which is no reason to avoid a node unless that is down.
+    const tunnelled = view.peers(id).filter((peer) => lost.has(peer.nodeId))
+    for (const peer of new Set([...directPeers(network, own, view.peers(id)), ...tunnelled])) {
       const tasks = serving.get(`${id} ${peer.nodeId}`)
       if (tasks === undefined) continue
       const address = withoutPrefix(peer.address)
@@ -42,14 +49,14 @@ export function probedPeers(view: NetworkView, nodeId: string, devices: HostStat
       probers.set(probed, new Prober([{ host: probed, port: nodeProbePort }, ...targets]))
     }
   }
-  return { addresses, probers }
+  return { addresses, probers, lost: [...lost] }
 }
 
-/** The addresses of some active endpoints, by network and node. Tasks on the host network have none. */
+/** The addresses of some active or lost endpoints, by network and node. Tasks on the host network have none. */
 function taskAddresses(view: NetworkView): ReadonlyMap<string, ReadonlyArray<string>> {
   const found = new Map<string, ReadonlyArray<string>>()
   for (const record of view.records.values()) {
-    if (record.kind !== "endpoint" || !record.isActive || record.address === "") continue
+    if (record.kind !== "endpoint" || !(record.isActive || record.lost) || record.address === "") continue
     const key = `${record.networkId} ${record.nodeId}`
     const known = found.get(key) ?? []
     if (known.length < tasks_max) found.set(key, [...known, record.address])

@@ -31,8 +31,8 @@ export class Prober {
     this.#firewallTarget = targets.find(({ host }) => isIPv4(host))?.host
   }
 
-  /** False if probes were sent and got no response. */
-  async mayBeReachable(): Promise<boolean> {
+  /** False if probes were sent and got no response. With `needsProof`, also if they could not be sent. */
+  async mayBeReachable(needsProof = false): Promise<boolean> {
     const targets = this.#targets
     const found = await firstToRespond(targets)
     if (found !== undefined) {
@@ -41,7 +41,7 @@ export class Prober {
     }
     // A firewall that denies this host's own packets still forwards those of containers and published ports.
     const host = this.#firewallTarget
-    return host !== undefined && (await isDeniedLocally({ host, port: taskProbePort }))
+    return !needsProof && host !== undefined && (await isDeniedLocally({ host, port: taskProbePort }))
   }
 }
 

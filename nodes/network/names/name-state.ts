@@ -29,6 +29,11 @@ export class NameState implements NamesHost {
 
   readonly containerAt = (address: string): AttachedContainer | undefined => this.#containers.get(address)
 
+  readonly containersNamed = (name: string): ReadonlyArray<AttachedContainer> =>
+    [...new Set(this.#containers.values())].filter(({ engineNames }) =>
+      engineNames?.some((own) => own.toLowerCase() === name),
+    )
+
   readonly createdFor = (taskId: string): CreatedContainer | undefined =>
     [...this.#created.values()].find((container) => container.taskId === taskId)
 

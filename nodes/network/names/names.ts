@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs"
 import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
-import type { NetworkView, Resolution } from "../view.ts"
+import { addressesOf, type NetworkView, type Resolution } from "../view.ts"
 import { type Answer, type ResourceRecord, responseCode } from "./message.ts"
 import type { Answerer } from "./name-server.ts"
 import type { OutsideServers } from "./outside.ts"
@@ -19,8 +19,8 @@ export interface AttachedContainer {
   readonly clusterServers: ReadonlyArray<string>
   /** The names under which the engine itself answers with its address. */
   readonly engineNames?: ReadonlyArray<string>
-  /** Whether it is also on networks of the engine alone. */
-  readonly hasOtherNetworks?: boolean
+  /** Whether it has links, or is also on networks of the engine alone. */
+  readonly hasEngineOnlyNames?: boolean
   /** Undefined if the engine has not said. */
   readonly hasHealthCheck?: boolean | undefined
 }
@@ -39,6 +39,8 @@ export interface NamesHost {
   readonly outside: Pick<OutsideServers, "ask">
   /** The container of this host that has this address, once it has the rules of its networks. */
   readonly containerAt: (address: string) => AttachedContainer | undefined
+  /** Those that have this among their `engineNames`. It is in lower case. */
+  readonly containersNamed: (name: string) => ReadonlyArray<AttachedContainer>
   readonly createdFor: (taskId: string) => CreatedContainer | undefined
   /** When containers have rules for this virtual IP; undefined: they do. */
   readonly ruled: (virtualIp: string) => Promise<void> | undefined
@@ -108,7 +110,8 @@ export function answerNames(host: NamesHost): Answerer {
     const networkIds = [...new Set([asked, ...(own ?? [])])]
 
     const asker = { taskId, hasHealthCheck: (created ?? container)?.hasHealthCheck }
-    const found = type === "PTR" ? undefined : view.resolution(networkIds, name, asker)
+    const found =
+      type === "PTR" ? undefined : (neighboursNamed(host, networkIds, name) ?? view.resolution(networkIds, name, asker))
     if (found?.isMissing) return nothing(responseCode.nameError)
     await whenRuled(found?.addresses ?? [], end)
     const known = type === "PTR" ? nameBehind(view, networkIds, name) : found && recordsOf(type, found)
@@ -120,6 +123,22 @@ export function answerNames(host: NamesHost): Answerer {
     const reply = isInternal ? undefined : await host.outside.ask(servers, { message, isStream })
     return reply ?? nothing(responseCode.serverFailure)
   }
+}
+
+/** As the engine does, answers for this host's containers before they are healthy, unless others have the name too. */
+function neighboursNamed(host: NamesHost, networkIds: ReadonlyArray<string>, asked: string): Resolution | undefined {
+  const { view, nodeId } = host
+  const whole = asked.toLowerCase().replace(/\.$/, "")
+  for (const id of networkIds) {
+    const suffix = `.${view.network(id)?.Spec.Name.toLowerCase()}`
+    const name = whole.endsWith(suffix) ? whole.slice(0, -suffix.length) : whole
+    if (view.isNamedElsewhere(id, name, nodeId)) return undefined
+    const endpoints = host
+      .containersNamed(name)
+      .flatMap(({ addresses }) => addresses.flatMap((address) => view.endpointAt(id, address) ?? []))
+    if (endpoints.length > 0) return { addresses: addressesOf(endpoints) }
+  }
+  return undefined
 }
 
 /** Whom to ask for a container: its own name servers, the engine if that knows names of its own for it, or the host's. */

@@ -73,6 +73,7 @@ const shapes: Shapes = {
     problems: Schema.optionalKey(
       list(Schema.Struct({ Type: Schema.Literals(nodeProblemTypes), Subject: Id }), nodeProblems_max),
     ),
+    answering: Schema.optionalKey(list(Id, nodeProblems_max)),
     disk: Schema.optionalKey(ReportedDisk),
     marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
     clone: Schema.optionalKey(Schema.Struct({ nodeId: Id, address: Line(64) })),

@@ -27,7 +27,7 @@ export class LastingFaults {
   begin(action: ClusterAction): ReadonlyArray<ClusterAction> {
     const [host = ""] = hostsOf(action)
     if (["crash", "stop", "shut-down"].includes(action.do)) this.#losses.push({ type: "crash", host })
-    if (["isolate", "freeze"].includes(action.do)) this.#losses.push({ type: "isolate", host })
+    if (["isolate", "freeze", "kill-daemon"].includes(action.do)) this.#losses.push({ type: "isolate", host })
 
     const isEnded = (open: ClusterAction): boolean =>
       action.do === "heal" ? ["rejoin", "heal-link"].includes(open.do) : keyOf(open) === keyOf(action)

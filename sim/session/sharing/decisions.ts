@@ -224,7 +224,7 @@ export const inputs: Decisions<Input, "type"> = {
   rejoin: onHost,
   skip: { span_ms: "plain" },
   messages: { message: "text", effect: "plain", count: "plain", share: "plain", late_ms: "plain" },
-  freeze: onHost,
+  freeze: { ...onHost, isKilled: "plain" },
   thaw: onHost,
   clock: { ...onHost, step_ms: "plain" },
   cpu: { ...onHost, work_us: "plain" },

@@ -166,3 +166,31 @@ test("a service without tasks does not hide the tasks of that name on another ne
   view.apply({ leave: [], drop: [], put: [service("front", "db")] })
   expect(view.resolve(["front", "back"], "tasks.db")).toHaveLength(2)
 })
+
+const lost = { isActive: false, hasServed: true, lost: { names: ["kafka-1"] } } as const
+
+test.each<readonly [string, Partial<Endpoint> | undefined, ReadonlyArray<string>, ReadonlyArray<string>]>([
+  ["is alone", undefined, [], ["db1"]],
+  ["is alone, and its host is silent", undefined, ["n1"], []],
+  ["has a replica that serves", {}, [], ["db2"]],
+  ["has a replica on a silent host", {}, ["n2"], ["db1"]],
+  ["has a replica, and both hosts are silent", {}, ["n1", "n2"], ["db2"]],
+  ["has a replica that is unhealthy", { isWithdrawn: true }, [], ["db1"]],
+  ["has a replacement that is starting", { isActive: false, isStarting: true }, [], ["db1"]],
+  ["has one that is starting, and its host is silent", { isActive: false, isStarting: true }, ["n1"], ["db2"]],
+])("a task on a node that is down %s", (_, other, silent, chosen) => {
+  const others = other ? [endpoint("back", "db", 2, other)] : []
+  const view = viewOf(network("back"), service("back", "db"), endpoint("back", "db", 1, lost), ...others)
+  view.setUnreachable(silent)
+  expect(view.activeEndpoints("back", "db").map(({ taskId }) => taskId)).toEqual(chosen)
+})
+
+test("such a task keeps its hostname while its host answers, and no other task has that name", () => {
+  const view = viewOf(network("back"), endpoint("back", "db", 1, lost), endpoint("back", "db", 2))
+  expect(view.resolve(["back"], "kafka-1")).toEqual(["10.0.1.1"])
+  view.setUnreachable(["n1"])
+  expect(view.resolve(["back"], "kafka-1")).toBeUndefined()
+  view.setUnreachable([])
+  view.apply({ leave: [], drop: [], put: [endpoint("back", "db", 3, { names: ["shop_db.3", "kafka-1"] })] })
+  expect(view.resolve(["back"], "kafka-1")).toEqual(["10.0.1.3"])
+})

@@ -41,6 +41,7 @@ it.each<Action>([
   { do: "stop", host },
   { do: "shut-down", host },
   { do: "freeze", host },
+  { do: "kill-daemon", host },
   { do: "isolate", host },
   { do: "cut", host, other: "leader", oneWay: true },
   { do: "link", host, other: "leader", latency_ms: 60_000 },

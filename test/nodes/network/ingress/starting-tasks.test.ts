@@ -57,6 +57,9 @@ function publish(start_ms: number, Labels: Record<string, string> = { [earlyName
       vi.advanceTimersByTime(tick_ms)
       const view = new NetworkView()
       view.apply({ leave: [], drop: [], put: networkRecords(world.store, "ingress") })
+      view.setUnreachable(
+        [...world.store.all("nodes")].flatMap(({ ID, Status }) => (Status.State === "down" ? ID : [])),
+      )
       ingress.set(ingressRoutes(view))
     }
     return fates.filter((fate, index) => fate !== fates[index - 1])

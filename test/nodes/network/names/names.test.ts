@@ -80,6 +80,7 @@ async function ask(from: string, name: string, type = "A", change: Partial<Names
     upstream: () => ["192.0.2.53"],
     outside: { ask: async (servers) => Buffer.from(servers.join()) },
     containerAt: (address) => containers.find(({ addresses }) => addresses.includes(address)),
+    containersNamed: () => [],
     createdFor: () => undefined,
     ruled: () => undefined,
     ...change,
@@ -182,3 +183,12 @@ test.each(["tasks.db", "db"])(
     expect(await ask("10.0.1.11", "tasks.example.com", "A", { view })).toBe("asked 192.0.2.53")
   },
 )
+
+test("a container of this host has its engine's names at once, unless they are a service's", async () => {
+  const containersNamed = (name: string) =>
+    containers.filter(({ id }) => id === "web" && ["starting", "web"].includes(name))
+  for (const name of ["starting", "Starting.front."])
+    expect(await ask("10.0.1.11", name, "A", { containersNamed })).toEqual(["10.0.1.10"])
+  expect(await ask("10.0.1.11", "web", "A", { containersNamed })).toEqual(["10.0.1.100"])
+  expect(await ask("10.0.2.10", "starting", "A", { containersNamed })).toBe("serverFailure")
+})

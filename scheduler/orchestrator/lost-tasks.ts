@@ -1,0 +1,78 @@
+import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { isSpared } from "../../core/model/health.ts"
+import { isStopped } from "../../core/model/lifecycle.ts"
+import { leftDetail } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import { isLastResort, type Task, type TaskState } from "../../core/model/task.ts"
+import type { Applied } from "../../core/store/change.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
+import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import { each, scan, type Work } from "../../core/work.ts"
+import { mountsData } from "../data/holdings.ts"
+import { hasLeftData } from "../data/whereabouts.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
+import { endLastResort, isDesiredRunning } from "../tasks.ts"
+import { isTaskDirty } from "./update/dirty.ts"
+
+/**
+ * A node that is down may only have lost its daemon or its engine. So `stopTask` leaves its tasks their traffic as a
+ * last resort, and this loop takes it away for good.
+ */
+export class LostTasks implements ControlLoop {
+  readonly name = "lost tasks"
+
+  nextWake(): undefined {
+    return undefined
+  }
+
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
+    const lost = tx.find("tasks", "state", "lost")
+    if (lost.length === 0) return
+    const touched = new Set<string | undefined>()
+    yield* scan(changes, (change) => touched.add(subjectOf(change)))
+    const isDue = (task: Task): boolean =>
+      first || [slotKey(task), task.ServiceID, task.NodeID, anyVolume].some((subject) => touched.has(subject))
+
+    yield* each([...lost], (task) => {
+      if (isDue(task) && !keepsTraffic(tx, task)) endLastResort(tx, task)
+    })
+  }
+}
+
+const anyVolume = "volumes"
+
+function subjectOf(change: Applied): string {
+  if (change.table !== "tasks") return change.table === "volumes" ? anyVolume : change.id
+  const task = change.after ?? change.before
+  return task ? slotKey(task) : change.id
+}
+
+function keepsTraffic(reader: Reader, task: Task): boolean {
+  const service = reader.get("services", task.ServiceID)
+  const node = reader.get("nodes", task.NodeID ?? "")
+  if (!isLastResort(task) || service === undefined || node === undefined) return false
+  // After a recovery, the managers may have forgotten the task's replacement.
+  if (node.Spec.Availability === "drain" || node.Status.Detail === leftDetail || node.Status.IsUnseen) return false
+  const isUpdated = service.SpecVersion.Index !== task.LastResort?.ServiceVersion && isTaskDirty(reader, service, task)
+  if (isUpdated || isStopped(service.Spec) || hasLeftData(reader, task)) return false
+
+  // Tasks that have ended count too, because a leader of an earlier release does not run this loop.
+  const replacements = reader
+    .find("tasks", "slot", slotKey(task))
+    .filter((other) => other.ID !== task.ID && other.NodeID !== undefined)
+    .filter((other) => isDesiredRunning(other) || createdAt(other) >= updatedAt(task))
+  const isReplacedElsewhere = replacements.some(({ NodeID }) => NodeID !== task.NodeID)
+  return !replacements.some(hasServed) && !(isReplacedElsewhere && writesData(reader, service, task))
+}
+
+const afterStart: ReadonlyArray<TaskState> = ["running", "complete", "failed", "shutdown"]
+
+const hasServed = (task: Task): boolean =>
+  afterStart.includes(task.Status.State) && !task.WasNeverReady && !isSpared(task)
+
+/** A database's image has a volume of its own, even if the spec names none. */
+const writesData = (reader: Reader, service: Service, task: Task): boolean =>
+  mountsData(specOf(reader, task)?.ContainerSpec?.Mounts ?? []) ||
+  (task.Status.Volumes ?? []).some(({ Target }) => Target !== undefined) ||
+  isKnownDatabase(service.Spec)
