@@ -90,6 +90,7 @@ export class EngineFile {
     const kept: typeof EngineRecord.Type = {
       format: engineFormat,
       release: drydockVersion,
+      ...(durable.diskId && { diskId: durable.diskId }),
       images: images.map(({ Text, Layers, References, Digests, Parent }) => ({
         Text,
         Sizes: Layers.map(({ Size }) => Size),

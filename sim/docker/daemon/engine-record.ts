@@ -190,6 +190,7 @@ export type Sealed = typeof Sealed.Type
 export const EngineRecord = Schema.Struct({
   format: Schema.Literal(engineFormat),
   release: Schema.optionalKey(Schema.String),
+  diskId: Schema.optionalKey(Schema.String),
   images: Schema.Array(Image),
   layers: Schema.Array(Layer),
   ...lists,

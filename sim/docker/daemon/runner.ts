@@ -1,5 +1,6 @@
 import { StateMachineDriver } from "../../../core/driver.ts"
 import type { Answer } from "../../../core/errors.ts"
+import { newId } from "../../../core/id.ts"
 import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { Alarm } from "../../../nodes/daemon/driver/alarm.ts"
@@ -49,6 +50,7 @@ export class SimulatedRunner {
     this.engine = new SimulatedEngine({
       random,
       now: now(),
+      diskId: newId(random),
       sandbox: (container) => this.network.dataPlane.sandbox(container),
       view: () => (this.network.isInSwarm ? this.network.view : undefined),
       driver: { now, wakeAfter: (delay_ms) => void setTimeout(() => this.#driver.wake(), delay_ms).unref() },

@@ -64,6 +64,8 @@ export type { EngineOutput }
 
 /** Everything that the engine has on disk. It survives a crash. */
 export interface DurableEngine {
+  /** Tells its folders from those of other hosts. Without it, the host's name does. */
+  readonly diskId?: string
   readonly images: ReadonlyArray<SimulatedImage>
   readonly layers?: ReadonlyArray<StoredLayer>
   readonly containers: ReadonlyArray<SimulatedContainer>
@@ -80,6 +82,8 @@ export interface SimulatedEngineOptions {
   readonly now: Instant
   /** Of its host. */
   readonly hostname?: string
+  /** Of a new disk. A restored engine keeps the one that it has. */
+  readonly diskId?: string
   /** Images whose behaviour is to differ from what the catalogue knows. */
   readonly images?: ReadonlyArray<ImageBehaviour>
   /** References of images that are there from the start. */
@@ -136,6 +140,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly #lifecycle: ContainerLifecycle
   readonly #disks: Disks
   readonly #hostname: string
+  readonly #diskId: string | undefined
   readonly #attachments: OverlayAttachments
   readonly servers: ContainerServers
   #now: Instant
@@ -161,6 +166,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       budget.layers,
     )
     this.#hostname = options.hostname ?? "localhost"
+    this.#diskId = restored ? restored.diskId : options.diskId
     this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files)
     this.#latency = new LatencyModel(options.random, options.latencies)
     const at = toRfc3339(options.now)
@@ -267,6 +273,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
 
   durable(): DurableEngine {
     return {
+      ...(this.#diskId && { diskId: this.#diskId }),
       images: this.#images.held(),
       layers: this.#images.layers.list(),
       containers: this.containers(),
@@ -461,10 +468,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
 
   /** A folder is on the host's own disk, unless `putHostFolder` has said otherwise. */
   hostFacts(path: string): FolderFacts {
-    return {
-      RealPath: path,
-      ...(this.#disks.hostFacts.get(path) ?? { Inode: pathKey(`${this.#hostname} ${path}`), Storage: "local" }),
-    }
+    const Inode = pathKey(`${this.#diskId ?? this.#hostname} ${path}`)
+    return { RealPath: path, ...(this.#disks.hostFacts.get(path) ?? { Inode, Storage: "local" }) }
   }
 
   /** Replaces or removes a folder of the host. With `facts`, it is on a disk or a share that is mounted there. */
