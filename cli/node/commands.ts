@@ -1,12 +1,15 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
-import { CliError, forEach } from "../../client/errors.ts"
+import { CliError, forEach, ifAnswered } from "../../client/errors.ts"
 import { nodeReference } from "../../client/node-reference.ts"
 import type { Task } from "../../client/types.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
+import { confirmOrWarn } from "../confirm.ts"
 import { inspectAll, styleOf } from "../format/inspect.ts"
 import { printTasks, psFlags } from "../service/tasks.ts"
+import { powerOffWarning } from "../volume/use.ts"
 
 export const inspect = define({
   usage: "[OPTIONS] self|NODE [NODE...]",
@@ -59,9 +62,18 @@ export const rm = define({
   arity: atLeast(1),
   flags: { force: bool("Force remove a node from the swarm", { short: "f" }) },
   examples: [["drydock node rm worker2", "Remove a node that is down"]],
-  run: (cli, { flags, args }) =>
-    forEach(args, async (name) => {
+  async run(cli, { flags, args }) {
+    const { Holders = [] } = (await ifAnswered(api.listClusterVolumes(cli.engine, { query: { name: "/" } }))) ?? {}
+    await forEach(args, async (name) => {
+      const node = Holders.length > 0 ? await ifAnswered(api.inspectNode(cli.engine, name)) : undefined
+      // The cluster refuses to remove a node that is up, unless that is forced.
+      const held = Holders.filter(({ NodeID }) => NodeID === node?.ID && (flags.force || node.Status.State !== "ready"))
+      const warning = held.map((holder) => shownLine(`Warning: ${powerOffWarning(holder)}`)).join("\n")
+      if (warning && flags.force) cli.err(`${warning}\n`)
+      else if (warning) await confirmOrWarn(cli, warning)
+
       await cli.engine.delete(at("nodes", name), { query: { force: flags.force ? "1" : undefined } })
       cli.out(`${name}\n`)
-    }),
+    })
+  },
 })

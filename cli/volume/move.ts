@@ -15,7 +15,7 @@ import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define } from "../command.ts"
-import { confirmed } from "../confirm.ts"
+import { confirmOrWarn } from "../confirm.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { MoveNews } from "./move-news.ts"
@@ -78,8 +78,7 @@ async function warnOfWriters(cli: Cli, { HostFolder = "", Home, HomeID = "" }: S
   const warning = shownLine(
     `Warning: ${path} on ${Home} is still in use by ${listed(services.map(({ Spec }) => Spec.Name))}. This command copies no files, so what was written since your copy stays behind. To lose nothing, run 'drydock compose stop' before you copy the folder.`,
   )
-  if (!cli.console?.isTerminal) cli.err(`${warning}\n`)
-  else if (!(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
+  await confirmOrWarn(cli, warning)
 }
 
 /** `earlier`: when the volume's last move before this one ended. */

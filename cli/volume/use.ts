@@ -4,9 +4,11 @@ import { CliError } from "../../client/errors.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { nodeReference } from "../../client/node-reference.ts"
 import { awaitImport, describeAside, findVolume } from "../../client/volumes.ts"
+import { cleanPath } from "../../core/go/path.ts"
 import { isFolderName } from "../../core/model/data/folders.ts"
 import { nodeName } from "../../core/model/node.ts"
 import { shownLine } from "../../core/shown-text.ts"
+import type { ShownHolder } from "../../scheduler/folders/network-advice.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
@@ -26,14 +28,25 @@ export const command = define({
     ["drydock volume use /srv/db worker2", "Accept the bind mount's folder on worker2 as it is, even if it is empty"],
   ],
   async run(cli, { flags, args: [name = "", reference = ""] }) {
-    const volume = await findVolume(cli, name)
+    const { Volumes, Holders = [] } = await needing("volumes", api.listClusterVolumes(cli.engine, { query: { name } }))
+    const [volume] = Volumes
     const node = await api.inspectNode(cli.engine, await nodeReference(cli.engine, reference))
     const host = nodeName(node)
-    const warning = (volume ? consequences(volume, host, flags.empty, cli.now()) : []).map(shownLine).join("\n")
+    const holders = Holders.filter(({ Data }) =>
+      [name, volume?.HostFolder].some((given) => given && cleanPath(given) === Data),
+    )
+    const isShare = holders.some(({ Data }) => !isFolderName(Data))
+    const warning = [
+      ...holders.filter(({ IsLost }) => IsLost).map(powerOffWarning),
+      ...(volume && !isShare ? consequences(volume, host, flags.empty, cli.now()) : []),
+    ]
+      .map(shownLine)
+      .join("\n")
     if (warning && !flags.force && !(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
     const query = { node: node.ID, empty: flags.empty ? 1 : undefined }
     if (isFolderName(name)) {
       await needing("folders", cli.engine.post("/drydock/folders/use", { query: { ...query, path: name } }))
+      if (warning && flags.force) cli.err(`${warning}\n`)
       return cli.out(`${shownLine(`${name} on ${host} is accepted as it is. Nothing was copied or deleted`)}\n`)
     }
     await cli.engine.post(at("drydock/volumes", name, "/use"), { query })
@@ -42,10 +55,14 @@ export const command = define({
     const after = flags.empty ? await findVolume(cli, name) : undefined
     const id = (after?.Import ?? after?.LastImport)?.ID
     const aside = id && id !== volume?.LastImport?.ID ? describeAside(await awaitImport(cli, name, id)) : []
-    for (const line of [`The home of ${name} is now ${host}`, ...aside]) cli.out(`${shownLine(line)}\n`)
+    const result = isShare ? `The database of ${name} may now start on ${host}` : `The home of ${name} is now ${host}`
+    for (const line of [result, ...aside]) cli.out(`${shownLine(line)}\n`)
     if (warning && flags.force) cli.err(`${warning}\n`)
   },
 })
+
+export const powerOffWarning = ({ Service, Node, Data }: ShownHolder): string =>
+  `${Service} may still run on ${Node}, and a second server on ${Data} would destroy its data. Power ${Node} off first.`
 
 /** Nothing where the cluster will refuse, or where nothing is given up. */
 export function consequences(volume: ShownVolume, host: string, isEmpty: boolean, now: number): Array<string> {

@@ -2,6 +2,7 @@ import type { CheckResult, CheckTrend } from "./check.ts"
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { FolderSurvey } from "./data/folders.ts"
 import type { TaskVolume } from "./data/kept-volumes.ts"
+import type { NetworkData } from "./data/network-data.ts"
 import type { UpcomingFiles } from "./data/project-files.ts"
 import type { RollbackCopy } from "./data/rollback-copy.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
@@ -107,6 +108,8 @@ export interface Task extends Meta {
   readonly WaitsFor?: "volume"
   /** What the nodes have in its host folders, until it runs (not shown by the Engine API). */
   readonly Folders?: FolderSurvey
+  /** Its database's data on network storage, which no other server gets until it ends (not shown by the Engine API). */
+  readonly Serves?: NetworkData
   /** Its node is to pull the image and unpack the files of this revision of the service (not shown by the Engine API). */
   readonly Prefetch?: {
     readonly Revision: number

@@ -212,6 +212,8 @@ export interface VolumeRecord extends Meta {
   readonly IsDiscarded?: true | undefined
   /** It has a driver or options, which the specs of external volumes do not show. Tasks are not bound to it. */
   readonly NotLocal?: true | undefined
+  /** What such a volume mounts over the network. */
+  readonly Share?: string | undefined
   /** Identifies the engine on which a task last used it without protection. Several nodes may share one. */
   readonly Engine?: string | undefined
   /** Why it cannot leave its home although it should. */

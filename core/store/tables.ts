@@ -19,7 +19,7 @@ import { slotLabelPrefix } from "../model/labels/migration-labels.ts"
 import { dependenciesOf } from "../model/labels/values/dependencies.ts"
 import type { ImageRecord } from "../model/shipped-image.ts"
 import { type ReleaseRecord, stackNameOf } from "../model/stack.ts"
-import { isBeingSurveyed, specId } from "../model/task.ts"
+import { isBeingSurveyed, isOnNode, specId } from "../model/task.ts"
 import { nodesOfVolume, type VolumeRecord } from "../model/volume.ts"
 
 /** The tables, and the type of their objects. */
@@ -123,7 +123,7 @@ export const indexes = {
     slot: (task: Task) => slotKey(task),
     network: (task: Task) => task.NetworksAttachments?.map(({ NetworkID }) => NetworkID),
     spec: (task: Task) => specId(task.ServiceID, task.SpecVersion),
-    state: (task: Task) => (isBeingSurveyed(task) ? "surveying" : task.LastResort && "lost"),
+    state: (task: Task) => ids([isBeingSurveyed(task) ? "surveying" : task.LastResort && "lost", servingKeyOf(task)]),
   },
   attachments: {
     node: ({ NodeID }: ContainerAttachment) => NodeID,
@@ -177,6 +177,9 @@ export function keysOf<T extends TableName>(
   return everyIndex[table][index]?.(object) ?? []
 }
 
+const servingKeyOf = (task: Task): string | undefined =>
+  task.Serves && isOnNode(task.Status.State) ? "serving" : undefined
+
 const sameService = (a: Task, b: Task): boolean => a.ServiceID === b.ServiceID
 
 /** Compares the keys of two versions of a task without computing them, as most writes are of tasks and change none. */
@@ -186,7 +189,8 @@ const sameTaskKeys: Readonly<Record<IndexName<"tasks">, (a: Task, b: Task) => bo
   network: (a, b) => a.NetworksAttachments === b.NetworksAttachments,
   slot: (a, b) => sameService(a, b) && a.Slot === b.Slot && (a.Slot !== undefined || a.NodeID === b.NodeID),
   spec: (a, b) => sameService(a, b) && a.SpecVersion.Index === b.SpecVersion.Index,
-  state: (a, b) => isBeingSurveyed(a) === isBeingSurveyed(b) && a.LastResort === b.LastResort,
+  state: (a, b) =>
+    isBeingSurveyed(a) === isBeingSurveyed(b) && a.LastResort === b.LastResort && servingKeyOf(a) === servingKeyOf(b),
 }
 
 const everySameKeys: {

@@ -3,6 +3,7 @@ import type { Task } from "../../core/model/task.ts"
 import { cutImports } from "../../scheduler/data/first-imports.ts"
 import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.ts"
 import { hasEmptiedHome, leftFolders } from "../../scheduler/folders/advice.ts"
+import { awaitedHolder, secondServerAdvice } from "../../scheduler/folders/network-advice.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -16,19 +17,25 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
     Advice: advice,
   }))
 
-/** For a database that does not start on an empty folder, or on a copy. */
+/** For a database that does not start on an empty folder, on a copy, or beside another server. */
 export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): ProblemOrConsequence {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
-  const nodeId = lastFolderNode(facts.reader, task) ?? ""
+  const holder = awaitedHolder(
+    facts.reader,
+    task,
+    Array.from(facts.reader.all("nodes"), ({ ID }) => ID),
+  )
+  const nodeId = holder?.NodeID ?? lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
-  return { ...about("volume", ofService(service)), Cause: text, Advice: folderWaitAdvice(facts, task, nodeId) }
+  const Advice = holder ? secondServerAdvice : folderWaitAdvice(facts, task, nodeId)
+  return { ...about("volume", ofService(service)), Cause: text, Advice }
 }
 
 function folderWaitAdvice({ reader }: ClusterFacts, task: Task, nodeId: string): string {
   if (hasEmptiedHome(reader, task))
     return "mount its disk, or restore the files. It starts by itself when they are back"
-  // A drain has taken its volumes along, and they do not return by themselves.
+  // Its volumes were moved without the folder, and do not return by themselves.
   const volume = volumeHomeOf(reader, task)
   const move =
     volume && !volume.nodes.includes(nodeId)

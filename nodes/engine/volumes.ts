@@ -107,6 +107,8 @@ export type VolumeEvent =
             readonly mark?: FoundMark
             readonly isEmpty?: boolean
             readonly containers: ReadonlyArray<MountingContainer>
+            /** What the volume mounts over the network. */
+            readonly share?: string | undefined
             /** Only of a host folder. */
             readonly facts?: FolderFacts
             /** A digest of the names and sizes of its files. */

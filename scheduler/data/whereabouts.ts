@@ -20,6 +20,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import { holderAgainst } from "../folders/network-storage.ts"
 import {
   awaitsAnswersFor,
   filesScore,
@@ -234,8 +235,9 @@ export const volumeHomeOf = (reader: Reader, task: Task): Whereabouts | undefine
 export const lastFolderNode = (reader: Reader, task: Task): string | undefined =>
   whereabouts(reader, task, { store: "folder", strength: "none" })[0]?.nodes[0]
 
-/** Whether a task must not be given this node, or not yet, because of its host folders. */
+/** Whether a task must not be given this node, or not yet, because of its host folders or another server. */
 export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
+  if (holderAgainst(reader, task, nodeId)) return true
   if (task.Folders === undefined) return false
   if (awaitsAnswersFor(reader, task, nodeId)) return true
   return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))

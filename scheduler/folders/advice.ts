@@ -15,6 +15,7 @@ import { nodeArgument } from "../volumes/advice.ts"
 import { acceptsNode } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
 import { isHalted, putFolderHome } from "./homes.ts"
+import { awaitedHolder, describeHolder } from "./network-advice.ts"
 import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
 
 export interface DataWarning {
@@ -27,7 +28,7 @@ export interface DataWarning {
 export const warningText = ({ cause, advice }: DataWarning): string =>
   `${cause}. ${advice.charAt(0).toUpperCase()}${advice.slice(1)}`
 
-const acceptCommand = (reader: Reader, path: string, nodeId: string): string =>
+export const acceptCommand = (reader: Reader, path: string, nodeId: string): string =>
   `drydock volume use ${shellWord(path)} ${nodeArgument(reader, nodeId)}`
 
 export function leftFolders(reader: Reader, { ID, Spec, FolderHomes = {} }: Service): ReadonlyArray<DataWarning> {
@@ -124,8 +125,15 @@ export function hasEmptiedHome(reader: Reader, task: Task): boolean {
 
 /** Why a database does not start on any of these nodes, as `docker service ps` shows it. */
 export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyArray<string>): string | undefined {
+  if (task.Folders?.IsOpen) return undefined
+  const holder = awaitedHolder(reader, task, nodeIds)
+  if (holder) {
+    const text = describeHolder(reader, holder)
+    return text && waitPrefix + text
+  }
+
   const homeId = folderHomeOf(reader, task)?.Node
-  if (task.Folders?.IsOpen || homeId === undefined) return undefined
+  if (homeId === undefined) return undefined
   for (const path of guardedFolders(reader, task)) {
     const waiting = `${waitPrefix}${path} on ${hostOf(reader, homeId)}`
     const atHome = nodeIds.includes(homeId) && obstacleOn(reader, task, path, homeId)

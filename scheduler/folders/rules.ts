@@ -139,14 +139,16 @@ export function obstacleOn(reader: Reader, task: Task, path: string, nodeId: str
   if (state === "filled" && isChosenFor(reader, task, path, nodeId)) return undefined
 
   const relation = compareFolders(homeFacts(task, home, path), factsOn(task, path, nodeId))
+  // A disk cannot be on two nodes at once, so one that was seen while the database ran is a clone.
+  const existedBeside = haveSameIdentity(home.Elsewhere?.[path]?.[nodeId]?.Facts, factsOn(task, path, nodeId))
   if (!isBlank(stateOn(task, path, home.Node))) {
     if (isBlank(state)) return "blank"
-    return relation === "copy" ? "copy" : undefined
+    return relation === "copy" || (relation === "twin" && existedBeside) ? "copy" : undefined
   }
 
   // The files have left the home. A folder that existed beside them is not where they went.
   if (relation === "shared") return undefined
-  if (haveSameIdentity(home.Elsewhere?.[path]?.[nodeId]?.Facts, factsOn(task, path, nodeId))) return "copy"
+  if (existedBeside) return "copy"
   if (relation === "twin" || !expectsFiles(home, path)) return undefined
   return state === "filled" ? "copy" : "blank"
 }

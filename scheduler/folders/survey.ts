@@ -4,23 +4,30 @@ import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
+import { serverOfService } from "../../core/model/data/servers.ts"
+import type { Service } from "../../core/model/service.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { each, scan, type Work } from "../../core/work.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning } from "../tasks.ts"
+import { liveUsers } from "../volumes/binding.ts"
 import { copies_max } from "../volumes/records.ts"
 import { homeAfterEnd } from "./emptied.ts"
 import { homeAfterStart, noteStop, putFolderHome } from "./homes.ts"
+import { noteServedData } from "./network-storage.ts"
 import { withLooks } from "./orders.ts"
 import {
   canAnswer,
   databaseFoldersOf,
   folderHomeOf,
   foldersOfTask,
+  guardedFolders,
   isChosenFor,
   mountingSpec,
+  obstacleOn,
   runsAlone,
   scriptedFoldersOf,
   stateOn,
@@ -51,7 +58,15 @@ export class FolderSurveyor implements ControlLoop {
     const note = (task: Task): unknown => (task.Folders || foldersOfTask(tx, task).length > 0) && due.add(task.ID)
     if (first) yield* scan(tx.all("tasks"), note)
     if (first) yield* each([...tx.all("services")], (service) => noteStop(tx, service))
+    const noteServers = (tasks: ReadonlyArray<Task>): void => {
+      for (const task of tasks) noteServedData(tx, task)
+    }
+    if (first) yield* each([...tx.all("services")], (service) => noteServers(serverTasksOf(tx, service)))
     yield* scan(changes, ({ table, before, after }) => {
+      if (table === "tasks" && after?.Folders) noteServers(tx.find("tasks", "slot", slotKey(after)))
+      if (table === "services" && after) noteServers(serverTasksOf(tx, after))
+      if (table === "volumes" && after?.Share !== before?.Share && after)
+        noteServers(liveUsers(tx, after).flatMap(({ tasks }) => tasks))
       if (table === "tasks" && after && before?.Status.State !== "running") note(after)
       if (table === "tasks" && before && after) noteEnd(tx, before, after)
       if (table === "nodes" && after?.Status.State === "ready" && before?.Status.State !== "ready")
@@ -80,10 +95,12 @@ export class FolderSurveyor implements ControlLoop {
 
     const Answers = Object.fromEntries(foldersOfTask(tx, task).map(({ folder }) => [folder, {}]))
     const asking: Task = { ...task, Folders: { Answers, IsOpen: true } }
-    const hasUse = runsAlone(mountingSpec(tx, task)) || folderHomeOf(tx, task) !== undefined
+    const spec = mountingSpec(tx, task)
+    const hasUse = runsAlone(spec) || folderHomeOf(tx, task) !== undefined || (spec && serverOfService(spec))
     const opens = task.Folders === undefined && hasUse && isBeingSurveyed(asking)
     if (opens && this.#isPreview) {
-      answerFromRecord(tx, task)
+      const Folders = surveyFromRecord(tx, task)
+      if (Folders) tx.update("tasks", { ...task, Folders })
       return
     }
     if (opens) tx.update("tasks", asking)
@@ -107,6 +124,9 @@ function reopenSurveys(tx: Transaction, node: Node): ReadonlyArray<Task> {
   })
 }
 
+const serverTasksOf = (reader: Reader, { ID, Spec }: Service): ReadonlyArray<Task> =>
+  serverOfService(Spec) ? reader.find("tasks", "service", ID) : []
+
 function recordHome(tx: Transaction, task: Task): void {
   const { Folders, ...settled } = task
   const { ServiceID, NodeID = "" } = task
@@ -117,21 +137,30 @@ function recordHome(tx: Transaction, task: Task): void {
   putFolderHome(tx, task, homeAfterStart(tx, task, NodeID))
 }
 
-function answerFromRecord(tx: Transaction, task: Task): void {
-  const home = folderHomeOf(tx, task)
-  const paths = databaseFoldersOf(mountingSpec(tx, task)).filter((path) => home?.Filled?.[path])
-  if (home === undefined || paths.length === 0) return
+/** The nodes' last answers about the folders of a database. */
+function surveyFromRecord(reader: Reader, task: Task): FolderSurvey | undefined {
+  const home = folderHomeOf(reader, task)
+  const paths = databaseFoldersOf(mountingSpec(reader, task)).filter((path) => home?.Filled?.[path])
+  if (home === undefined || paths.length === 0) return undefined
 
   let Folders: FolderSurvey = { Answers: {} }
   for (const path of paths) {
-    const looks = [...tx.all("nodes")].map((node): readonly [string, FolderLook] => {
+    const looks = [...reader.all("nodes")].map((node): readonly [string, FolderLook] => {
       if (node.ID === home.Node) return [node.ID, { State: "filled", Facts: home.Filled?.[path] ?? {} }]
-      if (isChosenFor(tx, task, path, node.ID)) return [node.ID, { State: "filled" }]
+      if (isChosenFor(reader, task, path, node.ID)) return [node.ID, { State: "filled" }]
       return [node.ID, home.Elsewhere?.[path]?.[node.ID] ?? { State: canAnswer(node, path) ? "missing" : "unknown" }]
     })
     Folders = withLooks(Folders, path, looks)
   }
-  tx.update("tasks", { ...task, Folders })
+  return Folders
+}
+
+/** A folder without which a database would not start on this node. Its volumes must not move there. */
+export function missingFolder(reader: Reader, task: Task, nodeId: string): string | undefined {
+  const Folders = task.Folders && !task.Folders.IsOpen ? task.Folders : surveyFromRecord(reader, task)
+  if (Folders === undefined) return undefined
+  const surveyed = { ...task, Folders }
+  return guardedFolders(reader, surveyed).find((path) => obstacleOn(reader, surveyed, path, nodeId))
 }
 
 const haveAllAnswered = (reader: Reader, task: Task): boolean =>

@@ -82,7 +82,7 @@ function mayHandOver(reader: Reader, service: Service, task: Task, node: Node | 
   if (node?.Spec.Availability !== "drain" || node.Status.State === "down") return false
   if (task.Status.State !== "running" || !policyOf(reader).drainsStartFirst) return false
   if (modeOf(service.Spec) !== "replicated" || service.Spec.UpdateConfig?.Order !== "start-first") return false
-  if (isBoundTask(reader, task)) return false
+  if (task.Serves || isBoundTask(reader, task)) return false
   // Once the handover has begun, its replacement counts among the restart policy's attempts.
   return task.DrainDeadline !== undefined || mayRestart(reader, task)
 }

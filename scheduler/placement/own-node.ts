@@ -10,6 +10,7 @@ import { specId, type Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isAnswerDue, isKeptFrom, mayHaveWhereabouts, pinOf, type Whereabouts } from "../data/whereabouts.ts"
 import { folderWaitReason } from "../folders/advice.ts"
+import { mayMeetHolder } from "../folders/network-storage.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import type { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
@@ -40,7 +41,8 @@ export const mayHaveOwnNode = (reader: Reader, task: Task, request: Request): bo
       pullerFor(reader, task) ||
       nodesPulledAhead(reader, task).length > 0 ||
       staysOnNode(reader.get("services", task.ServiceID)?.Spec) ||
-      mayHaveWhereabouts(reader, task),
+      mayHaveWhereabouts(reader, task) ||
+      mayMeetHolder(reader, task),
   )
 
 export interface Search {
@@ -106,11 +108,11 @@ function pinnedNode(reader: Reader, nodes: NodeIndex, task: Task, pin: Whereabou
   return { type: "wait", reason }
 }
 
-/** "anywhere" if its host folders make no difference between the nodes that have room. */
+/** "anywhere" if its host folders and other servers make no difference between the nodes that have room. */
 function nodeWithFiles(search: Search, facts: NodeFacts, task: Task): Destination {
   const { reader, now } = search
-  if (task.Folders === undefined) return { type: "anywhere" }
-  if (task.Folders.IsOpen) return { type: "wait" }
+  if (task.Folders === undefined && !mayMeetHolder(reader, task)) return { type: "anywhere" }
+  if (task.Folders?.IsOpen) return { type: "wait" }
 
   const request = facts.nodes.requestOf(reader, task)
   const pipeline = new Pipeline(request)

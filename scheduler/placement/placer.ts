@@ -108,6 +108,8 @@ export class Placer implements NodeFacts {
       // A pending task may be given the home of its volumes as its node.
       if (change.before?.NodeID !== change.after?.NodeID) this.#waiting.remove(change.id)
       this.take(reader, change.id, reader.get("tasks", change.id))
+      // A task that came with its node may wait for this server, which is on another.
+      if (change.before?.Serves) for (const nodeId of this.#waiting.nodeIds()) this.#changedNodes.add(nodeId)
     } else if (change.table === "nodes") {
       const node = reader.get("nodes", change.id)
       if (node) this.nodes.putNode(node)

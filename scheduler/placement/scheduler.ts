@@ -4,6 +4,7 @@ import { policyOf } from "../../core/store/policy.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
 import { each, scan, type Work } from "../../core/work.ts"
+import { holderAgainst, noteServedData } from "../folders/network-storage.ts"
 import { Together } from "../groups/together.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
@@ -20,6 +21,8 @@ export class Scheduler implements ControlLoop {
   readonly name = "schedule"
   readonly #placer: Placer
   readonly #together: Together
+  /** A decision was taken back, and needs another round. */
+  #isDue = false
 
   constructor(arrivals: Arrivals, isOverdue?: IsOverdue) {
     this.#placer = new Placer(arrivals, isOverdue)
@@ -27,10 +30,11 @@ export class Scheduler implements ControlLoop {
   }
 
   nextWake(): Instant | undefined {
-    return earliest(this.#placer.nextWake(), this.#together.nextWake())
+    return this.#isDue ? 0 : earliest(this.#placer.nextWake(), this.#together.nextWake())
   }
 
   *turn(turn: CycleInput): Work<void> {
+    this.#isDue = false
     yield* this.observe(turn)
 
     const written = turn.tx.steps.length
@@ -73,13 +77,21 @@ export class Scheduler implements ControlLoop {
     for (const one of placed) {
       yield
       const task = tx.get("tasks", one.taskId)
-      if (task) tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen))
+      if (task === undefined) continue
+      // Another server of its data may have got a node in this very round.
+      if (holderAgainst(tx, task, one.nodeId)) this.#takeBack(tx, task)
+      else noteServedData(tx, tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen)))
     }
     for (const { taskId, reason, isProvisional } of unplaced) {
       yield
       const task = tx.get("tasks", taskId)
       if (task && !(isProvisional && task.Status.Err)) explain(tx, task, withHome(tx, task, reason))
     }
+  }
+
+  #takeBack(tx: Transaction, task: Task): void {
+    this.#placer.take(tx, task.ID, task)
+    this.#isDue = true
   }
 }
 

@@ -117,6 +117,11 @@ export class Waiting {
     return this.#groups.values()
   }
 
+  /** The nodes for which preassigned tasks wait. */
+  nodeIds(): Iterable<string> {
+    return this.#onNodes.keys()
+  }
+
   onNode(nodeId: string): ReadonlyArray<readonly [taskId: string, request: Request]> {
     return [...(this.#onNodes.get(nodeId) ?? [])]
   }

@@ -52,7 +52,7 @@ export class VolumeMover implements ControlLoop {
   readonly #timers = new Timers()
   /** When the present state of a move runs out, by the first of its volumes. */
   readonly #limits = new Map<string, { readonly state: string; readonly at: Instant }>()
-  /** Volumes that found no target. They search again after a change of the nodes, or when a task has ended. */
+  /** Volumes that found no target. They search again after a change of the nodes or their folders, or when a task has ended. */
   readonly #searching = new Set<string>()
 
   constructor(starts: DelayedStarts, arrivals: Arrivals) {
@@ -253,4 +253,5 @@ const mayMakeRoom = (change: Applied): boolean =>
   change.table === "nodes" ||
   change.table === "services" ||
   (change.table === "volumes" && change.before?.Users.some(({ DataOn }) => DataOn !== undefined)) ||
+  (change.table === "tasks" && change.before?.Folders !== change.after?.Folders) ||
   (change.table === "tasks" && (change.after === undefined || isTerminal(change.after.Status.State)))

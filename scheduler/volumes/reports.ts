@@ -73,7 +73,7 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
   }
   const Users = forgetNode(record.Users, nodeId)
   const Policy = isUnused ? record.Policy && "per-node" : record.Policy
-  changeVolume(tx, ID, { ...noHome({ ...record, Users }), Policy, NotLocal: undefined })
+  changeVolume(tx, ID, { ...noHome({ ...record, Users }), Policy, NotLocal: undefined, Share: undefined })
 }
 
 const forgetNode = (users: ReadonlyArray<VolumeUser>, nodeId: string): ReadonlyArray<VolumeUser> =>
@@ -100,7 +100,7 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   if (Unconfirmed || (Move && !isBeforeStop(Move))) return
   if (!record.Fixed) return void (isAnswer && noteKind(tx, record, report))
   const closed = { Query: undefined, Missing: undefined, Replaced: undefined, Older: undefined }
-  if (state === "not-local") changeVolume(tx, ID, { ...closed, NewBy: undefined, NotLocal: true })
+  if (state === "not-local") changeVolume(tx, ID, { ...closed, NewBy: undefined, NotLocal: true, Share: report.share })
   else if (state === "absent" && NewBy && isAnswer) changeVolume(tx, ID, NewBy === "user" ? closed : { Missing: true })
   else if (state === "absent" && !NewBy) setMissing(tx, ID, undefined)
   if (state !== "plain") return
@@ -142,7 +142,7 @@ function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): Cop
 }
 
 /** What kind of volume an unprotected home has. The task has not left its data if both nodes see the same one. */
-function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark }: VolumeReport): void {
+function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark, share }: VolumeReport): void {
   const { ID, Users, Engine, Generation = 0 } = record
   // It was protected and moved away from there, which the managers have forgotten in a recovery.
   const isOutdated = typeof mark === "object" && mark.left !== undefined && mark.generation > Generation
@@ -150,5 +150,5 @@ function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark }
   const NotLocal = state === "not-local" || undefined
   const isSameData = NotLocal || (engine !== undefined && engine === Engine)
   const cleared = isSameData && { Users: Users.map((user) => ({ ...user, DataOn: undefined })) }
-  changeVolume(tx, ID, { Query: undefined, NotLocal, Engine: engine, ...cleared })
+  changeVolume(tx, ID, { Query: undefined, NotLocal, Share: share, Engine: engine, ...cleared })
 }

@@ -8,7 +8,7 @@ import { bindingOf } from "./binding.ts"
 import { ageOf, changeVolume, copyOn, expectedCopy, hostOf, newHome, noHome, withCopy, withoutCopy } from "./records.ts"
 
 /** By node. Nodes that are down have not answered, so what is known of them stays. */
-type Answers = ReadonlyMap<string, Pick<VolumeReport, "state" | "engine" | "mark" | "isEmpty">>
+type Answers = ReadonlyMap<string, Pick<VolumeReport, "state" | "engine" | "mark" | "isEmpty" | "share">>
 
 /** A volume that a node has reported. */
 interface Found {
@@ -102,7 +102,8 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
     if (!isSharedEngine && !Copies.some(({ Node }) => Node === NodeID)) Copies = withCopy(Copies, foreign(NodeID))
   }
   const NotLocal = [...answers.values()].some(({ state }) => state === "not-local") || undefined
-  const surveyed = changeVolume(tx, ID, { ...noHome(record), Copies, Surveyed: true, NotLocal })
+  const Share = [...answers.values()].find(({ share }) => share)?.share
+  const surveyed = changeVolume(tx, ID, { ...noHome(record), Copies, Surveyed: true, NotLocal, Share })
   const newest = newestCopy(found)
   if (newest === undefined || NotLocal || copyOn(surveyed, newest.nodeId)?.Kind !== "foreign") return
   const isLineage = Copies.length === found.length && found.every(({ mark }) => mark?.id === newest.mark.id)

@@ -7,12 +7,15 @@ import { copyErrorLabel, type MoveIntent, userMappingLabel, type VolumeRecord } 
 import type { Reader } from "../../core/store/reader.ts"
 import { each, type Work } from "../../core/work.ts"
 import { detailOf } from "../explain/details.ts"
+import { acceptCommand } from "../folders/advice.ts"
+import { missingFolder } from "../folders/survey.ts"
 import { allTies, firmTies, groupOf, servicesOf, TieGraph } from "../groups/graph.ts"
 import type { NodeInfo } from "../placement/node-info.ts"
 import { Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
 import { compareRanks } from "../placement/ranking.ts"
 import { type Request, requestOfSpec } from "../placement/request.ts"
+import { newestOf } from "../tasks.ts"
 import { bindingOf, canRunOn, type LiveUser } from "./binding.ts"
 import { copyOn, movingTogether } from "./records.ts"
 
@@ -61,6 +64,17 @@ function leftData({ volumes }: VolumeGroup, target: Node): string | undefined {
   return left && `has the earlier data of ${left.ID}, so first choose a copy with 'drydock volume use'`
 }
 
+/** Only the user moves the volumes of a database that would then wait for its host folder. */
+function leftFolder(reader: Reader, { users }: VolumeGroup, target: Node): string | undefined {
+  for (const { service, tasks } of users) {
+    const task = newestOf(tasks)
+    const path = task && missingFolder(reader, task, target.ID)
+    if (path === undefined) continue
+    return `does not have the folder ${path} of ${service.Spec.Name}; to start on what it has there, run '${acceptCommand(reader, path, target.ID)}'`
+  }
+  return undefined
+}
+
 /** Refusals that are listed. */
 const refusals_max = 3
 
@@ -76,7 +90,12 @@ export class Targets {
   /** The best target, or why there is none. `previous`: that of the last attempt, which has part of the data. */
   *choose(
     group: VolumeGroup,
-    { From, Chosen, Avoid = [] }: Pick<MoveIntent, "From" | "Chosen" | "Avoid">,
+    {
+      From,
+      Chosen,
+      Avoid = [],
+      Reason = "request",
+    }: Pick<MoveIntent, "From" | "Chosen" | "Avoid"> & Partial<MoveIntent>,
     previous?: string,
   ): Work<Result.Result<string, string>> {
     const source = this.#reader.get("nodes", From)
@@ -110,7 +129,11 @@ export class Targets {
       const { node } = info
       if (node === undefined) continue
       const refusal =
-        copyError(node) ?? mismatch(source, node) ?? leftData(group, node) ?? this.#reserve(placer, group, info)
+        copyError(node) ??
+        mismatch(source, node) ??
+        leftData(group, node) ??
+        (Reason === "request" ? undefined : leftFolder(this.#reader, group, node)) ??
+        this.#reserve(placer, group, info)
       if (refusal === undefined) return Result.succeed(info.id)
       this.#release(placer, group)
       refusals.push(`${nodeName(node)}: ${refusal}`)

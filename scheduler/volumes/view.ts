@@ -13,6 +13,7 @@ import type {
 import type { Reader } from "../../core/store/reader.ts"
 import type { ShownFolder } from "../folders/advice.ts"
 import { anchoredFolder } from "../folders/anchors.ts"
+import type { ShownHolder } from "../folders/network-advice.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers, serviceNamed } from "./binding.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
@@ -85,6 +86,8 @@ export interface ClusterVolumes {
   readonly Warnings?: ReadonlyArray<string>
   /** The host folders that projects write to. Managers before 0.11.0 do not say. */
   readonly Folders?: ReadonlyArray<ShownFolder>
+  /** The databases that may be running on network storage. Managers before 0.12.0 do not say. */
+  readonly Holders?: ReadonlyArray<ShownHolder>
 }
 
 export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {

@@ -25,6 +25,7 @@ import {
   rowOfFolders,
   rowOfImage,
 } from "./databases.ts"
+import { shareOf } from "./network-data.ts"
 
 /** A mount, with the place that it shows: see `placeOfVolume`. */
 export interface PlacedMount {
@@ -75,11 +76,7 @@ export function placeOfVolume(
   options: Readonly<Record<string, string>> = {},
   folder = `/var/lib/docker/volumes/${name}/_data`,
 ): string {
-  const { type = "", o = "", device } = options
-  if (!device || !/^(nfs4?|cifs|smb3|ceph|glusterfs)$/.test(type)) return boundDevice(options) ?? folder
-  const [, host = "", path = ""] = /^(?:\/\/([^/]+)|[^/]*:)?(.*)$/.exec(device) ?? []
-  const address = host || /^([^/]+):/.exec(device)?.[1] || /(?:^|,)addr=([^,]+)/.exec(o)?.[1]
-  return `${address}:${cleanPath(path)}`
+  return shareOf("local", options) ?? boundDevice(options) ?? folder
 }
 
 export const placeBelow = (place: string, path = ""): string => cleanPath(`${place}/${path}`)

@@ -126,6 +126,8 @@ export interface VolumeReport {
   readonly isEmpty?: boolean
   /** Of a host folder that exists. Nodes before 0.12.0 send none if it is empty. */
   readonly facts?: FolderFacts
+  /** With "not-local": what the volume mounts over the network. */
+  readonly share?: string
   /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
   readonly isOlder?: boolean
   /** From a guard: see `VolumeRecord.Sharers`. */

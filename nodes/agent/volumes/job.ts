@@ -19,12 +19,13 @@ export interface JobContext {
 
 export type Result = Omit<VolumeReport, "name" | "id">
 
-export const inspectionResult = ({ found, engine, mark, isEmpty, facts }: Inspected): Result => ({
+export const inspectionResult = ({ found, engine, mark, isEmpty, facts, share }: Inspected): Result => ({
   state: found,
   ...(engine && { engine }),
   ...(mark && { mark }),
   ...(isEmpty && { isEmpty }),
   ...(facts && { facts }),
+  ...(share && { share }),
 })
 
 export const failureResult = (error: string, isPermanent?: boolean): Result => ({

@@ -5,6 +5,7 @@ import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 import * as Schema from "effect/Schema"
 import { isFolderName } from "../../../core/model/data/folders.ts"
+import { shareOf } from "../../../core/model/data/network-data.ts"
 import type { MarkedVolume } from "../../../core/model/data/volume-mark.ts"
 import { copyErrorLabel, userMappingLabel } from "../../../core/model/volume.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
@@ -125,7 +126,8 @@ export class EngineVolumes {
     const found = volume === undefined ? "absent" : kind
     const mark = data ? readMark(data) : undefined
     const isEmpty = data !== undefined && mark !== undefined && isEmptyFolder(data)
-    return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty }
+    const share = shareOf(volume?.Driver, volume?.Options ?? {})
+    return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty, ...(share && { share }) }
   }
 
   async #inspectFolder(job: FolderJob): Promise<Inspected> {

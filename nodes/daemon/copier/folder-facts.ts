@@ -3,14 +3,13 @@
 import { readFile, realpath, stat } from "node:fs/promises"
 import { isWithin } from "../../../core/model/data/databases.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
+import { isNetworkFileSystem } from "../../../core/model/data/network-data.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** By the type of the file system. Of any other, such as most of FUSE's, nothing is known. */
 const storages = [
   ["local", /^(ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|jfs|reiserfs|nilfs2|overlay|ntfs3?|vfat|exfat|fuseblk)$/],
   ["memory", /^(tmpfs|ramfs)$/],
-  ["network", /^(nfs4?|cifs|smb3|ceph|lustre|gpfs|beegfs|gfs2|ocfs2|afs|9p|virtiofs)$/],
-  ["network", /^fuse\.(glusterfs|ceph(-fuse)?|sshfs|juicefs|seaweedfs|mfs|s3fs|gcsfuse|rclone)$/],
 ] as const
 
 /** `mounts`: the text of /proc/self/mounts, in which a later mount covers an earlier one. */
@@ -22,7 +21,8 @@ export function storageOf(realPath: string, mounts: string): FolderFacts["Storag
   const mount =
     rows.findLast(({ point }) => point.length > 1 && isWithin(realPath, point)) ??
     rows.findLast(({ point }) => point === "/")
-  return storages.find(([, types]) => types.test(mount?.type ?? ""))?.[0]
+  const type = mount?.type ?? ""
+  return isNetworkFileSystem(type) ? "network" : storages.find(([, types]) => types.test(type))?.[0]
 }
 
 /** Only for a folder that has just responded. Unlike `statfs`, these calls then need no NFS server. */

@@ -3,6 +3,7 @@ import type { Answer } from "../../../core/errors.ts"
 import { each, type Work } from "../../../core/work.ts"
 import { cutImports } from "../../../scheduler/data/first-imports.ts"
 import { leftFolders, type ShownFolder, showFolders, warningText } from "../../../scheduler/folders/advice.ts"
+import { showHolders } from "../../../scheduler/folders/network-advice.ts"
 import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
 import {
   type ClusterVolumes,
@@ -30,10 +31,12 @@ export function* listVolumes(
   const Folders: Array<ShownFolder> = []
   const users = stack || name !== undefined ? services : [...tx.all("services")]
   yield* each(users, (service) => Folders.push(...showFolders(tx, service)))
+  const Holders = showHolders(tx)
   return Result.succeed({
     Default: defaultPolicy(tx),
     Volumes,
     ...(Folders.length > 0 && { Folders }),
+    ...(Holders.length > 0 && { Holders }),
     ...(Warnings.length > 0 && { Warnings }),
     ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),
   })

@@ -6,9 +6,11 @@ import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { VolumePolicy, VolumeRecord } from "../../../core/model/volume.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Work } from "../../../core/work.ts"
+import { volumeHomeOf } from "../../../scheduler/data/whereabouts.ts"
 import { acceptFolder, isAmbiguousFolder } from "../../../scheduler/folders/advice.ts"
 import { isHalted } from "../../../scheduler/folders/homes.ts"
-import { liveUsers } from "../../../scheduler/volumes/binding.ts"
+import { holderAgainst, holdersOf, releaseData } from "../../../scheduler/folders/network-storage.ts"
+import { acceptsNode, liveUsers } from "../../../scheduler/volumes/binding.ts"
 import { removeCopy } from "../../../scheduler/volumes/reports.ts"
 import { beginImport, cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
 import { closed } from "../../../scheduler/volumes/targets.ts"
@@ -34,20 +36,48 @@ export function useVolume(context: ControlContext, { name, node, empty }: Reques
       `${name} is a host folder, which Drydock never empties. To accept it as it is, run 'drydock volume use PATH NODE'`,
     )
   if (isFolderName(name)) return Result.flatMap(resolve(tx, "nodes", node), (found) => useFolder(context, name, found))
+  const holders = holdersOf(tx).filter(({ Serves }) => Serves.Name === name)
+  if (holders.length > 0)
+    return Result.flatMap(resolve(tx, "nodes", node), (found) => useShare(context, name, found, empty))
   return Result.flatMap(findVolume(tx, name), (record) =>
     Result.flatMap(resolve(tx, "nodes", node), (found) => {
       const answer = useCopy(context, record, found, empty)
       // Whoever chooses an anchor's node has chosen its folder too.
-      if (Result.isSuccess(answer) && record.HostFolder) acceptFolder(tx, cleanPath(record.HostFolder), found.ID)
+      if (Result.isSuccess(answer) && record.HostFolder) {
+        releaseData(tx, cleanPath(record.HostFolder))
+        acceptFolder(tx, cleanPath(record.HostFolder), found.ID)
+      }
       return answer
     }),
   )
 }
 
+const isOpen = ({ Status, Spec }: Node): boolean => Status.State === "ready" && Spec.Availability === "active"
+
+const refuseClosed = (node: Node): Answer<never> =>
+  refuse(409, `${nodeName(node)} is ${closed(node)}, so no task can start there`)
+
+/** A volume on network storage has no copies to choose from. The user only says that its lost server is off. */
+function useShare({ tx }: ControlContext, name: string, node: Node, empty: boolean): Answer<null> {
+  if (empty) return refuse(400, `volume ${name} is on network storage, which Drydock never empties`)
+  if (!isOpen(node)) return refuseClosed(node)
+  const waiting = [...tx.all("tasks")].filter(
+    (task) => task.Status.State === "pending" && holderAgainst(tx, task, node.ID)?.Serves.Name === name,
+  )
+  const excluding = waiting
+    .flatMap(({ ServiceID }) => tx.get("services", ServiceID) ?? [])
+    .find((service) => !acceptsNode(service, node))
+  if (excluding) return refuse(409, `the constraints of ${excluding.Spec.Name} exclude ${nodeName(node)}`)
+  if (!releaseData(tx, name)) return refuse(409, `the database of volume ${name} is on a node that is not down`)
+  // A task with other volumes goes to their home.
+  for (const task of waiting)
+    if (!task.NodeID && !volumeHomeOf(tx, task)) tx.update("tasks", { ...task, NodeID: node.ID })
+  return Result.succeed(null)
+}
+
 function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<null> {
   const host = nodeName(node)
-  if (node.Status.State !== "ready" || node.Spec.Availability !== "active")
-    return refuse(409, `${host} is ${closed(node)}, so no task can start there`)
+  if (!isOpen(node)) return refuseClosed(node)
   const isAmbiguous = isAmbiguousFolder(tx, cleanPath(path))
   const anchor = [...tx.all("volumes")].find(
     (record) =>
@@ -64,7 +94,8 @@ function useFolder({ tx }: ControlContext, path: string, node: Node): Answer<nul
       409,
       `volume ${anchor.ID} pins the services of ${path}: run 'drydock volume use --empty ${anchor.ID} ${host}'`,
     )
-  if (acceptFolder(tx, cleanPath(path), node.ID)) return Result.succeed(null)
+  const isReleased = releaseData(tx, cleanPath(path))
+  if (acceptFolder(tx, cleanPath(path), node.ID) || isReleased) return Result.succeed(null)
   const hint = isAmbiguous
     ? ". Services use that path on several nodes, so to move one, constrain it to its new node"
     : ""

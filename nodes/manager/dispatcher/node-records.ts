@@ -180,10 +180,10 @@ const unseenFlag = ({ Status: { IsUnseen } }: Node): { readonly IsUnseen?: boole
 const addressOf = (node: Node): { readonly Addr?: string } =>
   node.Status.Addr === undefined ? {} : { Addr: node.Status.Addr }
 
-/** Marks a node's unfinished tasks as orphaned. */
+/** Marks a node's unfinished tasks as orphaned, except a server on network storage: a second one would then start. */
 export function orphanTasks(tx: Transaction, nodeId: string): void {
   for (const task of tx.find("tasks", "node", nodeId)) {
-    if (!isOnNode(task.Status.State)) continue
+    if (!isOnNode(task.Status.State) || task.Serves) continue
     tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "orphaned" } })
   }
 }

@@ -12,6 +12,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { collect, type Work } from "../../../core/work.ts"
 import { dataFactsOf, declaredSoFar } from "../../../scheduler/data/known-data.ts"
+import { failoverWarnings } from "../../../scheduler/folders/network-advice.ts"
 import { previewGroups } from "../../../scheduler/groups/split.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { specDigest } from "../../../scheduler/spec-diff.ts"
@@ -195,7 +196,8 @@ function* planFor(
     const plan = yield* planStack({ ...request.stack, Services }, state, request)
     if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy", judging)
     const { Checkout } = request.stack
-    return { ...plan, ...(Checkout && { Checkout }) }
+    const Warnings = [...plan.Warnings, ...failoverWarnings(tx, Services)]
+    return { ...plan, Warnings, ...(Checkout && { Checkout }) }
   }
 
   // A rollback that waits for a migration is repeated to stop that.

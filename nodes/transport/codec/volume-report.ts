@@ -1,5 +1,6 @@
 import * as Schema from "effect/Schema"
 import { type FolderFacts, folderStorages } from "../../../core/model/data/folders.ts"
+import { share_max } from "../../../core/model/data/network-data.ts"
 import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
 import {
   sharers_max,
@@ -40,6 +41,7 @@ export const ReportedVolume = Schema.Struct({
   mark: Schema.optionalKey(Schema.Union([ReportedMark, Schema.Literal("none")])),
   isEmpty: Schema.optionalKey(Schema.Boolean),
   facts: Schema.optionalKey(Facts),
+  share: Schema.optionalKey(Line(share_max)),
   isOlder: Schema.optionalKey(Schema.Boolean),
   sharers: Schema.optionalKey(Lines(255, sharers_max)),
   wasUnused: Schema.optionalKey(Schema.Boolean),

@@ -63,7 +63,9 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
   }
   // Two tasks must not write to one volume.
   const isInTheWay = (task: Task): boolean =>
-    mustStopFirst(tx, context.service, task) || (!existing && lacksRoomBeside(tx, context.service, task))
+    task.Serves !== undefined ||
+    mustStopFirst(tx, context.service, task) ||
+    (!existing && lacksRoomBeside(tx, context.service, task))
   const own = context.startFirst && updatable.some(isInTheWay) ? { ...context, startFirst: false } : context
   // An update that starts first finds a missing image by itself, but would try it for ever if it ignores failures.
   const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"

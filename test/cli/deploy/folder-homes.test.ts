@@ -59,7 +59,7 @@ describe("a database whose node is drained", () => {
     ["a local copy of its share", nfs("1"), local("2"), "waits", "is a copy"],
     ["network storage", nfs("1"), nfs("2"), "100 on worker2", undefined],
     ["its folder over NFS", local("1"), nfs("1"), "100 on worker2", undefined],
-    ["a moved or cloned disk", local("1"), local("1"), "100 on worker2", "moved or cloned"],
+    ["a clone of its disk", local("1"), local("1"), "waits", "is a copy"],
     ["files without facts", local("1"), {}, "100 on worker2", undefined],
   ])("does what the plan says if the other node has %s", async (_, facts, other, outcome, said) => {
     const { shop, put, state, why } = await site({ facts })
@@ -85,10 +85,39 @@ describe("a database whose node is drained", () => {
     expect(await why()).not.toContain("copy")
   })
 
-  it("returns to its folder by the advice after its volume has moved on", async () => {
+  it("keeps its volume beside its folder, and starts when its node is active again", async () => {
     const { shop, put, state, why } = await site({ hasVolume: true })
     put("worker2", "100")
-    expect(await shop.does("node drain --timeout 1m worker1", 1)).toMatch(/run elsewhere:\n.*is a copy/)
+    await shop.does("node update --availability drain worker1")
+    expect(state()).toBe("waits")
+    expect(await why()).toContain("worker2: does not have the folder /srv/a of shop_db")
+    await shop.does("node update --availability active worker1")
+    expect(state()).toBe("150 on worker1")
+  })
+
+  it("takes its volume along once the user accepts another node's folder", async () => {
+    const { shop, put, state, why } = await site({ hasVolume: true })
+    shop.shell("db", "echo dump >/more/last")
+    put("worker2", "100")
+    await shop.does("node update --availability drain worker1")
+    expect(state()).toBe("waits")
+    await shop.does(/drydock (volume use \/srv\/a worker2)/.exec(await why())?.[1] ?? "")
+    expect(state()).toBe("100 on worker2")
+    expect(shop.shell("db", "cat /more/last")).toBe("dump")
+  })
+
+  it("takes its volume along to a node that sees its folder", async () => {
+    const { shop, put, state } = await site({ hasVolume: true, facts: nfs("1") })
+    put("worker2", "150", nfs("1"))
+    await shop.does("node update --availability drain worker1")
+    expect(state()).toBe("150 on worker2")
+  })
+
+  it("returns to its folder by the advice after the user has moved its volume on", async () => {
+    const { shop, put, state, why } = await site({ hasVolume: true })
+    put("worker2", "100")
+    await shop.does("node update --availability drain worker1")
+    await shop.does(`volume move --detach ${/shop_db\S+/.exec(await shop.does("volume ls --cluster"))?.[0]} worker2`)
     expect(state()).toBe("waits")
     await shop.does("node update --availability active worker1")
     await shop.does(/drydock (volume move [^']+)/.exec(await why())?.[1] ?? "")

@@ -1,6 +1,7 @@
 import { type Folder, folder } from "../../../../core/files/entry.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../../../core/instant.ts"
 import { isFolderName } from "../../../../core/model/data/folders.ts"
+import { shareOf } from "../../../../core/model/data/network-data.ts"
 import { stagedName } from "../../../../core/model/data/volume-import.ts"
 import {
   ancestorDigest,
@@ -321,7 +322,9 @@ export function inspect(engine: SimulatedEngine, job: FolderJob): Inspected {
     .flatMap(
       (container) => mountingContainer(container.Name, container.Request.labels, writesTo(container, name)) ?? [],
     )
-  if (!isPlain) return { type: "inspected", name, id, found: volume ? "not-local" : "absent", containers }
+  const share = shareOf(volume?.Driver, volume?.Options)
+  if (!isPlain)
+    return { type: "inspected", name, id, found: volume ? "not-local" : "absent", containers, ...(share && { share }) }
   const mark = engine.volumeMarks.get(name) ?? "none"
   const isEmpty = engine.volumeFiles(name).entries.size === 0
   return { type: "inspected", name, id, found: "plain", containers, mark, isEmpty }

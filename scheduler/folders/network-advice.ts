@@ -1,0 +1,75 @@
+// What a user is told about databases on network storage.
+
+import { serverOfService } from "../../core/model/data/servers.ts"
+import { isOfProject } from "../../core/model/labels/project-labels.ts"
+import { shareLabel } from "../../core/model/labels/volume-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { shellWord } from "../../core/shell-word.ts"
+import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import { isDesiredRunning } from "../tasks.ts"
+import { nodeArgument } from "../volumes/advice.ts"
+import { hostOf } from "../volumes/records.ts"
+import { type Holder, holderAgainst, holdersOf, isLost, shareBehind } from "./network-storage.ts"
+
+/** A database's server that may be running on network storage, as the API shows it. */
+export interface ShownHolder {
+  /** A volume's name, or a host folder's path. */
+  readonly Data: string
+  readonly Service: string
+  readonly Node: string
+  readonly NodeID: string
+  /** Its node is down. */
+  readonly IsLost: boolean
+}
+
+const serviceOf = (reader: Reader, task: Task): string => specRecordOf(reader, task)?.ServiceName ?? task.ServiceID
+
+export const showHolders = (reader: Reader): ReadonlyArray<ShownHolder> =>
+  holdersOf(reader).map((holder) => ({
+    Data: holder.Serves.Name,
+    Service: serviceOf(reader, holder),
+    Node: hostOf(reader, holder.NodeID),
+    NodeID: holder.NodeID ?? "",
+    IsLost: isLost(reader, holder),
+  }))
+
+/** The server that keeps a task off any of these nodes. */
+export function awaitedHolder(reader: Reader, task: Task, nodeIds: Iterable<string>): Holder | undefined {
+  for (const nodeId of nodeIds) {
+    const holder = holderAgainst(reader, task, nodeId)
+    if (holder) return holder
+  }
+  return undefined
+}
+
+/** Where the data is, and why a task has to wait. Undefined while the server is just stopping. */
+export function describeHolder(reader: Reader, holder: Holder): string | undefined {
+  const { Serves, NodeID = "" } = holder
+  const place = `${Serves.Facts ? "" : "volume "}${Serves.Name} on ${hostOf(reader, NodeID)}`
+  const server = serviceOf(reader, holder)
+  if (!isLost(reader, holder))
+    return isDesiredRunning(holder) ? `${place}: the database ${server} runs on it` : undefined
+  const commands = `'drydock volume use ${shellWord(Serves.Name)} NODE' or 'drydock node rm ${nodeArgument(reader, NodeID)}'`
+  return `${place}: that node is down, but ${server} may still run there. Power that host off first, and then run ${commands}`
+}
+
+export const secondServerAdvice = `two servers on one directory destroy it. Stop one, or give it its own folder. If both may run, give one the label ${shareLabel}=true`
+
+/** For the plan: a database whose label lets it fail over, although its old server may still use the same files. */
+export function failoverWarnings(reader: Reader, specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> {
+  return specs.flatMap((spec) => {
+    const server = isOfProject(spec.Labels) ? serverOfService(spec) : undefined
+    if (server?.mount.policy !== "per-node" || server.hasShareLabel) return []
+    const { folder, volume } = server.mount
+    const homes = reader
+      .find("services", "name", spec.Name)
+      .flatMap(({ FolderHomes = {} }) => Object.values(FolderHomes))
+    const isOnNetwork = folder
+      ? homes.some(({ Filled }) => Filled?.[folder]?.Storage === "network")
+      : shareBehind(reader, server.mount) !== undefined
+    if (!isOnNetwork) return []
+    const remedy = folder ? "write the mount in the long syntax, without that label" : "remove that label"
+    return `Warning: ${spec.Name} is a database on network storage, and ${folder ?? volume} is per-node. If its node only stops answering, a second server starts on the same files. To wait instead, ${remedy}`
+  })
+}

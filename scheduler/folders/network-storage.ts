@@ -1,0 +1,166 @@
+/*
+ * A node sees only its own containers. So the leader keeps a second server off a project's database on network storage:
+ * a host folder that another node sees too, or a volume that mounts a share.
+ *
+ * 1. A server holds its data from its assignment until its node reports its end (`Task.Serves`).
+ * 2. Meanwhile no other server of that data gets a node, whatever its service or project.
+ * 3. While a database waits, so do the jobs of its project that write there.
+ * 4. Silence proves nothing, so such a task is never orphaned by time. It outlasts its service, and so does the wait.
+ * 5. Only the user ends the wait for a node that is down, with `node rm` or `volume use`.
+ *
+ * A mount that is `per-node`, or a service with `drydock.share`, neither holds nor waits.
+ */
+
+import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"
+import { type NetworkData, shareOf } from "../../core/model/data/network-data.ts"
+import {
+  areRivalServers,
+  type MountedServer,
+  type PlacedUse,
+  placeBelow,
+  type Server,
+  serverOfService,
+} from "../../core/model/data/servers.ts"
+import { type MountUse, usesOf } from "../../core/model/mounts.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { stackNameOf } from "../../core/model/stack.ts"
+import type { Task } from "../../core/model/task.ts"
+import { policyOf } from "../../core/store/policy.ts"
+import { type Reader, specRecordOf } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
+import { factsOn, folderHomeOf, mountingSpec, stateOn } from "./rules.ts"
+
+/** A task whose server may be running on network storage. */
+export interface Holder extends Task {
+  readonly Serves: NetworkData
+}
+
+export const holdersOf = (reader: Reader): ReadonlyArray<Holder> =>
+  reader.find("tasks", "state", "serving").filter((task): task is Holder => task.Serves !== undefined)
+
+/** The share behind a volume. Only its nodes know that of an external one. */
+export function shareBehind(reader: Reader, { mount, isVolume, volume = "" }: MountUse): string | undefined {
+  const { Name, Options } = mount.VolumeOptions?.DriverConfig ?? {}
+  return isVolume ? (shareOf(Name, Options) ?? reader.get("volumes", volume)?.Share) : undefined
+}
+
+function guardedServer(spec: ServiceSpec | undefined): MountedServer<PlacedUse> | undefined {
+  const server = spec && serverOfService(spec)
+  return server?.mount.policy === "per-node" || server?.hasShareLabel ? undefined : server
+}
+
+/** `Facts`: those of its host folder on one node. */
+function dataOf(
+  reader: Reader,
+  server: MountedServer<PlacedUse>,
+  Facts: FolderFacts | undefined,
+): NetworkData | undefined {
+  const { folder, volume = "", place, mount } = server.mount
+  const root = folder ? Facts && (Facts.RealPath ?? folder) : shareBehind(reader, server.mount)
+  if (root === undefined) return undefined
+  const Directory = placeBelow(placeBelow(root, mount.VolumeOptions?.Subpath), server.directory.slice(place.length))
+  return { Name: folder ?? volume, Directory, ...(Facts && { Facts }) }
+}
+
+/** The facts of a task's folder as network storage, if its own node or another mounts it as such. */
+function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | undefined {
+  const { NodeID = "" } = task
+  const home = folderHomeOf(reader, task)
+  const own = factsOn(task, path, NodeID) ?? (home?.Node === NodeID ? home.Filled?.[path] : undefined)
+  if (own?.Storage === "network") return own
+
+  const watched = Object.values(home?.Elsewhere?.[path] ?? {}).map(({ Facts }) => Facts)
+  const surveyed = reader
+    .find("tasks", "slot", slotKey(task))
+    .flatMap(({ Folders }) => Object.values(Folders?.Facts?.[path] ?? {}))
+  const others = [...watched, ...surveyed].filter((facts) => facts?.Storage === "network")
+  // Its node may have fallen silent before it has reported the first files.
+  return own === undefined ? others[0] : others.find((facts) => compareFolders(own, facts) === "shared")
+}
+
+/** Rule 1. */
+export function noteServedData(tx: Transaction, task: Task): void {
+  if (task.Serves || !mayBeAlive(task)) return
+  const server = guardedServer(mountingSpec(tx, task))
+  if (server === undefined || !policyOf(tx).knowsVolumes) return
+  const { folder } = server.mount
+  const Serves = dataOf(tx, server, folder === undefined ? undefined : sharedFacts(tx, task, folder))
+  if (Serves) tx.update("tasks", { ...task, Serves })
+}
+
+interface Asker {
+  readonly server: MountedServer<PlacedUse>
+  /** Of a job: the service of this database, whose own server is no obstacle. */
+  readonly serviceId?: string
+}
+
+/** The task's own server, or for rule 3 the databases to whose mounts it writes. */
+function askersFor(reader: Reader, task: Task): ReadonlyArray<Asker> {
+  const spec = mountingSpec(reader, task)
+  if (spec === undefined || !policyOf(reader).knowsVolumes) return []
+  const own = guardedServer(spec)
+  const askers: Array<Asker> = own ? [{ server: own }] : []
+  if (task.JobIteration === undefined) return askers
+
+  const written = usesOf(spec).flatMap(({ isWritable, volume }) => (isWritable && volume) || [])
+  for (const { ID, Spec, JobStatus } of reader.find("services", "stack", stackNameOf(spec) ?? "")) {
+    const server = JobStatus ? undefined : guardedServer(Spec)
+    if (server && written.includes(server.mount.volume ?? "")) askers.push({ server, serviceId: ID })
+  }
+  return askers
+}
+
+/** Whether any server can ever keep this task off a node. */
+export const mayMeetHolder = (reader: Reader, task: Task): boolean =>
+  askersFor(reader, task).some(({ server: { mount } }) => mount.folder ?? shareBehind(reader, mount))
+
+/** Rules 2 and 3: the server that keeps a task off this node. */
+export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holder | undefined {
+  const holders = holdersOf(reader).filter(({ ID }) => ID !== task.ID)
+  if (holders.length === 0) return undefined
+
+  const dataBeside = (server: MountedServer<PlacedUse>, { Serves }: Holder): NetworkData | undefined => {
+    const { folder = "" } = server.mount
+    // A node that has not reported on the folder may see the same one.
+    const isUnknown = folder === Serves.Name && (stateOn(task, folder, nodeId) ?? "unknown") === "unknown"
+    return dataOf(reader, server, isUnknown ? Serves.Facts : factsOn(task, folder, nodeId))
+  }
+  const askers = askersFor(reader, task)
+  return holders.find((holder) =>
+    askers.some(({ server, serviceId }) => {
+      const data = dataBeside(server, holder)
+      if (data === undefined || (data.Facts && compareFolders(data.Facts, holder.Serves.Facts) !== "shared"))
+        return false
+      if (holder.ServiceID === serviceId) return !isDesiredRunning(holder)
+      if (slotKey(holder) === slotKey(task)) return data.Name === holder.Serves.Name || isSameDirectory(data, holder)
+      return isSameDirectory(data, holder) && isRival(reader, server, holder)
+    }),
+  )
+}
+
+function isSameDirectory({ Name, Directory, Facts }: NetworkData, { Serves }: Holder): boolean {
+  // Two nodes may mount different shares at one path. A template gives each replica its own directory.
+  const isOtherShare = Name === Serves.Name && Facts?.Inode !== Serves.Facts?.Inode
+  return Directory === Serves.Directory && !isOtherShare && !Directory.includes("{{")
+}
+
+function isRival(reader: Reader, server: Server, holder: Holder): boolean {
+  const { ServiceName = "", ServiceLabels = {}, Spec = {} } = specRecordOf(reader, holder) ?? {}
+  // Its service may have been removed.
+  const spec = mountingSpec(reader, holder) ?? { Name: ServiceName, Labels: ServiceLabels, TaskTemplate: Spec }
+  const other = serverOfService(spec)
+  return other !== undefined && !server.canShare && areRivalServers(server, { ...other, directory: server.directory })
+}
+
+export const isLost = (reader: Reader, { NodeID = "" }: Holder): boolean =>
+  reader.get("nodes", NodeID)?.Status.State === "down"
+
+/** Rule 5: the user says that the lost servers of this volume or folder are off. Returns whether there were any. */
+export function releaseData(tx: Transaction, name: string): boolean {
+  const lost = holdersOf(tx).filter((holder) => holder.Serves.Name === name && isLost(tx, holder))
+  const Status = { Timestamp: tx.timestamp, State: "orphaned", Message: "given up with 'drydock volume use'" } as const
+  for (const task of lost) tx.update("tasks", { ...task, Status })
+  return lost.length > 0
+}

@@ -1,0 +1,235 @@
+import { describe, expect, it } from "vitest"
+import { file, folder } from "../../../core/files/entry.ts"
+import type { FolderFacts } from "../../../core/model/data/folders.ts"
+import { shareOf } from "../../../core/model/data/network-data.ts"
+import { onWorker, Shop } from "../../support/shop.ts"
+
+const target = "/var/lib/postgresql/data"
+const workers = ["worker1", "worker2", "worker3"]
+const nfs = (Inode = "7"): FolderFacts => ({ Inode, Storage: "network" })
+const options = { type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db" }
+
+interface Form {
+  /** What `volume use` calls it. */
+  readonly data: string
+  readonly mount: unknown
+  readonly volumes?: object
+  readonly prepare?: (shop: Shop) => void
+}
+
+function putFolder(shop: Shop, host: string, facts: FolderFacts): void {
+  const files = folder({}, new Map([["PG_VERSION", file("16")]]))
+  shop.cluster.world.host(host)?.engine.putHostFolder("/mnt/db", files, facts)
+}
+
+function createVolumes(shop: Shop): void {
+  for (const host of workers) {
+    const volume = { Name: "nas", Driver: "local", Mountpoint: "", CreatedAt: "", Labels: {}, Options: options }
+    shop.cluster.world.host(host)?.engine.putVolume({ ...volume, Scope: "local" }, folder())
+  }
+}
+
+const forms = {
+  "a folder on NFS": {
+    data: "/mnt/db",
+    mount: { type: "bind", source: "/mnt/db", target },
+    prepare: (shop) => workers.map((host) => putFolder(shop, host, nfs())),
+  },
+  "an NFS volume": { data: "shop_data", mount: `data:${target}`, volumes: { data: { driver_opts: options } } },
+  "an external NFS volume": {
+    data: "nas",
+    mount: `nas:${target}`,
+    volumes: { nas: { external: true } },
+    prepare: createVolumes,
+  },
+} satisfies Record<string, Form>
+
+/** Deploys a Postgres on a worker, and counts its servers on all hosts at every step. */
+async function site({ mount, volumes, prepare }: Form, deploy: object = {}) {
+  const shop = new Shop({ workers: 3 }, { servesMachines: true })
+  const { cluster } = shop
+  prepare?.(shop)
+  const db = { image: "postgres:16", environment: { POSTGRES_PASSWORD: "x" }, volumes: [mount], restart: "always" }
+  const save = (services: object): void => shop.save(services, { volumes })
+
+  const servers = (): ReadonlyArray<string> =>
+    cluster.world.hosts.flatMap(({ name, engine }) =>
+      engine.containers().flatMap(({ State, Request: { spec } }) => {
+        const { Image = "", Args = [] } = spec.ContainerSpec ?? {}
+        return State.Status === "running" && Image.startsWith("postgres") && Args.length === 0 ? name : []
+      }),
+    )
+  let most = 0
+  cluster.world.listen(() => {
+    most = Math.max(most, servers().length)
+  })
+
+  save({ db: { ...db, deploy: { ...onWorker, ...deploy } } })
+  await shop.deploys()
+  const [home = ""] = servers()
+  return {
+    shop,
+    db,
+    save,
+    home,
+    other: workers.findLast((host) => host !== home) ?? "",
+    most: () => most,
+    /** After a while. */
+    servers(): ReadonlyArray<string> {
+      cluster.run("2m")
+      return servers()
+    },
+    /** Only its daemon stops. */
+    silence(): void {
+      cluster.apply({ type: "freeze", host: home })
+      cluster.run("1m")
+    },
+  }
+}
+
+describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
+  it("does not fail over from a silent node, and keeps its container when that returns", async () => {
+    const { shop, home, servers, silence, most } = await site(form)
+    const [task] = shop.tasks("db")
+    silence()
+    expect(servers()).toEqual([home])
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("Power that host off first")
+
+    shop.cluster.apply({ type: "thaw", host: home })
+    expect(servers()).toEqual([home])
+    expect(shop.tasks("db")[0]?.ID).toBe(task?.ID)
+    expect(most()).toBe(1)
+  })
+
+  it.each([
+    ["a drain", (shop: Shop, home: string) => shop.does(`node update --availability drain ${home}`)],
+    ["an update", (shop: Shop) => shop.does("service update -d --env-add TZ=UTC shop_db")],
+    [
+      "scaling",
+      (shop: Shop) => shop.does("service scale -d shop_db=0").then(() => shop.does("service scale -d shop_db=2")),
+    ],
+    ["down and a deploy", (shop: Shop) => shop.run("compose", "down").then(() => shop.run("deploy", "--detach"))],
+  ])("still waits after %s, until the node confirms the stop", async (_, act) => {
+    const { shop, home, servers, silence, most } = await site(form)
+    silence()
+    await act(shop, home)
+    expect(servers()).toEqual([home])
+
+    shop.cluster.apply({ type: "thaw", host: home })
+    expect(servers()).toHaveLength(1)
+    expect(shop.tasks("db")).toHaveLength(1)
+    expect(most()).toBe(1)
+  })
+
+  it("starts on the node that volume use names", async () => {
+    const { shop, home, other, servers } = await site(form)
+    shop.lose(home)
+    expect(servers()).toEqual([])
+    expect(await shop.does(`volume use ${form.data} ${other}`, 1)).toContain(`Power ${home} off first`)
+    expect(servers()).toEqual([])
+    await shop.does(`volume use --force ${form.data} ${other}`)
+    expect(servers()).toEqual([other])
+  })
+
+  it("starts after node rm", async () => {
+    const { shop, home, servers } = await site(form)
+    shop.lose(home)
+    expect(await shop.does(`node rm ${home}`)).toContain(`Power ${home} off first`)
+    expect(servers()).toHaveLength(1)
+  })
+
+  it.each(["stop-first", "start-first"])("moves at a drain of a live node, and is updated (%s)", async (order) => {
+    const { shop, home, servers, most } = await site(form, { update_config: { order } })
+    await shop.does(`node drain --timeout 40s ${home}`)
+    expect(servers()).toHaveLength(1)
+    expect(servers()).not.toContain(home)
+    await shop.does("service update --env-add TZ=UTC shop_db")
+    expect(most()).toBe(1)
+  })
+
+  it("has one server when it is scaled, or copied to another project", async () => {
+    const { shop, servers, most } = await site(form)
+    await shop.run("service", "scale", "-d", "shop_db=3")
+    await shop.run("deploy", "--detach", "-p", "copy")
+    expect(servers()).toHaveLength(1)
+    expect(most()).toBe(1)
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("the database shop_db runs on it")
+  })
+
+  it("starts one of two replicas that get their nodes together", async () => {
+    const { shop, servers, most } = await site(form)
+    await shop.does("service scale shop_db=0")
+    await shop.run("service", "scale", "-d", "shop_db=2")
+    expect(servers()).toHaveLength(1)
+    expect(most()).toBe(1)
+  })
+
+  it("holds a job that writes there only while the database waits", async () => {
+    const { shop, db, save, silence } = await site(form)
+    const deploy = { ...onWorker, mode: "replicated-job" }
+    const job = { image: "busybox:1.37", command: ["true"], volumes: [form.mount], deploy }
+    save({ db: { ...db, deploy: onWorker }, job })
+    await shop.deploys()
+    await shop.does("service update --force shop_job")
+    silence()
+    await shop.does("service update --force --detach shop_job")
+    shop.cluster.run("1m")
+    const tasks = [...(shop.cluster.world.bestStore()?.all("tasks") ?? [])].filter(({ JobIteration }) => JobIteration)
+    expect(tasks.at(-1)?.Status).toMatchObject({ State: "pending", Err: expect.stringContaining("may still run") })
+  })
+
+  it("fails over if its mount is per-node, of which the plan warns", async () => {
+    const { shop, home, servers } = await site(form, { labels: { [`drydock.volume.${target}`]: "per-node" } })
+    expect(await shop.does("deploy --dry-run")).toContain("shop_db is a database on network storage")
+    shop.lose(home)
+    expect(servers()).toHaveLength(1)
+  })
+})
+
+it("a database still waits after the day that orphans other tasks", async () => {
+  const { shop, home, servers, silence } = await site(forms["an NFS volume"])
+  silence()
+  shop.cluster.run("25h")
+  expect(servers()).toEqual([home])
+})
+
+describe("nothing waits for", () => {
+  it("a volume of another driver", async () => {
+    const volumes = { data: { driver_opts: { type: "tmpfs", device: "tmpfs" } } }
+    const { shop, home, servers } = await site({ data: "", mount: `data:${target}`, volumes })
+    expect(await shop.does("deploy --dry-run")).not.toContain("network storage")
+    shop.lose(home)
+    expect(servers()).toHaveLength(1)
+  })
+
+  it("a server with another directory on the same share", async () => {
+    const { shop, db, save, servers } = await site(forms["an NFS volume"])
+    const environment = { ...db.environment, PGDATA: `${target}/second` }
+    save({ db: { ...db, deploy: onWorker }, second: { ...db, environment, deploy: onWorker } })
+    await shop.deploys()
+    expect(servers()).toHaveLength(2)
+  })
+
+  it.each([
+    ["another share", nfs("8")],
+    ["its own disk", { Inode: "8", Storage: "local" } as const],
+  ])("a server whose node has %s at the same path", async (_, facts) => {
+    const { shop, db, save, other, servers } = await site(forms["a folder on NFS"])
+    putFolder(shop, other, facts)
+    const deploy = { placement: { constraints: [`node.hostname==${other}`] } }
+    save({ db: { ...db, deploy: onWorker }, second: { ...db, deploy } })
+    await shop.deploys()
+    expect(servers()).toHaveLength(2)
+  })
+})
+
+it.each([
+  [{ type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db/" }, "192.0.2.9:/export/db"],
+  [{ type: "nfs4", device: "nas:/export/db" }, "nas:/export/db"],
+  [{ type: "cifs", o: "username=ann,password=secret", device: "//nas/db" }, "nas:/db"],
+  [{ type: "none", o: "bind", device: "/mnt/db" }, undefined],
+  [{ type: "ext4", device: "/dev/sdb1" }, undefined],
+])("a volume with the options %j mounts the share %s", (given, share) => {
+  expect(shareOf("local", given)).toBe(share)
+  expect(shareOf("rexray", given)).toBeUndefined()
+})
