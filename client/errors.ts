@@ -92,6 +92,16 @@ export async function forEach<A>(items: ReadonlyArray<A>, act: (item: A) => Prom
   if (errors.length > 0) throw new CliError(errors.join("\n"))
 }
 
+/** Docker has status 500 for a lost leader, and also for these refusals. */
+const refusals = /code = ResourceExhausted|update out of sequence|too large|not found/
+
+/** Whether a request that failed in this way may have taken effect. */
+export const isUncertain = (error: unknown): error is CliError =>
+  error instanceof ConnectionError ||
+  (error instanceof ResponseError && error.status >= 500 && error.status !== 501 && !refusals.test(error.message))
+
+export const isCliError = (error: unknown): error is CliError => error instanceof CliError
+
 /** An election, or an object that was removed between two requests. A command that polls asks again. */
 export const isTemporary = (error: unknown): error is CliError =>
   error instanceof ConnectionError || (error instanceof ResponseError && (error.status >= 500 || error.status === 404))

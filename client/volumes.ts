@@ -12,11 +12,8 @@ import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
 import { CliError, ifAnswered, isTemporary, isUnknownRoute, ResponseError } from "./errors.ts"
 import { needing } from "./missing-routes.ts"
+import { poll, reportLoss, type Waiter } from "./poll.ts"
 import { linesOf } from "./tasks/output.ts"
-
-const poll_ms = 250
-/** Requests that may fail in a row, as during an election. */
-const failures_max = 40
 
 /** Undefined on Docker's swarm, and on a cluster that does not keep homes yet. */
 export async function volumesIfKnown(
@@ -50,12 +47,7 @@ export async function refusePath(caller: Pick<Caller, "engine">, name: string): 
 }
 
 /** Replaces a volume's data. Returns the lines that say where it is now, and where the old data is. */
-export async function importArchive(
-  caller: Pick<Caller, "engine" | "sleep">,
-  name: string,
-  body: Readable,
-  node?: string,
-): Promise<string> {
+export async function importArchive(caller: Waiter, name: string, body: Readable, node?: string): Promise<string> {
   // A refusal comes before the upload.
   await refusePath(caller, name)
   const { NodeID } = await needing("archives", api.importVolume(caller.engine, name, { query: { node, dryRun: 1 } }))
@@ -76,25 +68,13 @@ export const describeAside = ({ LastImport }: ShownVolume): ReadonlyArray<string
   LastImport?.SetAside ? [`The files that were there are now in the volume ${LastImport.SetAside}.`] : []
 
 /** Waits until the leader has ended an import, and throws if it has failed. The import does not need this client. */
-export async function awaitImport(
-  caller: Pick<Caller, "engine" | "sleep">,
-  name: string,
-  id: string,
-): Promise<ShownVolume> {
-  for (let failures = 0; ; await caller.sleep(poll_ms)) {
-    let volume: ShownVolume | undefined
-    try {
-      volume = await findVolume(caller, name)
-      failures = 0
-    } catch (error) {
-      if (isTemporary(error) && ++failures < failures_max) continue
-      throw error
-    }
-
+export function awaitImport(caller: Waiter, name: string, id: string): Promise<ShownVolume> {
+  const look = async (): Promise<ShownVolume | undefined> => {
+    const volume = await findVolume(caller, name)
     const { Import, LastImport } = volume ?? {}
     if (Import?.ID === id && Import.IsStuck)
       throw new CliError(shownLine(`${Import.To} is down. The data of ${name} is replaced when it is back`))
-    if (Import?.ID === id) continue
+    if (Import?.ID === id) return undefined
     if (volume && LastImport?.ID === id && LastImport.Error === undefined) return volume
     // The cluster forgets a volume that has never had a home, and the error with it.
     const advice = volume
@@ -103,6 +83,7 @@ export async function awaitImport(
     const reason = LastImport?.ID === id ? LastImport.Error : advice
     throw new CliError(shownLine(`The data of ${name} was not replaced: ${reason}`))
   }
+  return poll(caller, look, { isLost: isTemporary, onLost: reportLoss(caller) })
 }
 
 /** For a command that has started these services. */

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../client/errors.ts"
+import { poll, reportLoss, withQuickReads } from "../../client/poll.ts"
 import { CauseFeed } from "../../client/release/causes.ts"
 import type { Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -8,8 +9,6 @@ import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
 import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
 import { plainDisplay, terminalDisplay } from "./progress/display.ts"
-
-const pollMs = 200
 
 /** Shows a service's progress until it has converged. SIGINT stops waiting; the cluster continues. */
 export async function waitOnService(cli: Cli, name: string, quiet = false): Promise<void> {
@@ -34,40 +33,32 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
     const { readPlaceholders } = await import("../../client/release/simulation-notes.ts")
     for (const { What } of (await ifAnswered(readPlaceholders(cli, [ID]))) ?? []) cli.err(`${shownLine(What)}\n`)
   }
-  const interrupt = interruption(cli)
-  try {
-    for (;;) {
-      const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
-      const update = convergence.seeService(service, cli.now())
-      if (update.outcome) await report(service, [])
-      if (isOver(update)) return await notePlaceholders(service)
-      const tasks = await api.listTasks(cli.engine, {
-        filters: [
-          ["_up-to-date", "true"],
-          ["service", service.ID],
-        ],
-      })
-      await report(service, tasks)
-      const nodes = await api.listNodes(cli.engine)
-      if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return await notePlaceholders(service)
-      const next = await Promise.race([interrupt.happened, cli.sleep(pollMs)])
-      if (next === "interrupted") {
-        if (!convergence.converged && !quiet) cli.out(notifyRemoved(name))
-        return
-      }
-    }
-  } finally {
-    interrupt.stop()
+  let isInterrupted = false
+  const forget = cli.onInterrupt(() => {
+    isInterrupted = true
+  })
+  const { engine } = withQuickReads(cli)
+  const look = async (): Promise<Service | "interrupted" | undefined> => {
+    if (isInterrupted) return "interrupted"
+    const service = await api.inspectService(engine, name, { query: { insertDefaults: false } })
+    const update = convergence.seeService(service, cli.now())
+    if (update.outcome) await report(service, [])
+    if (isOver(update)) return service
+    const tasks = await api.listTasks(engine, {
+      filters: [
+        ["_up-to-date", "true"],
+        ["service", service.ID],
+      ],
+    })
+    await report(service, tasks)
+    const nodes = await api.listNodes(engine)
+    return isOver(convergence.seeTasks(service, tasks, nodes, cli.now())) ? service : undefined
   }
+
+  const end = await poll(cli, look, { onLost: reportLoss(cli) }).finally(forget)
+  if (end !== "interrupted") await notePlaceholders(end)
+  else if (!convergence.converged && !quiet) cli.out(notifyRemoved(name))
 }
 
 const notifyRemoved = (name: string): string =>
   `Operation continuing in background.\nUse \`drydock service ps ${name}\` to check progress.\n`
-
-function interruption(cli: Cli): { readonly happened: Promise<"interrupted">; readonly stop: () => void } {
-  let stop = () => {}
-  const happened = new Promise<"interrupted">((resolve) => {
-    stop = cli.onInterrupt(() => resolve("interrupted"))
-  })
-  return { happened, stop }
-}

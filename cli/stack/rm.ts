@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound } from "../../client/errors.ts"
+import { limitAfter, outlastingElections, poll } from "../../client/poll.ts"
 import { checkStackName, stackFilter } from "../../client/release/namespace.ts"
 import { unfinishedTasks } from "../../client/tasks/task-states.ts"
 import type { Config, Secret, Service } from "../../client/types.ts"
@@ -23,12 +24,13 @@ export const command = define({
 
 /** `lostNodes`: the IDs of nodes whose tasks are not waited for. */
 export async function removeStack(
-  cli: Cli,
+  first: Cli,
   stack: string,
   detach: boolean,
   lostNodes: ReadonlyArray<string> = [],
 ): Promise<void> {
-  const objects = await stackObjects(cli, stack)
+  const objects = await stackObjects(first, stack)
+  const cli = outlastingElections(first)
   if (objects.length === 0) {
     cli.err(`Nothing found in stack: ${stack}\n`)
     return
@@ -81,7 +83,6 @@ async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<Stac
   ]
 }
 
-const pollMs = 200
 /** Engines let go of a network a little after the last task on it has ended. */
 const inUseMaxMs = 10_000
 
@@ -91,22 +92,19 @@ const inUseMaxMs = 10_000
  */
 async function remove(cli: Cli, { kind, id, name }: StackObject, retry = false): Promise<boolean> {
   cli.out(`Removing ${kind} ${name}\n`)
-  const started = cli.now()
-  for (;;) {
+  const limit = limitAfter(cli, retry ? inUseMaxMs : 0)
+  return poll(cli, async () => {
     try {
       await cli.engine.delete(at(`${kind}s`, id))
       return true
     } catch (error) {
       if (!(error instanceof CliError)) throw error
       if (retry && isNotFound(error)) return true
-      const inUse = /in use|active endpoints/.test(error.message)
-      if (!retry || !inUse || cli.now() - started >= inUseMaxMs) {
-        cli.err(`Failed to remove ${kind} ${id}: ${error.message}\n`)
-        return false
-      }
-      await cli.sleep(pollMs)
+      if (/in use|active endpoints/.test(error.message) && !limit.isOver) return undefined
+      cli.err(`Failed to remove ${kind} ${id}: ${error.message}\n`)
+      return false
     }
-  }
+  })
 }
 
 /** Throws if the stack is deployed again meanwhile: its networks, secrets and configs are needed then. */
@@ -116,7 +114,7 @@ async function waitOnTasks(
   removed: ReadonlyArray<StackObject>,
   lostNodes: ReadonlyArray<string>,
 ): Promise<void> {
-  for (; ; await cli.sleep(pollMs)) {
+  const haveStopped = async (): Promise<true | undefined> => {
     const remaining = await unfinishedTasks(cli, stack)
     const services = await api.listServices(cli.engine, { filters: [stackFilter(stack)] })
     if (services.some(({ ID }) => !removed.some(({ id }) => id === ID))) {
@@ -125,6 +123,8 @@ async function waitOnTasks(
     }
     // The tasks of a service that could not be removed will not stop.
     const stopping = remaining.filter(({ ServiceID }) => !services.some(({ ID }) => ID === ServiceID))
-    if (stopping.every(({ NodeID = "" }) => lostNodes.includes(NodeID))) return
+    return stopping.every(({ NodeID = "" }) => lostNodes.includes(NodeID)) || undefined
   }
+  // The requests themselves wait for a manager.
+  await poll(cli, haveStopped, { silence_ms: 0 })
 }

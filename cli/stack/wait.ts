@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, ifAnswered, isTemporary } from "../../client/errors.ts"
 import { findHint } from "../../client/name-hint.ts"
+import { poll } from "../../client/poll.ts"
 import { readProblems } from "../../client/problems/read.ts"
 import { Deadline } from "../../client/release/deadline.ts"
 import { exitCodes } from "../../client/release/exit-codes.ts"
@@ -42,13 +43,14 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
   // An election is worth waiting for, but a wrong address is not. This needs no leader.
   await api.getVersion(cli.engine)
   let shown: ReadonlyArray<string> = []
-  for (;;) {
+  const judge = async (): Promise<ClusterStatus | undefined> => {
+    // It waits for a manager until its timeout.
     const { status, waitsFor } = await look(cli, stack).catch((error: unknown): Look => {
       if (isNoManager(error) || !isTemporary(error)) throw error
       return { waitsFor: [{ text: error.message }] }
     })
     deadline.checkInterrupt()
-    if (status && waitsFor.length === 0) return reportSuccess(cli, stack, status, isQuiet)
+    if (status && waitsFor.length === 0) return status
 
     const texts = waitsFor.map(({ text }) => text)
     const hasFailed = waitsFor.some(({ isFinal }) => isFinal)
@@ -60,8 +62,9 @@ async function wait(deadline: Deadline<Cli>, stack: string, isQuiet: boolean): P
 
     if (!isQuiet) cli.err(linesOf(texts.filter((text) => !shown.includes(text)).map((text) => `waiting: ${text}`)))
     shown = texts
-    await cli.sleep(poll_ms)
+    return undefined
   }
+  reportSuccess(cli, stack, await poll(cli, judge, { every_ms: poll_ms, silence_ms: 0 }), isQuiet)
 }
 
 async function look({ engine, host }: Cli, stack: string): Promise<Look> {

@@ -1,5 +1,6 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import { poll, reportLoss } from "../../client/poll.ts"
 import type { Node, Swarm, TlsInfo } from "../../client/types.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { bool, one } from "../args/flag.ts"
@@ -72,8 +73,6 @@ function printTrustRoot(cli: Cli, { TLSInfo }: Swarm): void {
   cli.out(`${root}\n`)
 }
 
-const poll_ms = 200
-
 /** Waits until every node has a certificate of the new root and trusts nothing else; false when the user has waited enough. */
 async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
   let lastText = ""
@@ -81,37 +80,31 @@ async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
   const forget = cli.onInterrupt(() => {
     isInterrupted = true
   })
-  try {
-    for (;;) {
-      const { TLSInfo = {}, RootRotationInProgress = false } = await getSwarm(cli)
-      const nodes = await api.listNodes(cli.engine)
-      const certs = nodes.filter((node) => hasCertificate(node, TLSInfo)).length
-      const settled = certs === nodes.length && !RootRotationInProgress
-      const roots = settled
-        ? nodes.filter((node) => node.Description.TLSInfo?.TrustRoot === TLSInfo.TrustRoot).length
-        : 0
-      const digest = `sha256:${createHash("sha256")
-        .update(TLSInfo.TrustRoot ?? "")
-        .digest("hex")}`
-      const now = `desired root digest: ${digest}
+  const inBackground = (): false => {
+    cli.out(
+      "Operation continuing in background.\nUse `drydock node ls --format '{{.Hostname}} {{.TLSStatus}}'` to check progress.\n",
+    )
+    return false
+  }
+  const look = async (): Promise<boolean | undefined> => {
+    if (isInterrupted) return inBackground()
+    const { TLSInfo = {}, RootRotationInProgress = false } = await getSwarm(cli)
+    const nodes = await api.listNodes(cli.engine)
+    const certs = nodes.filter((node) => hasCertificate(node, TLSInfo)).length
+    const settled = certs === nodes.length && !RootRotationInProgress
+    const roots = settled ? nodes.filter((node) => node.Description.TLSInfo?.TrustRoot === TLSInfo.TrustRoot).length : 0
+    const digest = `sha256:${createHash("sha256")
+      .update(TLSInfo.TrustRoot ?? "")
+      .digest("hex")}`
+    const now = `desired root digest: ${digest}
   rotated TLS certificates: ${certs}/${nodes.length} nodes
   rotated CA certificates: ${roots}/${nodes.length} nodes
 `
-      if (!quiet && now !== lastText)
-        cli.out(lastText !== "" && cli.isTerminal ? drawn(`\u001b[3A\u001b[J${now}`) : now)
-      lastText = now
-      if (settled && roots === nodes.length) return true
-      if (isInterrupted) {
-        cli.out(
-          "Operation continuing in background.\nUse `drydock node ls --format '{{.Hostname}} {{.TLSStatus}}'` to check progress.\n",
-        )
-        return false
-      }
-      await cli.sleep(poll_ms)
-    }
-  } finally {
-    forget()
+    if (!quiet && now !== lastText) cli.out(lastText !== "" && cli.isTerminal ? drawn(`\u001b[3A\u001b[J${now}`) : now)
+    lastText = now
+    return (settled && roots === nodes.length) || undefined
   }
+  return poll(cli, look, { onLost: reportLoss(cli) }).finally(forget)
 }
 
 const hasCertificate = ({ Description: { TLSInfo: has } }: Node, expected: TlsInfo): boolean =>

@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
+import { limitAfter, poll } from "../../client/poll.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
 import { addressOf, opensPorts } from "./addresses.ts"
@@ -91,16 +92,16 @@ export class Cluster {
 
   async #waitUntil(name: string, what: string, attempt: (engine: Engine) => Promise<unknown>): Promise<void> {
     const engine = this.#folder.engine(name)
-    const end = this.#cli.now() + timeout_ms
-    for (;;) {
+    const limit = limitAfter(this.#cli, timeout_ms)
+    const look = async (): Promise<true | undefined> => {
       try {
         await attempt(engine)
-        return
+        return true
       } catch (error) {
         if (this.#abandoned) throw error
         const pid = this.#state.machines.find((machine) => machine.name === name)?.pid
         const died = pid !== undefined && !isDaemonOf(pid, this.#folder.dataDir(name))
-        if (died || this.#cli.now() > end) {
+        if (died || limit.isOver) {
           const late = `not within ${timeout_ms / 1_000} s`
           throw this.#startError(
             name,
@@ -108,9 +109,10 @@ export class Cluster {
             died ? "it ended" : what === "answer" ? late : `${late} (${messageOf(error)})`,
           )
         }
-        await this.#cli.sleep(50)
+        return undefined
       }
     }
+    await poll(this.#cli, look, { every_ms: 50, silence_ms: 0 })
   }
 
   #startError(name: string, what: string, error: string): CliError {

@@ -3,6 +3,7 @@ import * as api from "../../client/api/index.ts"
 import { httpEngine } from "../../client/connection/http.ts"
 import type { RequestOptions } from "../../client/engine-client.ts"
 import { CliError, messageOf, unlessGone } from "../../client/errors.ts"
+import { limitAfter, poll } from "../../client/poll.ts"
 import { removeFolder, taskFilesFolder } from "../../nodes/engine/docker/files-folder.ts"
 import type { Cli } from "../cli.ts"
 import { downContainers } from "./containers/down.ts"
@@ -41,13 +42,13 @@ async function stopAll(cli: Cli, folder: StateFolder, state: State): Promise<voi
     }
   }
   signal("SIGTERM")
-  const end = cli.now() + timeout_ms
-  while (state.machines.some(runs) && cli.now() < end) await cli.sleep(50)
+  const haveEnded = async () => !state.machines.some(runs) || undefined
+  await poll(cli, haveEnded, { every_ms: 50, limit: limitAfter(cli, timeout_ms) })
   const killed = state.machines.filter(runs)
   if (killed.length === 0) return
   cli.err(`killed after a timeout: ${killed.map(({ name }) => name).join(", ")}\n`)
   signal("SIGKILL")
-  while (state.machines.some(runs)) await cli.sleep(50)
+  await poll(cli, haveEnded, { every_ms: 50 })
 }
 
 /** The IDs of the swarm's networks, from the first manager that still answers. */

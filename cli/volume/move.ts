@@ -3,6 +3,7 @@ import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted, isTemporary } from "../../client/errors.ts"
 import { needing } from "../../client/missing-routes.ts"
 import { nodeReference } from "../../client/node-reference.ts"
+import { outlastingElections, poll, reportLoss } from "../../client/poll.ts"
 import { findVolume } from "../../client/volumes.ts"
 import { listed } from "../../core/counted.ts"
 import { cleanPath } from "../../core/go/path.ts"
@@ -89,21 +90,26 @@ async function follow(cli: Cli, name: string, earlier: string | undefined): Prom
   const stop = cli.onInterrupt(() => {
     isInterrupted = true
   })
-  try {
-    for (; !isInterrupted; await cli.sleep(poll_ms)) {
-      const volume = await findVolume(cli, name).catch((error: unknown) => {
-        if (isTemporary(error)) return "unknown" as const
-        throw error
-      })
-      if (volume === "unknown") continue
-      if (volume?.Move === undefined || volume.LastMove?.EndedAt !== earlier) return await finish(cli, name, volume)
-      const at = `+${((cli.now() - start) / 1_000).toFixed(1)}s`.padStart(8)
-      for (const line of news.see(cli.now(), [volume])) cli.out(`${at}  ${shownLine(line)}\n`)
-    }
-  } finally {
-    stop()
+  const look = async () => {
+    if (isInterrupted)
+      throw new CliError(
+        shownLine(`The move continues. To cancel it: drydock volume move --cancel ${name}`),
+        interrupted,
+      )
+    const volume = await findVolume(cli, name)
+    if (volume?.Move === undefined || volume.LastMove?.EndedAt !== earlier) return { volume }
+    const at = `+${((cli.now() - start) / 1_000).toFixed(1)}s`.padStart(8)
+    for (const line of news.see(cli.now(), [volume])) cli.out(`${at}  ${shownLine(line)}\n`)
+    return undefined
   }
-  throw new CliError(shownLine(`The move continues. To cancel it: drydock volume move --cancel ${name}`), interrupted)
+  const polling = {
+    every_ms: poll_ms,
+    isLost: isTemporary,
+    silence_ms: Number.POSITIVE_INFINITY,
+    onLost: reportLoss(cli),
+  }
+  const { volume } = await poll(cli, look, polling).finally(stop)
+  await finish(outlastingElections(cli), name, volume)
 }
 
 async function finish(cli: Cli, name: string, volume: ShownVolume | undefined): Promise<void> {

@@ -2,6 +2,7 @@ import type { Operation } from "../../compose/engine/operation.ts"
 import type { InspectedContainer } from "../api/index.ts"
 import type { Caller } from "../caller.ts"
 import { CliError, ServiceError } from "../errors.ts"
+import { poll } from "../poll.ts"
 import type { OpenProject } from "./open.ts"
 import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"
@@ -19,7 +20,6 @@ export interface Deadline {
 export const deadlineIn = (caller: Caller, seconds: number | undefined): Deadline | undefined =>
   seconds !== undefined && seconds > 0 ? { at: caller.now() + seconds * 1000, seconds } : undefined
 
-const between_ms = 200
 /** What ends at once has ended by then: docker compose does not look earlier either. */
 const first_ms = 500
 
@@ -39,19 +39,21 @@ export async function waitFor(
     throw new ServiceError(service, `${project.name} is missing dependency ${service}`, false)
   say("Waiting")
   if (condition === "ready") await caller.sleep(first_ms)
-  let error: ServiceError | undefined
-  for (;;) {
+  const look = async (): Promise<ServiceError | "met" | "aborted" | undefined> => {
     const verdicts = await Promise.all(
       containers.map(async ({ Id }) => verdictOf(await inspectContainer(caller, Id), wait)),
     )
-    if (verdicts.every((verdict) => verdict === true))
-      return say(condition === "completed" ? "Exited" : "Healthy", "done")
-    if (signal?.aborted) return
-    error = verdicts.find((verdict) => typeof verdict !== "boolean")
-    if (error) break
-    if (deadline && caller.now() > deadline.at) throw new CliError(`application not healthy after ${deadline.seconds}s`)
-    await caller.sleep(between_ms)
+    if (verdicts.every((verdict) => verdict === true)) return "met"
+    if (signal?.aborted) return "aborted"
+    const failed = verdicts.find((verdict) => typeof verdict !== "boolean")
+    if (!failed && deadline && caller.now() > deadline.at)
+      throw new CliError(`application not healthy after ${deadline.seconds}s`)
+    return failed
   }
+  // As with docker compose, an engine that does not answer ends the command.
+  const error = await poll(caller, look, { silence_ms: 0 })
+  if (error === "aborted") return
+  if (error === "met") return say(condition === "completed" ? "Exited" : "Healthy", "done")
 
   const { message: failure, programFails } = error
   if (required) {

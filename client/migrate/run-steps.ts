@@ -1,5 +1,6 @@
 import type { Clock, User } from "../caller.ts"
 import { CliError, ConnectionError, interrupted } from "../errors.ts"
+import { limitAfter, poll } from "../poll.ts"
 
 /** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
 export interface MigrationStep {
@@ -113,17 +114,20 @@ export async function waitFor(
   { user, clock, timeout_ms }: Waiting,
   missing: () => Promise<string | undefined>,
 ): Promise<void> {
-  const begun = clock.now()
-  for (let reported = begun; ; await clock.sleep(poll_ms)) {
-    const reason = await missing().catch((error: unknown) => {
+  const limit = limitAfter(clock, timeout_ms)
+  let reported = clock.now()
+  let reason: string | undefined
+  const look = async (): Promise<true | undefined> => {
+    reason = await missing().catch((error: unknown) => {
       if (!(error instanceof CliError) || error instanceof PermanentError) throw error
       return withoutAdvice(error.message)
     })
-    if (reason === undefined) return
-    if (clock.now() - begun > timeout_ms)
-      throw new CliError(`gave up after ${Math.round(timeout_ms / 1_000)} s: ${reason}`)
-    if (clock.now() - reported < report_ms) continue
+    if (reason === undefined) return true
+    if (clock.now() - reported < report_ms || limit.isOver) return undefined
     reported = clock.now()
     user.out(`   waiting: ${reason}\n`)
+    return undefined
   }
+  if (!(await poll(clock, look, { every_ms: poll_ms, limit })))
+    throw new CliError(`gave up after ${Math.round(timeout_ms / 1_000)} s: ${reason}`)
 }

@@ -1,9 +1,10 @@
 import { shownText } from "../../core/shown-text.ts"
 import type { Deployed, StackPlan } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
-import { CliError, ConnectionError, ResponseError } from "../errors.ts"
+import { CliError, isCliError, isUncertain, ResponseError } from "../errors.ts"
+import { poll } from "../poll.ts"
 import { linesOf } from "../tasks/output.ts"
-import { type Deadline, type ReleaseCaller, silence_ms_max } from "./deadline.ts"
+import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import { exitCodes } from "./exit-codes.ts"
 
 /** Docker and earlier releases do not know the route. A cluster that is being upgraded answers 501. */
@@ -20,63 +21,47 @@ export async function lastRelease(caller: ReleaseCaller, stack: string): Promise
   }
 }
 
-/** Docker has status 500 for a lost leader, and also for these refusals. */
-const refusals = /code = ResourceExhausted|update out of sequence|too large|not found/
-
-/** Whether a request that failed in this way may have taken effect. */
-export const isUncertain = (error: unknown): error is CliError =>
-  error instanceof ConnectionError ||
-  (error instanceof ResponseError && error.status >= 500 && error.status !== 501 && !refusals.test(error.message))
-
 const retry_ms = 500
 
 /** Asks until a manager answers, as the commit that follows would. */
 export async function askForPreview(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
-  const { caller } = deadline
-  for (const start = caller.now(); ; await caller.sleep(retry_ms)) {
-    try {
-      return await send()
-    } catch (error) {
-      if (!isUncertain(error) || deadline.isOver || caller.now() - start >= silence_ms_max) throw error
-    }
-  }
+  const isLost = (error: unknown): error is CliError => isUncertain(error) && !deadline.isOver
+  return poll(deadline.caller, send, { every_ms: retry_ms, isLost })
 }
 
-/** Sends a release until a manager answers. Managers recognise one that they have committed. */
+/**
+ * Sends a release until a manager accepts or refuses it. Managers recognise one that they have committed.
+ * They hold one that removes a service for as long as a migration runs.
+ */
 export async function commit(deadline: Deadline, stack: string, send: () => Promise<Deployed>): Promise<Deployed> {
   const { caller } = deadline
   deadline.checkInterrupt()
-  let firstFailure: number | undefined
-  let deployed: Deployed | undefined
-  while (deployed === undefined) {
-    try {
-      deployed = await sendAfterMigrations(deadline, send)
-    } catch (error) {
-      // A later error says nothing about an earlier attempt.
-      if (!(error instanceof CliError) || (firstFailure === undefined && !isUncertain(error))) throw error
-      firstFailure ??= caller.now()
-      await caller.sleep(retry_ms)
-      if (!deadline.isOver && caller.now() - firstFailure < silence_ms_max) continue
-      const advice = `It is not known whether the release was committed. To find out: drydock stack history ${stack}`
-      throw new CliError(`${error.message}\n${advice}`, exitCodes.unknown)
-    }
+  let mayBeCommitted = false
+  // A later error says nothing about an earlier attempt.
+  const isLost = (error: unknown): error is CliError => {
+    mayBeCommitted ||= isUncertain(error)
+    return mayBeCommitted && isCliError(error) && !deadline.isOver
   }
-  checkPlan(caller, deployed)
-  return deployed
-}
 
-/** Managers refuse a release that removes a service for as long as a migration runs. */
-async function sendAfterMigrations(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
-  const { caller } = deadline
-  for (let attempt = 1; ; attempt++) {
+  let held: Deployed | undefined
+  const attempt = async (): Promise<Deployed | undefined> => {
+    if (deadline.isOver && held && !mayBeCommitted) return held
+    if (deadline.isInterrupted && mayBeCommitted) deadline.checkInterrupt()
     const deployed = await send()
     const [refusal] = deployed.Refusals
-    if (refusal?.WaitsFor === undefined) return deployed
-
-    if (attempt === 1) caller.err(linesOf([`Waiting: ${refusal.Message}`]))
-    await caller.sleep(retry_ms)
-    if (deadline.isOver) return deployed
+    if (refusal?.WaitsFor === undefined || deadline.isOver) return deployed
+    if (held === undefined) caller.err(linesOf([`Waiting: ${refusal.Message}`]))
+    held = deployed
+    return undefined
   }
+
+  const deployed = await poll(caller, attempt, { every_ms: retry_ms, isLost }).catch((error: unknown) => {
+    if (!mayBeCommitted || !isCliError(error)) throw error
+    const advice = `It is not known whether the release was committed. To find out: drydock stack history ${stack}`
+    throw new CliError(`${error.message}\n${advice}`, exitCodes.unknown)
+  })
+  checkPlan(caller, deployed)
+  return deployed
 }
 
 /** Passes on a plan's warnings, and throws if the plan is refused. */

@@ -1,6 +1,7 @@
 import { type Caller, overlay } from "../caller.ts"
 import type { Engine, RequestOptions } from "../engine-client.ts"
 import { CliError, ConnectionError, interrupted } from "../errors.ts"
+import { read_ms_max } from "../poll.ts"
 
 /** What it takes to send a release and to wait for it. */
 export type ReleaseCaller = Pick<Caller, "engine" | "env" | "err" | "now" | "sleep" | "onInterrupt">
@@ -11,9 +12,6 @@ export const timeout_ms_default: number = 10 * 60_000
 const request_ms_min = 5_000
 /** A timer cannot be set further ahead. */
 const timer_ms_max = 2 ** 31 - 1
-
-/** How long a deploy asks again while no manager answers. An election or the restart of a daemon takes less. */
-export const silence_ms_max = 60_000
 
 /** The end of a command that waits: its `--timeout`, or ctrl-C. Both also end requests that get no answer. */
 export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
@@ -91,7 +89,7 @@ export class Deadline<C extends ReleaseCaller = ReleaseCaller> {
 
   /** From now on the command only polls, so a request that takes long shows a dead link, and may be sent again. */
   expectQuickAnswers(): void {
-    this.#request_ms_max = silence_ms_max / 3
+    this.#request_ms_max = read_ms_max
   }
 
   /** Call it before a request that changes something. */

@@ -5,10 +5,11 @@ import { supervisedRelease } from "../../nodes/manager/stacks/verdicts.ts"
 import { type Deployed, kindOfWait, type ShownRelease } from "../../nodes/protocol/release.ts"
 import { blamedTask, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import * as api from "../api/index.ts"
-import { CliError } from "../errors.ts"
+import { type CliError, isCliError } from "../errors.ts"
+import { poll } from "../poll.ts"
 import type { Task } from "../types.ts"
 import { CauseFeed } from "./causes.ts"
-import { type Deadline, type ReleaseCaller, silence_ms_max } from "./deadline.ts"
+import type { Deadline, ReleaseCaller } from "./deadline.ts"
 import type { OnReleaseEvent } from "./events.ts"
 import { type DeployVerdict, exitCodes } from "./exit-codes.ts"
 import { FallbackJudge } from "./fallback-judge.ts"
@@ -28,8 +29,6 @@ export interface Followed extends Outcome {
   readonly condition: ServiceCondition<Task> | undefined
   readonly isCheck: boolean
 }
-
-const pollMs = 200
 
 /** The leader has the same timeout, but has started it later. */
 const verdict_ms_max = 3_000
@@ -179,25 +178,22 @@ export async function follow(deadline: Deadline, deployed: Deployed, options: Fo
   })
 
   let lateSince: number | undefined
-  let answeredAt = caller.now()
-  for (;;) {
-    try {
-      await stack.look()
-      answeredAt = caller.now()
-      if (deadline.isOver && !deadline.isInterrupted) lateSince ??= answeredAt
-      const grace_ms = stack.release?.Outcome?.State === "deploying" ? verdict_ms_max : 0
-      if (stack.isOver || (lateSince !== undefined && answeredAt - lateSince >= grace_ms))
-        return end({ verdict: "timed out" })
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error
-      // The release goes on without its client, so ask again: there may be an election, or another manager.
-      const givesUp = deadline.isOver || caller.now() - answeredAt >= silence_ms_max
-      if (givesUp && !deadline.isInterrupted) {
-        for (const watched of stack.services) if (watched.verdict === "converged") watched.verdict = undefined
-        return end({ verdict: "unknown", reason: error.message })
-      }
-    }
-    await caller.sleep(pollMs)
+  const look = async (): Promise<FollowedRelease | undefined> => {
     if (deadline.isInterrupted) return end({ verdict: "interrupted" })
+    await stack.look()
+    const now = caller.now()
+    if (deadline.isOver && !deadline.isInterrupted) lateSince ??= now
+    const grace_ms = stack.release?.Outcome?.State === "deploying" ? verdict_ms_max : 0
+    const isLate = lateSince !== undefined && now - lateSince >= grace_ms
+    return stack.isOver || isLate ? end({ verdict: "timed out" }) : undefined
   }
+
+  // The release goes on without its client, so any error may pass: there may be an election, or another manager.
+  const isLost = (error: unknown): error is CliError => isCliError(error) && !deadline.isOver
+  return poll(caller, look, { isLost }).catch((error: unknown) => {
+    if (!isCliError(error)) throw error
+    if (deadline.isInterrupted) return end({ verdict: "interrupted" })
+    for (const watched of stack.services) if (watched.verdict === "converged") watched.verdict = undefined
+    return end({ verdict: "unknown", reason: error.message })
+  })
 }

@@ -11,6 +11,7 @@ import { specDigest } from "../../scheduler/spec-diff.ts"
 import * as api from "../api/index.ts"
 import { at, isOlder } from "../engine-client.ts"
 import { CliError, isImmutable, isOutOfSequence } from "../errors.ts"
+import { poll } from "../poll.ts"
 import { specWarnings } from "../registry/distribution.ts"
 import { linesOf } from "../tasks/output.ts"
 import { unfinishedTasks } from "../tasks/task-states.ts"
@@ -40,7 +41,6 @@ const isAtRest = ({ UpdateStatus, JobStatus }: Service): boolean =>
   !JobStatus && (UpdateStatus?.State ?? "completed").endsWith("completed")
 
 const attempts_max = 5
-const poll_ms = 200
 
 /** Sends the steps of a plan as requests of the Engine API. */
 export class StepSender {
@@ -149,10 +149,11 @@ export class StepSender {
     const { deadline, stack } = this.#options
     await this.#caller.engine.delete(at("services", id))
     this.#hasChanged = true
-    while (deadline && (await unfinishedTasks(this.#caller, stack)).some(({ ServiceID }) => ServiceID === id)) {
-      if (deadline.isOver) throw new CliError("it was removed, and its tasks have not stopped yet")
-      await this.#caller.sleep(poll_ms)
-    }
+    if (deadline === undefined) return
+    const haveStopped = async () =>
+      (await unfinishedTasks(this.#caller, stack)).every(({ ServiceID }) => ServiceID !== id) || undefined
+    if (!(await poll(this.#caller, haveStopped, { limit: deadline })))
+      throw new CliError("it was removed, and its tasks have not stopped yet")
   }
 
   /** Managers write to a service too, as its update proceeds. Only a change of its spec outdates the plan. */

@@ -1,7 +1,8 @@
 import { kindOfWait, type StackHistory } from "../../nodes/protocol/release.ts"
 import * as api from "../api/index.ts"
-import { CliError } from "../errors.ts"
-import { type Deadline, silence_ms_max } from "./deadline.ts"
+import { isCliError } from "../errors.ts"
+import { poll } from "../poll.ts"
+import type { Deadline } from "./deadline.ts"
 import type { OnReleaseEvent, Undoing } from "./events.ts"
 import { type DeployVerdict, failsOnlyChecks, notTheCause } from "./exit-codes.ts"
 
@@ -10,8 +11,6 @@ export interface Undone {
   /** Follows "Release 2 has failed, and". */
   readonly ending: string
 }
-
-const poll_ms = 200
 
 /** Watches the leader undo a failed release. */
 export async function watchUndo(
@@ -22,24 +21,22 @@ export async function watchUndo(
 ): Promise<Undone> {
   const { caller } = deadline
   const unfinished = "the managers go on rolling it back"
-  let answeredAt = caller.now()
+  const interrupted: Undone = { verdict: "interrupted", ending: unfinished }
 
-  for (; !deadline.isInterrupted; await caller.sleep(poll_ms)) {
-    try {
-      const history = await api.listReleases(caller.engine, stack, { query: { undone: release } })
-      answeredAt = caller.now()
-      onEvent?.({ type: "undoing", undoing: progressOf(history, release) })
-
-      const end = endOf(history, release)
-      if (end) return end
-      if (deadline.isOver && !deadline.isInterrupted) return { verdict: "timed out", ending: unfinished }
-    } catch (error) {
-      if (!(error instanceof CliError)) throw error
-      const givesUp = deadline.isOver || caller.now() - answeredAt >= silence_ms_max
-      if (givesUp && !deadline.isInterrupted) return { verdict: "unknown", ending: `then: ${error.message}` }
-    }
+  const look = async (): Promise<Undone | undefined> => {
+    if (deadline.isInterrupted) return interrupted
+    const history = await api.listReleases(caller.engine, stack, { query: { undone: release } })
+    onEvent?.({ type: "undoing", undoing: progressOf(history, release) })
+    return endOf(history, release)
   }
-  return { verdict: "interrupted", ending: unfinished }
+
+  try {
+    const end = await poll(caller, look, { limit: deadline, isLost: isCliError })
+    return end ?? (deadline.isInterrupted ? interrupted : { verdict: "timed out", ending: unfinished })
+  } catch (error) {
+    if (!isCliError(error)) throw error
+    return deadline.isInterrupted ? interrupted : { verdict: "unknown", ending: `then: ${error.message}` }
+  }
 }
 
 function progressOf({ Releases, UndoneSteps = [] }: StackHistory, release: number): Undoing {

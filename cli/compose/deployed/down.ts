@@ -1,6 +1,7 @@
 import * as api from "../../../client/api/index.ts"
 import { unless } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
+import { outlastingElections, poll } from "../../../client/poll.ts"
 import { linesOf } from "../../../client/tasks/output.ts"
 import { unfinishedTasks } from "../../../client/tasks/task-states.ts"
 import type { Task } from "../../../client/types.ts"
@@ -10,7 +11,6 @@ import { removeStack } from "../../stack/rm.ts"
 import type { ComposeCli } from "../command.ts"
 import { askFirst, requireUpgrade } from "./checks.ts"
 import { chosenServices, type Deployed, keyOf } from "./find.ts"
-import { poll_ms } from "./lifecycle.ts"
 import { findVolumes, foldersAmong, removeVolumes } from "./volumes.ts"
 
 interface DownOptions {
@@ -49,18 +49,19 @@ export async function takeDownDeployed(
   if (actions !== "") await askFirst(cli, deployed, actions, yes)
   const deletesFolders = !keepFolders && (!asks || (await askAboutFolders(cli, folders)))
 
+  const waiter = outlastingElections(cli)
   for (const { ID, Spec } of keys.length > 0 ? [...oneOffs, ...services] : oneOffs) {
     cli.out(`Removing service ${Spec.Name}\n`)
-    await unless([404], cli.engine.delete(at("services", ID)))
+    await unless([404], waiter.engine.delete(at("services", ID)))
   }
-  const lost = (await api.listNodes(cli.engine)).flatMap(({ ID, Status }) => (Status.State === "down" ? ID : []))
-  if (keys.length === 0 && services.length > 0) await removeStack(cli, deployed.stack, false, lost)
+  const lost = (await api.listNodes(waiter.engine)).flatMap(({ ID, Status }) => (Status.State === "down" ? ID : []))
+  if (keys.length === 0 && services.length > 0) await removeStack(waiter, deployed.stack, false, lost)
   const isStopping = ({ ServiceID, NodeID = "" }: Task): boolean =>
     services.some(({ ID }) => ID === ServiceID) && !lost.includes(NodeID)
-  while ((await unfinishedTasks(cli, deployed.stack)).some(isStopping)) await cli.sleep(poll_ms)
+  await poll(cli, async () => !(await unfinishedTasks(waiter, deployed.stack)).some(isStopping) || undefined)
 
   // A shipped folder may have got its first write while the tasks stopped.
-  const kept = new Map(deletesFolders ? [] : [...folders, ...(await foldersAmong(cli, deployed, found))])
+  const kept = new Map(deletesFolders ? [] : [...folders, ...(await foldersAmong(waiter, deployed, found))])
   cli.err(linesOf([...kept].map(([name, path]) => `Keeping volume ${name}, which has the data of ${path}`)))
   const removed = found.filter((name) => !kept.has(name))
   if (removed.length > 0) await removeVolumes(cli, removed)

@@ -2,16 +2,13 @@
 
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
-import { CliError, ifAnswered, interrupted } from "../../../client/errors.ts"
+import { CliError, ifAnswered, interrupted, isTemporary } from "../../../client/errors.ts"
+import { outlastingElections, poll, reportLoss } from "../../../client/poll.ts"
 import { linesOf, printStream } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.ts"
 import type { Cli } from "../../cli.ts"
-import { poll_ms } from "./lifecycle.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
-
-/** How long the managers may be out of reach, as during an election. */
-const silence_ms_max = 60_000
 
 /** Prints the run's output, and throws its exit code. Ctrl-C cancels the run. */
 export async function runJob(cli: Cli, job: Service, detach = false): Promise<void> {
@@ -44,7 +41,7 @@ export async function runJob(cli: Cli, job: Service, detach = false): Promise<vo
     const { Status } = await awaitTask(cli, job, Run, signal, (task) => isTerminal(task.Status.State))
     const code = Status.State === "failed" ? Status.ContainerStatus?.ExitCode : undefined
     if (code) throw new CliError("", code)
-    const { Last } = (await api.inspectService(cli.engine, job.ID)).Runs ?? {}
+    const { Last } = (await api.inspectService(outlastingElections(cli).engine, job.ID)).Runs ?? {}
     if (Last?.Number === Run ? Last.Result !== "succeeded" : Status.State !== "complete")
       throw new CliError(`job ${Name} did not finish: ${Status.Err ?? "it was stopped"}`)
     if (isOutputLost) throw new CliError(`job ${Name} has succeeded, but some of its output is missing here`)
@@ -69,31 +66,30 @@ async function awaitTask(
   isWanted: (task: Task) => boolean,
 ): Promise<Task> {
   const { Name } = job.Spec
-  const look = async () => ({ isOver: (await currentRun(cli, job)) !== run, tasks: await tasksOf(cli, job) })
   let said: string | undefined
-  for (let answeredAt = cli.now(); ; await cli.sleep(poll_ms)) {
+  const look = async (): Promise<Task | undefined> => {
     signal.throwIfAborted()
-    const seen = await (cli.now() - answeredAt < silence_ms_max ? ifAnswered(look()) : look())
-    if (seen === undefined) continue
-    answeredAt = cli.now()
-
-    const task = seen.tasks
+    const isOver = (await currentRun(cli, job)) !== run
+    const task = (await tasksOf(cli, job))
       .filter(({ JobIteration, DesiredState }) => JobIteration?.Index === run && DesiredState !== "remove")
       .sort(newestFirst)[0]
-    if (task && (seen.isOver || isWanted(task))) return task
-    if (seen.isOver) throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${Name}'`)
+    if (task && (isOver || isWanted(task))) return task
+    if (isOver) throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${Name}'`)
     if (task?.Status.Err && task.Status.Err !== said) cli.err(linesOf([`${Name} waits: ${task.Status.Err}`]))
     said = task?.Status.Err
+    return undefined
   }
+  return poll(cli, look, { isLost: isTemporary, onLost: reportLoss(cli) })
 }
 
 /** Returns when the run no longer keeps the next one from starting. */
 export async function cancelJob(cli: Cli, job: Service): Promise<void> {
   const { Run } = await api.controlJob(cli.engine, job.ID, "cancel")
   if (Run === undefined) return cli.err(`${job.Spec.Name} is not running\n`)
-  while ((await currentRun(cli, job)) === Run) await cli.sleep(poll_ms)
+  const waiter = outlastingElections(cli)
+  await poll(cli, async () => (await currentRun(waiter, job)) !== Run || undefined)
 
-  const isLeft = (await tasksOf(cli, job)).some(
+  const isLeft = (await tasksOf(waiter, job)).some(
     ({ JobIteration, Status }) => JobIteration?.Index === Run && isOnNode(Status.State),
   )
   cli.err(

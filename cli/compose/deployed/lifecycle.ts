@@ -2,7 +2,8 @@
 
 import * as api from "../../../client/api/index.ts"
 import { notAService } from "../../../client/compose/bring-up.ts"
-import { CliError, isOutOfSequence } from "../../../client/errors.ts"
+import { CliError, isOutOfSequence, isUncertain } from "../../../client/errors.ts"
+import { limitAfter, outlastingElections, poll, reportLoss, withQuickReads } from "../../../client/poll.ts"
 import { linesOf } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { warnOfReset } from "../../../client/volumes.ts"
@@ -17,13 +18,13 @@ import { isOnNode, isTerminal, isToRun } from "../../../core/model/task-state.ts
 import { complete } from "../../../core/work.ts"
 import { conditionOf } from "../../../scheduler/condition/condition.ts"
 import { waitsForFolder } from "../../../scheduler/folders/advice.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import type { Deployed } from "./find.ts"
 import { keyOf } from "./find.ts"
 import { tasksOf } from "./tasks.ts"
 
-export const poll_ms = 200
 const startTimeout_s = 300
 const attempts_max = 5
 
@@ -38,17 +39,27 @@ export class NotStarted extends CliError {
   }
 }
 
-/** Updates a service from its present spec. The managers write to it too, so the update may have to be repeated. */
+/**
+ * Updates a service from its present spec. The managers write to it too, so the update may have to be repeated.
+ * After a lost answer the spec shows whether it was made, so that no service is restarted twice.
+ */
 export async function changeService(cli: Cli, id: string, change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
+  let conflicts = 0
+  let unconfirmed: ServiceSpec | undefined
+  const attempt = async (): Promise<true | undefined> => {
     const { Spec, Version } = await api.inspectService(cli.engine, id)
+    if (unconfirmed && isEqualSpec(Spec, unconfirmed)) return true
+    const body = change(Spec)
     try {
-      await api.updateService(cli.engine, id, { query: { version: Version.Index }, body: change(Spec) })
-      return
+      await api.updateService(cli.engine, id, { query: { version: Version.Index }, body })
+      return true
     } catch (error) {
-      if (!isOutOfSequence(error) || attempt === attempts_max) throw error
+      if (isUncertain(error)) unconfirmed = body
+      if (!isOutOfSequence(error) || ++conflicts === attempts_max) throw error
+      return undefined
     }
   }
+  await poll(cli, attempt, { onLost: reportLoss(cli) })
 }
 
 const withLabel = (spec: ServiceSpec, label: string): ServiceSpec => ({
@@ -90,7 +101,8 @@ async function reported(
   progress.tell({ id, status: done, end: "done" })
 }
 
-export async function stopDeployed(cli: Cli, deployed: Deployed, services: ReadonlyArray<Service>): Promise<void> {
+export async function stopDeployed(plain: Cli, deployed: Deployed, services: ReadonlyArray<Service>): Promise<void> {
+  const cli = outlastingElections(plain)
   await keepVolumes(cli, deployed, services)
   const stop = async (service: Service): Promise<void> => {
     const { onStop } = rulesOf(service.Spec)
@@ -194,7 +206,7 @@ async function keepVolumes(cli: Cli, { opened }: Deployed, services: ReadonlyArr
 }
 
 async function awaitStop(cli: Cli, service: Service): Promise<void> {
-  for (; ; await cli.sleep(poll_ms)) {
+  await poll(cli, async () => {
     const alive = (await tasksOf(cli, service)).filter(({ Status }) => isOnNode(Status.State))
     if (
       alive.some(({ DesiredState }) => isToRun(DesiredState)) &&
@@ -203,13 +215,13 @@ async function awaitStop(cli: Cli, service: Service): Promise<void> {
       throw new CliError(`${service.Spec.Name} was started again meanwhile`)
 
     const nodes = (await api.listNodes(cli.engine)).filter(({ ID }) => alive.some(({ NodeID }) => NodeID === ID))
-    if (nodes.some(({ Status }) => Status.State === "ready" || Status.State === "unknown")) continue
+    if (nodes.some(({ Status }) => Status.State === "ready" || Status.State === "unknown")) return undefined
     for (const { Description } of nodes)
       cli.err(
         `${service.Spec.Name} may still run on ${Description.Hostname}, which is down. It stops when that is back\n`,
       )
-    return
-  }
+    return true
+  })
 }
 
 /**
@@ -223,15 +235,16 @@ async function startService(
   timeout_s?: number,
 ): Promise<void> {
   const { Name } = service.Spec
-  const earlier = new Set((await tasksOf(cli, service)).map(({ ID }) => ID))
+  const earlier = new Set((await tasksOf(outlastingElections(cli), service)).map(({ ID }) => ID))
   const isCurrent = ({ ID }: Task): boolean => !earlier.has(ID)
   await changeService(cli, service.ID, (spec) => change(withoutLabel(spec, stoppedLabel)))
 
   const said = new Set<string>()
-  const deadline = cli.now() + (timeout_s || startTimeout_s) * 1000
-  for (; ; await cli.sleep(poll_ms)) {
-    const tasks = await tasksOf(cli, service)
-    const present = await api.inspectService(cli.engine, service.ID)
+  const limit = limitAfter(cli, (timeout_s || startTimeout_s) * 1000)
+  const reader = withQuickReads(cli)
+  const look = async (): Promise<true | undefined> => {
+    const tasks = await tasksOf(reader, service)
+    const present = await api.inspectService(reader.engine, service.ID)
     const { UpdateStatus } = present
     const { slots, running, completed } = complete(
       conditionOf(present, tasks, { now: cli.now(), isDown: () => false, isCurrent }),
@@ -248,10 +261,12 @@ async function startService(
       said.add(Err)
     }
 
-    if (isRefused || hasGivenUp || (awaited.length > 0 && cli.now() > deadline)) {
+    if (isRefused || hasGivenUp || (awaited.length > 0 && limit.isOver)) {
       const reason = failed?.Status.Err ?? awaited[0]?.Status.Err ?? UpdateStatus?.Message ?? "timed out"
       throw new NotStarted(Name, reason)
     }
-    if (awaited.length === 0) return isStopped(service.Spec) ? warnOfReset(cli, service.Spec) : undefined
+    return awaited.length === 0 || undefined
   }
+  if (!(await poll(cli, look, { limit, onLost: reportLoss(cli) }))) throw new NotStarted(Name, "timed out")
+  if (isStopped(service.Spec)) await warnOfReset(cli, service.Spec)
 }

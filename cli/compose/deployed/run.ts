@@ -5,6 +5,7 @@ import { unless } from "../../../client/compose/state.ts"
 import type { ImageWish } from "../../../client/deploy/ahead.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, interrupted } from "../../../client/errors.ts"
+import { limitAfter, outlastingElections, poll, reportLoss } from "../../../client/poll.ts"
 import { registryAuth } from "../../../client/registry/registry-auth.ts"
 import { runInTask } from "../../../client/tasks/task-exec.ts"
 import type { Task } from "../../../client/types.ts"
@@ -16,7 +17,7 @@ import type { Cli } from "../../cli.ts"
 import { requireUpgrade } from "./checks.ts"
 import { type Deployed, serviceNamed } from "./find.ts"
 import { runJob } from "./jobs.ts"
-import { changeService, inWaves, poll_ms, startDeployed, withDependencies, withoutLabel } from "./lifecycle.ts"
+import { changeService, inWaves, startDeployed, withDependencies, withoutLabel } from "./lifecycle.ts"
 import { type OneOff, oneOffSpec } from "./one-off.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
 
@@ -87,7 +88,7 @@ export async function runDeployed(cli: Cli, deployed: Deployed, key: string, opt
   } finally {
     over.abort()
     for (const stop of forget) stop?.()
-    await unless([404], cli.engine.delete(at("services", ID))).finally(forgetOutput)
+    await unless([404], outlastingElections(cli).engine.delete(at("services", ID))).finally(forgetOutput)
   }
   // The last write may fail after the container has exited.
   if (isOutputLost) throw new CliError("")
@@ -95,15 +96,17 @@ export async function runDeployed(cli: Cli, deployed: Deployed, key: string, opt
 
 /** Returns the job's task once it is as wanted. Throws CliError if it cannot get there. */
 async function watchJob(cli: Cli, ID: string, signal: AbortSignal, isWanted: (task: Task) => boolean): Promise<Task> {
-  for (const deadline = cli.now() + placement_ms; ; await cli.sleep(poll_ms)) {
+  const placement = limitAfter(cli, placement_ms)
+  const look = async (): Promise<Task | undefined> => {
     signal.throwIfAborted()
     const [task] = await tasksOf(cli, { ID })
-    if (task === undefined) continue
-    if (isWanted(task)) return task
+    if (task === undefined || isWanted(task)) return task
     const { State, Err } = task.Status
-    if (isTerminal(State) || !isToRun(task.DesiredState) || (Err && cli.now() > deadline))
+    if (isTerminal(State) || !isToRun(task.DesiredState) || (Err && placement.isOver))
       throw new CliError(`the container did not start: ${Err ?? "its node is unavailable"}`)
+    return undefined
   }
+  return poll(cli, look, { onLost: reportLoss(cli) })
 }
 
 const hasStarted = ({ Status: { State, Err } }: Task): boolean =>

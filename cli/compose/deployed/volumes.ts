@@ -3,6 +3,7 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ResponseError } from "../../../client/errors.ts"
+import { limitAfter, outlastingElections, poll } from "../../../client/poll.ts"
 import type { Node, Service } from "../../../client/types.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { namedVolumesOf } from "../../../core/model/mounts.ts"
@@ -11,7 +12,6 @@ import type { NodeVolume } from "../../../nodes/protocol/node-volumes.ts"
 import { isProjectFolder } from "../../../scheduler/data/outside.ts"
 import type { Cli } from "../../cli.ts"
 import { type Deployed, declaredVolumes, pathsByVolume } from "./find.ts"
-import { poll_ms } from "./lifecycle.ts"
 
 /** Containers are removed a little after their tasks have ended, and nodes then report the removal of a volume. */
 const settle_ms = 30_000
@@ -22,12 +22,14 @@ interface Survey {
   readonly errors: ReadonlyArray<string>
 }
 
-async function survey(cli: Cli): Promise<Survey> {
+/** `waiter`: for the nodes that are up. After a restart or an election, they need a moment to reconnect. */
+async function survey(cli: Cli, waiter: Cli = cli): Promise<Survey> {
   const copies: Array<Survey["copies"][number]> = []
   const errors: Array<string> = []
-  for (const node of await api.listNodes(cli.engine)) {
+  for (const node of await api.listNodes(waiter.engine)) {
+    const { engine } = node.Status.State === "ready" || node.Status.State === "unknown" ? waiter : cli
     try {
-      copies.push(...(await api.listNodeVolumes(cli.engine, node.ID)).map((volume) => ({ ...volume, node })))
+      copies.push(...(await api.listNodeVolumes(engine, node.ID)).map((volume) => ({ ...volume, node })))
     } catch (error) {
       if (!(error instanceof ResponseError)) throw error
       errors.push(error.message)
@@ -91,8 +93,9 @@ export async function foldersAmong(
   return folders
 }
 
-export async function removeVolumes(cli: Cli, names: ReadonlyArray<string>): Promise<void> {
-  const { copies, errors } = await survey(cli)
+export async function removeVolumes(plain: Cli, names: ReadonlyArray<string>): Promise<void> {
+  const cli = outlastingElections(plain)
+  const { copies, errors } = await survey(plain, cli)
   const failures = [...errors]
   for (const { Name, node } of copies.filter(({ Name }) => names.includes(Name))) {
     cli.out(`Removing volume ${Name} on ${node.Description.Hostname}\n`)
@@ -114,17 +117,16 @@ export async function removeVolumes(cli: Cli, names: ReadonlyArray<string>): Pro
   }
 
   // The next deploy must not wait for data that the managers still believe in.
-  for (const deadline = cli.now() + settle_ms; cli.now() < deadline; await cli.sleep(poll_ms))
-    if (!(await api.listClusterVolumes(cli.engine)).Volumes.some(({ Name }) => names.includes(Name))) return
-  cli.err("The managers still list some of these volumes: see 'drydock volume ls --cluster'\n")
+  const areGone = async () =>
+    (await api.listClusterVolumes(cli.engine)).Volumes.every(({ Name }) => !names.includes(Name)) || undefined
+  if (!(await poll(cli, areGone, { limit: limitAfter(cli, settle_ms) })))
+    cli.err("The managers still list some of these volumes: see 'drydock volume ls --cluster'\n")
 }
 
+const isInUse = (error: unknown): error is CliError =>
+  error instanceof ResponseError && error.message.includes("in use")
+
 async function removeCopy(cli: Cli, nodeId: string, name: string): Promise<void> {
-  for (const deadline = cli.now() + settle_ms; ; await cli.sleep(poll_ms)) {
-    try {
-      return await cli.engine.delete(at("drydock/nodes", nodeId, at("volumes", name)))
-    } catch (error) {
-      if (!(error instanceof ResponseError && error.message.includes("in use")) || cli.now() > deadline) throw error
-    }
-  }
+  const remove = () => cli.engine.delete(at("drydock/nodes", nodeId, at("volumes", name))).then(() => true)
+  await poll(cli, remove, { isLost: isInUse, silence_ms: settle_ms })
 }

@@ -1,5 +1,6 @@
 import { createInterface } from "node:readline"
-import { CliError } from "../../../client/errors.ts"
+import { CliError, isCliError } from "../../../client/errors.ts"
+import { poll } from "../../../client/poll.ts"
 import type { SavedServer } from "../../../client/servers/metadata.ts"
 import { Server } from "../../../client/servers/server.ts"
 import { shellWord } from "../../../core/shell-word.ts"
@@ -52,13 +53,6 @@ const wait_ms = 120_000
 
 /** Repeats `attempt` until it throws no CliError. */
 export async function retry<A>(cli: Cli, attempt: () => Promise<A>): Promise<A> {
-  const deadline = cli.now() + wait_ms
-  for (;;) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!(error instanceof CliError) || cli.now() > deadline) throw error
-    }
-    await cli.sleep(500)
-  }
+  const look = async () => ({ result: await attempt() })
+  return (await poll(cli, look, { every_ms: 500, isLost: isCliError, silence_ms: wait_ms })).result
 }

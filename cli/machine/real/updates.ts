@@ -1,4 +1,5 @@
 import { CliError } from "../../../client/errors.ts"
+import { poll } from "../../../client/poll.ts"
 import { findInstaller, type Installer, type InstallerOptions, isLockError } from "../../../client/servers/busy.ts"
 import type { Server } from "../../../client/servers/server.ts"
 import type { Cli } from "../../cli.ts"
@@ -15,10 +16,11 @@ export async function awaitUpdates(
   options: InstallerOptions = { withCloudInit: true },
 ): Promise<void> {
   const deadline = cli.now() + wait_minutes * 60_000
-  for (let announced: Installer | undefined; ; await cli.sleep(poll_ms)) {
+  let announced: Installer | undefined
+  const look = async (): Promise<true | undefined> => {
     // cloud-init may reboot the host after an update of its kernel.
     const installer = await retry(cli, () => findInstaller(server, options))
-    if (installer === undefined) return
+    if (installer === undefined) return true
 
     const { name, inspect } = installer
     if (cli.now() > deadline)
@@ -27,7 +29,9 @@ export async function awaitUpdates(
       )
     if (installer !== announced) cli.out(`Waiting for ${name} to finish on ${server.name}\n`)
     announced = installer
+    return undefined
   }
+  await poll(cli, look, { every_ms: poll_ms, silence_ms: 0 })
 }
 
 /** Runs a step that uses apt. Updates release their locks between their phases, so the step may lose a race for one. */

@@ -1,5 +1,6 @@
 import * as api from "../../../client/api/index.ts"
 import { CliError, interrupted, isTemporary } from "../../../client/errors.ts"
+import { limitAfter, poll } from "../../../client/poll.ts"
 import type { Node, Task } from "../../../client/types.ts"
 import { volumesIfKnown } from "../../../client/volumes.ts"
 import type { Millis } from "../../../core/instant.ts"
@@ -48,22 +49,19 @@ export async function followDrain(cli: Cli, node: Node, drain: DrainProgress, ti
     isInterrupted = true
   })
   let last: Progress = { news: [], open: [] }
-  try {
-    while (!isInterrupted) {
-      try {
-        last = drain.see(await observe(cli, node, drain.serviceIds))
-      } catch (error) {
-        if (!isTemporary(error)) throw error
-        const problem = `the state of the drain is unknown: ${error.message}`
-        last = { news: last.open[0] === problem ? [] : [problem], open: [problem] }
-      }
-      const at = `+${((cli.now() - start) / 1_000).toFixed(1)}s`.padStart(8)
-      for (const line of last.news) cli.out(`${at}  ${shownLine(line)}\n`)
-      if (last.outcome !== undefined || cli.now() - start >= timeout_ms) return last
-      await cli.sleep(poll_ms)
+  const look = async (): Promise<Progress | undefined> => {
+    if (isInterrupted) throw new CliError("The drain continues. Run the command again to follow it.", interrupted)
+    try {
+      last = drain.see(await observe(cli, node, drain.serviceIds))
+    } catch (error) {
+      // It waits for a manager until its timeout.
+      if (!isTemporary(error)) throw error
+      const problem = `the state of the drain is unknown: ${error.message}`
+      last = { news: last.open[0] === problem ? [] : [problem], open: [problem] }
     }
-  } finally {
-    stop()
+    const at = `+${((cli.now() - start) / 1_000).toFixed(1)}s`.padStart(8)
+    for (const line of last.news) cli.out(`${at}  ${shownLine(line)}\n`)
+    return last.outcome === undefined ? undefined : last
   }
-  throw new CliError("The drain continues. Run the command again to follow it.", interrupted)
+  return (await poll(cli, look, { every_ms: poll_ms, limit: limitAfter(cli, timeout_ms) }).finally(stop)) ?? last
 }

@@ -1,6 +1,7 @@
 import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, isTemporary } from "../../../client/errors.ts"
+import { limitAfter, poll } from "../../../client/poll.ts"
 import { stackFilter } from "../../../client/release/namespace.ts"
 import type { Service } from "../../../client/types.ts"
 import type { Project } from "../../../compose/spec/types.ts"
@@ -86,14 +87,15 @@ export function withKillFirst(scenarios: ReadonlyArray<RealScenario>): ReadonlyA
 
 /** Repeats a question through elections and restarts, until it has an answer. */
 export async function until<A>({ cli }: Pick<Stage, "cli">, what: string, ask: () => Promise<A | false>): Promise<A> {
-  for (const end = cli.now() + minutes(5); cli.now() < end; await cli.sleep(500)) {
-    try {
-      const answer = await ask()
-      if (answer !== false) return answer
-    } catch (error) {
-      if (!isTemporary(error)) throw error
-    }
+  const look = async () => {
+    const answer = await ask().catch((error: unknown) => {
+      if (isTemporary(error)) return false as const
+      throw error
+    })
+    return answer === false ? undefined : { answer }
   }
+  const found = await poll(cli, look, { every_ms: 500, limit: limitAfter(cli, minutes(5)) })
+  if (found) return found.answer
   throw new CliError(`timed out waiting for ${what}`)
 }
 

@@ -2,6 +2,7 @@ import * as api from "../../../client/api/index.ts"
 import type { ContainerMachines } from "../../../client/container-nodes/machines.ts"
 import { nodeProgram } from "../../../client/container-nodes/scripts.ts"
 import { CliError, messageOf } from "../../../client/errors.ts"
+import { limitAfter, poll } from "../../../client/poll.ts"
 import { networksLabel } from "../../../core/model/node.ts"
 import type { Cli } from "../../cli.ts"
 import { nodePort } from "../addresses.ts"
@@ -22,16 +23,18 @@ export const passedOn = ({ env }: Cli, names: ReadonlyArray<string>): ReadonlyAr
 export const waitingFor =
   (cli: Pick<Cli, "now" | "sleep">, folder: StateFolder, containers: ContainerMachines): Daemons["waitUntil"] =>
   async (name, what, attempt) => {
-    for (const end = cli.now() + timeout_ms; ; await cli.sleep(200)) {
+    const limit = limitAfter(cli, timeout_ms)
+    await poll(cli, async () => {
       try {
-        return void (await attempt(folder.engine(name)))
+        await attempt(folder.engine(name))
+        return true
       } catch (error) {
         const node = await containers.find(name)
-        if (node.isRunning && cli.now() < end) continue
+        if (node.isRunning && !limit.isOver) return undefined
         const reason = node.isRunning ? messageOf(error) : "it has exited"
         throw new CliError(`${name} did not ${what}: ${reason}. Its log ends with:\n${await containers.log(node)}`)
       }
-    }
+    })
   }
 
 /** Waits for nodes that have been started, and makes them a swarm. */

@@ -7,6 +7,7 @@ import type { DataFinding } from "../../../scheduler/data/finding.ts"
 import type { ShownVolume } from "../../../scheduler/volumes/view.ts"
 import * as api from "../../api/index.ts"
 import { ifAnswered } from "../../errors.ts"
+import { limitAfter, poll } from "../../poll.ts"
 import { Deadline } from "../../release/deadline.ts"
 import { linesOf } from "../../tasks/output.ts"
 import type { Deployer } from "../events.ts"
@@ -53,17 +54,17 @@ export async function warnOfLateData(
   empty: ReadonlyArray<ShownVolume>,
   isDetached: boolean,
 ): Promise<void> {
-  const end = caller.now() + stop_ms_max
+  const limit = limitAfter(caller, stop_ms_max)
   // The checks before and after the build may both have found a volume.
   for (const volume of new Set(empty)) {
     const { Name, Home, Origin, Stack = "" } = volume
     if (Origin?.Kind !== "anonymous") continue
 
-    let content = isDetached ? undefined : await askHome(caller, volume)
-    while (content?.IsEmpty && content.HasWriter && caller.now() < end) {
-      await caller.sleep(poll_ms)
-      content = await askHome(caller, volume)
+    const look = async () => {
+      const content = await askHome(caller, volume)
+      return content?.IsEmpty && content.HasWriter && !limit.isOver ? undefined : { content }
     }
+    const content = isDetached ? undefined : (await poll(caller, look, { every_ms: poll_ms })).content
     if (content?.IsEmpty && !content.HasWriter) continue
 
     const service = descope(Stack, Origin.Service)

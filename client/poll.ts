@@ -1,0 +1,132 @@
+// How a command waits for the cluster.
+
+import { shownLine } from "../core/shown-text.ts"
+import { type Caller, type Clock, overlay } from "./caller.ts"
+import type { Engine, RequestOptions } from "./engine-client.ts"
+import { type CliError, ConnectionError, isNotFound, isUncertain, reasonOf } from "./errors.ts"
+
+/** How long a command asks again while no manager answers. An election or the restart of a daemon takes less. */
+export const silence_ms_max = 60_000
+
+/** A read that takes this long shows a dead link, and is sent again. */
+export const read_ms_max: number = silence_ms_max / 3
+
+export interface Limit {
+  readonly isOver: boolean
+}
+
+export function limitAfter(clock: Pick<Clock, "now">, timeout_ms: number): Limit {
+  const end = clock.now() + timeout_ms
+  return {
+    get isOver(): boolean {
+      return clock.now() >= end
+    },
+  }
+}
+
+export interface Polling {
+  /** The pause between two looks. Default: 200 ms. */
+  readonly every_ms?: number
+  /** Which errors mean that no manager has answered. Others end the wait. Default: `isUncertain`. */
+  readonly isLost?: (error: unknown) => error is CliError
+  /** How long such errors may last. Default: a minute. */
+  readonly silence_ms?: number
+  /** Called with the first of them in a row. */
+  readonly onLost?: ((error: CliError) => void) | undefined
+}
+
+/**
+ * Calls `look` until it returns something, and goes on through a restart or an election.
+ * With a `limit`, it returns undefined once that is over. It throws the last error if no manager answers in time.
+ */
+export function poll<A>(clock: Clock, look: () => Promise<A | undefined>, options?: Polling): Promise<A>
+export function poll<A>(
+  clock: Clock,
+  look: () => Promise<A | undefined>,
+  options: Polling & { readonly limit: Limit },
+): Promise<A | undefined>
+export async function poll<A>(
+  clock: Clock,
+  look: () => Promise<A | undefined>,
+  options: Polling & { readonly limit?: Limit } = {},
+): Promise<A | undefined> {
+  const { every_ms = 200, isLost = isUncertain, silence_ms = silence_ms_max, onLost, limit } = options
+  for (let lostAt: number | undefined; ; await clock.sleep(every_ms)) {
+    const askedAt = clock.now()
+    try {
+      const answer = await look()
+      if (answer !== undefined || limit?.isOver) return answer
+      lostAt = undefined
+    } catch (error) {
+      if (!isLost(error) || limit?.isOver || clock.now() - (lostAt ?? askedAt) >= silence_ms) throw error
+      if (lostAt === undefined) onLost?.(error)
+      lostAt ??= askedAt
+    }
+  }
+}
+
+export type Waiter = Pick<Caller, "engine" | "err" | "now" | "sleep">
+
+/** The progress of most commands while they have no manager. */
+export const reportLoss =
+  (caller: Pick<Caller, "err">) =>
+  (error: CliError): void =>
+    caller.err(`Waiting for a manager: ${shownLine(error instanceof ConnectionError ? error.fact : reasonOf(error))}\n`)
+
+const withEngine = <C extends Waiter>(caller: C, requests: Partial<Engine>): C =>
+  overlay(caller, { engine: overlay(caller.engine, requests) })
+
+/** For the looks of a wait: a manager that hangs counts as lost. */
+export function withQuickReads<C extends Waiter>(caller: C): C {
+  const { engine } = caller
+  return withEngine(caller, {
+    async get<A>(path: string, options: RequestOptions = {}): Promise<A> {
+      const late = new AbortController()
+      const timer = setTimeout(() => late.abort(new ConnectionError("the manager did not answer in time")), read_ms_max)
+      const aborted = new Promise<never>((_, reject) =>
+        late.signal.addEventListener("abort", () => reject(late.signal.reason)),
+      )
+      try {
+        return await Promise.race([aborted, engine.get<A>(path, { signal: late.signal, ...options })])
+      } finally {
+        clearTimeout(timer)
+      }
+    },
+  })
+}
+
+/**
+ * For the steps between the waits of a command that has begun to change the cluster. Reads and removals are safe to
+ * repeat, and wait for a lost manager. Other writes are sent once.
+ */
+export function outlastingElections<C extends Waiter>(caller: C): C {
+  const { engine } = withQuickReads(caller)
+  let hasGivenUp = false
+
+  async function repeated<A>(send: (isRepeat: boolean) => Promise<A>): Promise<A> {
+    let attempts = 0
+    const look = async () => ({ answer: await send(attempts++ > 0) })
+    // The minute counts once, however many requests follow.
+    const silence_ms = hasGivenUp ? 0 : silence_ms_max
+    try {
+      const { answer } = await poll(caller, look, { silence_ms, onLost: reportLoss(caller) })
+      hasGivenUp = false
+      return answer
+    } catch (error) {
+      hasGivenUp = isUncertain(error)
+      throw error
+    }
+  }
+
+  return withEngine(caller, {
+    get: (path, options) => repeated(() => engine.get(path, options)),
+    delete: <A>(path: string, options?: RequestOptions) =>
+      repeated((isRepeat) =>
+        engine.delete<A>(path, options).catch((error: unknown) => {
+          // The attempt whose answer was lost has removed it.
+          if (isRepeat && isNotFound(error)) return undefined as A
+          throw error
+        }),
+      ),
+  })
+}
