@@ -30,7 +30,7 @@ import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
-import { factsOn, folderHomeOf, mountingSpec, stateOn } from "./rules.ts"
+import { folderHomeOf, mountingSpec, reportedFacts, stateOn } from "./rules.ts"
 
 /** A task whose server may be running on network storage. */
 export interface Holder extends Task {
@@ -68,7 +68,7 @@ function dataOf(
 function sharedFacts(reader: Reader, task: Task, path: string): FolderFacts | undefined {
   const { NodeID = "" } = task
   const home = folderHomeOf(reader, task)
-  const own = factsOn(task, path, NodeID) ?? (home?.Node === NodeID ? home.Filled?.[path] : undefined)
+  const own = reportedFacts(task, path, NodeID) ?? (home?.Node === NodeID ? home.Filled?.[path] : undefined)
   if (own?.Storage === "network") return own
 
   const watched = Object.values(home?.Elsewhere?.[path] ?? {}).map(({ Facts }) => Facts)
@@ -125,7 +125,7 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
     const { folder = "" } = server.mount
     // A node that has not reported on the folder may see the same one.
     const isUnknown = folder === Serves.Name && (stateOn(task, folder, nodeId) ?? "unknown") === "unknown"
-    return dataOf(reader, server, isUnknown ? Serves.Facts : factsOn(task, folder, nodeId))
+    return dataOf(reader, server, isUnknown ? Serves.Facts : reportedFacts(task, folder, nodeId))
   }
   const askers = askersFor(reader, task)
   return holders.find((holder) =>

@@ -24,11 +24,11 @@ import { putFolderHome } from "./homes.ts"
 import {
   canAnswer,
   databaseFoldersOf,
-  factsOn,
   folderHomeOf,
   guardedFolders,
   homeFacts,
   mountingSpec,
+  reportedFacts,
   scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
@@ -122,6 +122,8 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
     return seen && ((tx) => putFolderHome(tx, task, seen))
   }
 
+  // An empty share may be about to get its first server.
+  const answer = report.facts?.Storage === "network" ? ownLook : look
   const wasEmptied = task.Folders?.Emptied?.includes(path) ?? false
   const isEmptied = isHome
     ? State === "empty" && isSameWhenEmpty(home, path, report.facts) && scriptedFoldersOf(reader, task).includes(path)
@@ -130,7 +132,7 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
     const isSame =
       isEmptied === wasEmptied &&
       State === stateOn(task, path, nodeId) &&
-      isEqualSpec(look.Facts ?? {}, factsOn(task, path, nodeId) ?? {})
+      isEqualSpec(answer.Facts ?? {}, reportedFacts(task, path, nodeId) ?? {})
     // Files that appear on another node are somebody's copy, unless the facts say otherwise.
     const isUnproven =
       State === "filled" &&
@@ -139,7 +141,7 @@ function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: T
       compareFolders(homeFacts(task, home, path), look.Facts) === "unknown"
     if (isSame || isUnproven || State === "unknown") return undefined
   }
-  const Folders = withLooks(task.Folders ?? { Answers: {} }, path, [[nodeId, look]])
+  const Folders = withLooks(task.Folders ?? { Answers: {} }, path, [[nodeId, answer]])
   const Emptied = [...(Folders.Emptied ?? []).filter((other) => other !== path), ...(isEmptied ? [path] : [])]
   const refilled = isHome && State === "filled" ? homeAfterLook(home, path, look) : undefined
   return (tx) => {

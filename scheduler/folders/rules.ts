@@ -70,8 +70,12 @@ export const folderHomeOf = (reader: Reader, { ServiceID, Slot = 0 }: Task): Fol
 export const stateOn = ({ Folders }: Task, path: string, nodeId: string): FolderState | undefined =>
   Folders?.Answers[path]?.[nodeId]
 
-export const factsOn = ({ Folders }: Task, path: string, nodeId: string): FolderFacts | undefined =>
+export const reportedFacts = ({ Folders }: Task, path: string, nodeId: string): FolderFacts | undefined =>
   Folders?.Facts?.[path]?.[nodeId]
+
+/** Only of a folder with files. */
+export const factsOn = (task: Task, path: string, nodeId: string): FolderFacts | undefined =>
+  stateOn(task, path, nodeId) === "filled" ? reportedFacts(task, path, nodeId) : undefined
 
 /** Rule 2. Higher is better. An empty folder beats a missing one: somebody has prepared it, or another project uses it. */
 export function filesScore(spec: ServiceSpec, use: FolderUse, state: FolderState | undefined): number {

@@ -2,10 +2,10 @@
 
 import { type Instant, seconds } from "../../core/instant.ts"
 import type { FolderLook, FolderSurvey } from "../../core/model/data/folders.ts"
-import type { Node } from "../../core/model/node.ts"
-import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
 import { serverOfService } from "../../core/model/data/servers.ts"
+import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
+import { isBeingSurveyed, isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"

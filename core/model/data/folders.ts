@@ -43,7 +43,7 @@ export function compareFolders(a: FolderFacts = {}, b: FolderFacts = {}): Folder
   return onNetwork === 1 ? "shared" : "twin"
 }
 
-/** A node's answer about a folder. Only one with files has facts. */
+/** A node's answer about a folder. It has facts if it has files, or is an empty share. */
 export interface FolderLook {
   readonly State: FolderState
   readonly Facts?: FolderFacts

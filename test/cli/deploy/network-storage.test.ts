@@ -193,6 +193,19 @@ it("a database still waits after the day that orphans other tasks", async () => 
   expect(servers()).toEqual([home])
 })
 
+it("of two projects that are deployed onto an empty share, one starts", async () => {
+  const prepare = ({ cluster }: Shop) => {
+    for (const host of workers) cluster.world.host(host)?.engine.putHostFolder("/mnt/db", folder(), nfs())
+  }
+  const { shop, most } = await site({ ...forms["a folder on NFS"], prepare })
+  await shop.does("compose down --yes")
+  prepare(shop)
+  for (const name of ["one", "two"]) await shop.does(`deploy --detach -p ${name}`)
+  shop.cluster.run("2m")
+  expect([...shop.cluster.running("one_db"), ...shop.cluster.running("two_db")]).toHaveLength(1)
+  expect(most()).toBe(1)
+})
+
 describe("nothing waits for", () => {
   it("a volume of another driver", async () => {
     const volumes = { data: { driver_opts: { type: "tmpfs", device: "tmpfs" } } }
