@@ -65,7 +65,13 @@ export async function startFleet({
       hosts.map(async (machine, index) => {
         await withSetups[index]?.boot()
         const flags = [...(withSetups[index]?.engineFlags ?? []), ...engineFlags, ...engineFlagsAt(index)]
-        return await startDockerd({ machine, hostname: nodeName(index, managers), flags })
+        const variables = Object.entries(withSetups[index]?.environment ?? {}).map((variable) => variable.join("="))
+        return await startDockerd({
+          machine,
+          hostname: nodeName(index, managers),
+          flags,
+          wrapper: ["env", ...variables],
+        })
       }),
     )
     for (const one of started) if (one.status === "fulfilled") engines.push(one.value)
@@ -77,8 +83,12 @@ export async function startFleet({
       const machine = hosts[index]
       const { socketPath = "" } = engines[index] ?? {}
       const swarm = as === "swarm" ? { swarm: socketPath } : {}
-      const { flags = [], ...others } = settings?.(index) ?? {}
-      const all = { ...others, flags: [...(withSetups[index]?.daemonFlags ?? []), ...flags] }
+      const { flags = [], env, ...others } = settings?.(index) ?? {}
+      const all = {
+        ...others,
+        env: { ...withSetups[index]?.environment, ...env },
+        flags: [...(withSetups[index]?.daemonFlags ?? []), ...flags],
+      }
       return { engine: `unix://${socketPath}`, ...swarm, ...all, ...(machine && { machine }) }
     }
     cluster = await LiveCluster.start({ managers, workers, place })

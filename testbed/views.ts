@@ -48,7 +48,16 @@ export interface ContainerView extends Schema.Schema.Type<typeof ContainerView> 
 
 const list = <S extends Schema.Codec<unknown, unknown>>(schema: S) => Schema.decodeUnknownSync(Schema.Array(schema))
 
+const Forced = Schema.Struct({ ForceUpdate: optional(Schema.Number) })
+
+/** With the count of their forced updates. */
+export const forcedServicesOf = list(
+  Schema.Struct({ ID: Schema.String, Spec: Schema.Struct({ Name: Schema.String, TaskTemplate: Forced }) }),
+)
+
 const PlacedTask = Schema.Struct({
+  ID: Schema.String,
+  Spec: optional(Forced),
   ServiceID: optional(Schema.String),
   NodeID: optional(Schema.String),
   DesiredState: Schema.String,

@@ -3,10 +3,12 @@
 //   [--as swarm --faults 0]: the calm part on Docker's own swarm; [--mode dnsrr]: on Drydock in the same way
 // Hosts with a real engine each. Users deploy, scale and drain all the time, while clients ask every service by name and
 // on its published port. In calm times no request may fail. Then hosts fail, and only what was at them may.
+// While only a daemon or an engine is away, its containers have to go on serving.
 
 import { Random } from "../../core/random.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { startFleet } from "../../testbed/fleet.ts"
+import { liveRestoreAt } from "../../testbed/redeploy/faults.ts"
 import { play } from "../../testbed/redeploy/play.ts"
 import { drawSetups } from "../../testbed/setups/apply.ts"
 import { interrupted } from "./interrupted.ts"
@@ -15,7 +17,7 @@ import { readOptions } from "./options.ts"
 const seed = String(Date.now() % 1_000_000)
 const usual = {
   minutes: 2,
-  faults: 4,
+  faults: 7,
   seed,
   managers: 1,
   workers: 4,
@@ -34,7 +36,7 @@ async function main(): Promise<boolean> {
   log(`seed ${options.seed}, set-ups: ${setups || "none"}`)
   const as = options.as === "swarm" ? "swarm" : "drydock"
   const isPublished = as === "drydock" && options.mode === "vip"
-  const fleet = await startFleet({ ...options, as, setups })
+  const fleet = await startFleet({ ...options, as, setups, ...(as === "drydock" && { engineFlagsAt: liveRestoreAt }) })
   let ok = false
   try {
     const random = new Random(options.seed)

@@ -8,8 +8,11 @@ import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/http/json.ts"
 import { missingSource } from "../engine/docker/files.ts"
 import { mountTmpfs, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
+import { hostCommand } from "../network/driver/commands.ts"
 import { smallConnectionTable } from "../network/driver/connection-limits.ts"
+import { ingressBridge } from "../network/driver/ingress-network.ts"
 import { hostFeatures, missingFeatures, missingForOverlay } from "../network/driver/support.ts"
+import { dockerZone, hasFirewalld, zoneOf } from "../network/host/firewalld.ts"
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
 import { type DaemonConfig, type EngineChoice, type HostPort, showHostPort } from "./config.ts"
@@ -45,6 +48,7 @@ export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<Hos
       Effect.sync(() => checkAddress(config.advertiseAddr)),
       Effect.sync(checkClock),
       config.engine.type === "simulated" ? Effect.succeed([]) : checkNetworks,
+      config.engine.type === "simulated" ? Effect.succeed([]) : checkFirewalld,
     ]),
     (findings) => findings.flat(),
   )
@@ -264,6 +268,25 @@ const checkNetworks: Effect.Effect<ReadonlyArray<HostCheck>> = Effect.suspend(()
     ],
   })
 })
+
+const checkFirewalld: Effect.Effect<ReadonlyArray<HostCheck>> = Effect.gen(function* () {
+  if (!(yield* hasFirewalld)) return []
+  const zone = (yield* zoneOf(ingressBridge)) ?? dockerZone
+  const zones = yield* hostCommand("firewall-cmd", ["--get-zones"])
+  if (!zones.split(/\s+/).includes(zone))
+    return [
+      warning(
+        `firewalld runs, and has no zone ${zone}: published ports may hang between nodes`,
+        `restart Docker, which creates that zone, or put ${ingressBridge} into a zone that forwards its packets`,
+      ),
+    ]
+  const place = zone === dockerZone ? `the daemon keeps ${ingressBridge} in` : `${ingressBridge} stays in`
+  return [ok(`firewalld runs: ${place} the zone ${zone}. Open TCP port 2377 and UDP port 4789 for other nodes`)]
+}).pipe(
+  Effect.catch(({ message }) =>
+    Effect.succeed([warning(`cannot ask firewalld: ${message}`, "check it with 'firewall-cmd --state'")]),
+  ),
+)
 
 /** Certificates have dates: a clock that was never set makes every one of them invalid. */
 const earliestClock = Date.parse("2026-01-01T00:00:00Z")

@@ -8,8 +8,18 @@ import type { Failure } from "./clients.ts"
 import type { Shop } from "./shop.ts"
 import type { TaskWatch } from "./task-watch.ts"
 
-const kinds = ["daemon killed", "engine killed", "host cut off", "host lost"] as const
+/** These leave the host's containers running. */
+const partialKinds = ["daemon killed", "engine killed with live restore", "daemon stalled", "engine stalled"] as const
+const kinds = [...partialKinds, "engine killed", "host cut off", "host lost"] as const
 type Kind = (typeof kinds)[number]
+
+const isPartial = (kind: Kind): boolean => partialKinds.some((partial) => partial === kind)
+
+/** Too short for a node to be marked down, long enough if its daemon is killed, and long enough in any case. */
+const partial_ms = [2_000, 20_000, 90_000]
+
+/** For `FleetOptions.engineFlagsAt`. */
+export const liveRestoreAt = (index: number): ReadonlyArray<string> => (index % 2 === 1 ? ["--live-restore"] : [])
 
 /** What became of one host. Times since 1970, in milliseconds. */
 interface Fault {
@@ -37,13 +47,14 @@ export class HostFaults {
   async next(length_ms: number): Promise<Fault | undefined> {
     const { cluster } = this.#shop.fleet
     const able = cluster.managers.length < 3 ? cluster.nodes.slice(cluster.managers.length) : cluster.nodes.slice(1)
-    const node = this.#random.pick(able)
     // Each kind comes in turn.
     const kind = kinds[this.faults.length % kinds.length]
+    const hasLiveRestore = (one: NodeProcess): boolean => liveRestoreAt(cluster.nodes.indexOf(one)).length > 0
+    const node = this.#random.pick(kind === "engine killed with live restore" ? able.filter(hasLiveRestore) : able)
     if (node === undefined || kind === undefined) return undefined
     const fault: Fault = { kind, node: node.name, began: Date.now(), healed: Number.POSITIVE_INFINITY }
     this.faults.push(fault)
-    await this.#play(kind, node, length_ms)
+    await this.#play(kind, node, isPartial(kind) ? (this.#random.pick(partial_ms) ?? 0) : length_ms)
     await answering(node)
     await eventually(`${node.name} is ready again`, async () => {
       const nodes = nodesOf(await cluster.nodes[0]?.get("/nodes"))
@@ -60,10 +71,12 @@ export class HostFaults {
     return this.faults.some(({ kind, node, began, healed }) => {
       const isAtTheTime = failure.began + failure.took_ms >= began && failure.began <= healed + known_ms
       if (!isAtTheTime) return false
-      // Containers go on without their daemon, and so do their connections. But names have to be asked elsewhere, which takes
-      // longer, and the kernel is not told which tasks end.
-      if (kind === "daemon killed")
-        return failure.node === node && (failure.reason.startsWith("query") || !watch.isActive(taskAddress, asked))
+      if (isPartial(kind)) {
+        // Containers go on without their daemon or engine. But without its daemon, the kernel is not told which tasks end.
+        const isUninformed = failure.node === node && kind.startsWith("daemon")
+        if (isUninformed && !watch.isActive(service, taskAddress, asked + failure.took_ms)) return true
+        return watch.hadNoTask(service, asked - known_ms, asked + known_ms)
+      }
       if (failure.node === node) return true
       // A connection that is kept open stays with its task until that has ended.
       return watch.mayLead(service, taskAddress, node, isKept ? 0 : asked - known_ms, asked)
@@ -78,10 +91,18 @@ export class HostFaults {
       await pause(length_ms)
       return this.#cut(node, false)
     }
-    if (kind !== "engine killed") await node.end("SIGKILL")
+    if (kind.endsWith("stalled")) {
+      const pid = kind === "engine stalled" ? engine?.pid : node.pid
+      if (pid === undefined) throw new Error(`nothing runs on ${node.name} that could stall`)
+      process.kill(pid, "SIGSTOP")
+      await pause(length_ms)
+      process.kill(pid, "SIGCONT")
+      return
+    }
+    if (!kind.startsWith("engine killed")) await node.end("SIGKILL")
     if (kind !== "daemon killed") await engine?.kill()
     if (kind === "host lost") this.#cut(node, true)
-    await pause(kind === "host lost" ? length_ms : length_ms / 10)
+    await pause(kind === "engine killed" ? length_ms / 10 : length_ms)
     if (kind === "host lost") this.#cut(node, false)
     await engine?.start()
     node.start()

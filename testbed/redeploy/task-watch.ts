@@ -1,11 +1,12 @@
 import { setTimeout as pause } from "node:timers/promises"
 import type { Fleet } from "../fleet.ts"
-import { nodesOf, placedTasksOf, servicesOf } from "../views.ts"
+import { forcedServicesOf, nodesOf, placedTasksOf } from "../views.ts"
 
 const poll_ms = 250
 
 /** A task that the cluster sends new requests to. */
 interface ActiveTask {
+  readonly id: string
   readonly service: string
   readonly node: string
   readonly addresses: ReadonlyArray<string>
@@ -15,6 +16,8 @@ interface ActiveTask {
 interface Look {
   readonly at: number
   readonly active: ReadonlyArray<ActiveTask>
+  /** Those that were given up with their node, and have to keep their traffic while no other task serves. */
+  readonly lost: ReadonlyArray<ActiveTask>
 }
 
 /** Remembers where the cluster sent requests, and when. */
@@ -23,25 +26,49 @@ export class TaskWatch {
 
   async run({ cluster }: Fleet, signal: AbortSignal): Promise<void> {
     const [manager] = cluster.nodes
-    const nodes = new Map(nodesOf(await manager?.get("/nodes")).map((node) => [node.ID, node.Description.Hostname]))
-    const services = new Map(servicesOf(await manager?.get("/services")).map(({ ID, Spec }) => [ID, Spec.Name]))
     while (!signal.aborted) {
       const at = Date.now()
-      const { body } = (await manager?.call("GET", "/tasks")) ?? {}
-      const active = (Array.isArray(body) ? placedTasksOf(body) : []).flatMap((task) => {
-        if (task.Status.State !== "running" || task.DesiredState !== "running") return []
-        const { NodeID = "", ServiceID = "", addresses } = task
-        return [{ service: services.get(ServiceID) ?? "", node: nodes.get(NodeID) ?? "", addresses }]
-      })
-      if (Array.isArray(body)) this.#looks.push({ at, active })
+      const paths = ["/tasks", "/nodes", "/services"]
+      const lists = await Promise.all(paths.map(async (path) => (await manager?.call("GET", path))?.body))
+      if (lists.every(Array.isArray)) this.#note(at, lists)
       await pause(poll_ms)
     }
   }
 
-  /** Whether the cluster sent requests to this address at some time. */
-  isActive(address: string | undefined, time: number): boolean {
-    const look = this.#looks.findLast(({ at }) => at <= time)
-    return address !== undefined && (look?.active.some(({ addresses }) => addresses.includes(address)) ?? false)
+  #note(at: number, [taskList, nodeList, serviceList]: ReadonlyArray<unknown>): void {
+    const [nodes, services] = [nodesOf(nodeList), forcedServicesOf(serviceList)]
+    const before = this.#looks.at(-1)
+    const [active, lost]: [Array<ActiveTask>, Array<ActiveTask>] = [[], []]
+    for (const { ID: id, NodeID, ServiceID, DesiredState, Status, Spec, addresses } of placedTasksOf(taskList)) {
+      const node = nodes.find(({ ID }) => ID === NodeID)
+      const service = services.find(({ ID }) => ID === ServiceID)
+      if (Status.State !== "running" || node === undefined || service === undefined) continue
+      const task = { id, service: service.Spec.Name, node: node.Description.Hostname, addresses }
+      const hadTraffic = [...(before?.active ?? []), ...(before?.lost ?? [])].some((known) => known.id === id)
+      const isUntouched =
+        node.Spec.Availability !== "drain" && Spec?.ForceUpdate === service.Spec.TaskTemplate.ForceUpdate
+      if (DesiredState === "running") active.push(task)
+      else if (DesiredState === "shutdown" && node.Status.State === "down" && hadTraffic && isUntouched) lost.push(task)
+    }
+    this.#looks.push({ at, active, lost })
+  }
+
+  /** Whether the cluster sent a service's requests to this address at some time. */
+  isActive(service: string, address: string | undefined, time: number): boolean {
+    const { active = [] } = this.#looks.findLast(({ at }) => at <= time) ?? {}
+    return active.some((task) => task.service === service && task.addresses.includes(address ?? ""))
+  }
+
+  /** Whether a service had no task for its requests, not even a lost one, at some time between these. */
+  hadNoTask(service: string, from: number, to: number): boolean {
+    return this.#between(from, to).some(
+      ({ active, lost }) => ![...active, ...lost].some((task) => task.service === service),
+    )
+  }
+
+  #between(from: number, to: number): ReadonlyArray<Look> {
+    const last = this.#looks.findLastIndex(({ at }) => at <= from)
+    return this.#looks.slice(Math.max(last, 0)).filter(({ at }) => at <= to)
   }
 
   /**
@@ -49,9 +76,7 @@ export class TaskWatch {
    * forgets connections that are refused, and then it may have been any of the service's.
    */
   mayLead(service: string, address: string | undefined, node: string, from: number, to: number): boolean {
-    const last = this.#looks.findLastIndex(({ at }) => at <= from)
-    return this.#looks.slice(Math.max(last, 0)).some(({ at, active }) => {
-      if (at > to) return false
+    return this.#between(from, to).some(({ active }) => {
       const own = active.filter((task) => task.service === service)
       const led = address === undefined ? own : own.filter(({ addresses }) => addresses.includes(address))
       return led.some((task) => task.node === node) || (address === undefined && own.length === 0)

@@ -46,6 +46,7 @@ const missingPrograms = ({ programs = [] }: HostSetup): ReadonlyArray<string> =>
 export class HostWithSetups {
   readonly engineFlags: ReadonlyArray<string>
   readonly daemonFlags: ReadonlyArray<string>
+  readonly environment: Readonly<Record<string, string>>
   readonly #setups: ReadonlyArray<HostSetup>
   readonly #over = new AbortController()
   #host: TestHost
@@ -56,6 +57,7 @@ export class HostWithSetups {
       (await promisify(execFile)(...within(machine.namespace, "sh", ["-c", script]))).stdout
     this.#host = { name, machine, engine: undefined, sh }
     this.#setups = chosen
+    this.environment = Object.assign({}, ...chosen.map(({ environment }) => environment?.(this.#host)))
     this.engineFlags = chosen.flatMap(({ engineFlags = [] }) => engineFlags)
     this.daemonFlags = chosen.flatMap(({ daemonFlags = [] }) => daemonFlags)
   }

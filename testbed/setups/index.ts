@@ -1,6 +1,7 @@
 import { behindProxy } from "./behind-proxy.ts"
 import { routedHosts, smallMtu } from "./cloud-networks.ts"
 import { containerdStore, nftablesEngine } from "./docker-29.ts"
+import { firewalld } from "./firewalld.ts"
 import { udpClients, webSocketClients } from "./long-lived-clients.ts"
 import { lostDisk } from "./lost-disk.ts"
 import { deadNameServer, ownDns } from "./name-servers.ts"
@@ -29,6 +30,7 @@ export const setups: ReadonlyArray<HostSetup> = [
   upgradedEngine,
   lostDisk,
   ufw,
+  firewalld,
   nftFirewall,
   ownDns,
   deadNameServer,

@@ -26,6 +26,8 @@ export interface HostSetup {
   readonly engineFlags?: ReadonlyArray<string>
   /** More options of the host's daemon. */
   readonly daemonFlags?: ReadonlyArray<string>
+  /** More variables of the host's engine and daemon. */
+  readonly environment?: (host: TestHost) => Readonly<Record<string, string>>
   /** How the hosts are connected, if not by one switch. */
   readonly lan?: "routed"
   /** How the redeploy test creates its network on such hosts. */

@@ -73,7 +73,7 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
     read: (type) =>
       Effect.gen(function* () {
         const text = yield* textOf(request)
-        if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge)
+        if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge(text))
         const read = yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
         // Validation takes as long again. Timers and links get their turn between the first and the second pause.
         if (text.length > piece_bytes) yield* Effect.andThen(Effect.yieldNow, Effect.yieldNow)
@@ -106,7 +106,12 @@ const isTrue = (text: string): boolean => !["", "0", "no", "false", "none"].incl
 
 const cutShort = apiError(413, "request body too large or incomplete")
 
-export const tooLarge = rpcError("Unknown", "raft: raft message is too large and can't be sent")
+/** In Docker's words. A range of ports looks short to its user, so it is named if it is the likely cause. */
+export function tooLarge(spec: string): ApiError {
+  const ports = spec.split('"TargetPort"').length - 1
+  const cause = `: the service publishes ${ports} ports, and each counts towards the ${limits.specBytes / 2 ** 20} MiB of its spec. Publish at most 20000, or use the host's network`
+  return rpcError("Unknown", `raft: raft message is too large and can't be sent${ports > 20_000 ? cause : ""}`)
+}
 
 /** The body's text, or "{}" if there is none. The Content-Type must be JSON. */
 const textOf = (request: HttpServerRequest): Effect.Effect<string, ApiError> =>

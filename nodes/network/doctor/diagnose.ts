@@ -23,6 +23,8 @@ export interface NetworkReport {
    * Absent before 0.10.0.
    */
   readonly losesFullPacketsTo?: ReadonlyArray<string>
+  /** The same for the nodes whose tasks get no small ones either. Absent before 0.12.0. */
+  readonly losesAllPacketsTo?: ReadonlyArray<string>
 }
 
 export interface PeerReport {
@@ -87,6 +89,7 @@ export function diagnose(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<stri
     ...blocked(pairs),
     ...cut(pairs),
     ...cutPorts(nodes),
+    ...blockedPorts(connected, pairs),
   ]
 }
 
@@ -159,5 +162,18 @@ function cutPorts(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
     const lost = nodes.filter(({ nodeId }) => report?.losesFullPacketsTo?.includes(nodeId)).map((node) => node.name)
     if (lost.length === 0) return []
     return `the published ports of ${name} lose full packets on the way to tasks on ${lost.join(", ")}, so large requests fail: check the MTU and the firewalls on that path, or start the daemon of ${name} with --data-path tunnel`
+  })
+}
+
+/** Hosts that reach each other, but do not forward to their tasks. */
+function blockedPorts(nodes: ReadonlyArray<ExaminedNode>, pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
+  return nodes.flatMap((target) => {
+    const isExplained = (other: ExaminedNode): boolean =>
+      pairs.some(
+        ({ from, to, peer }) => peer.received_bytes === 0 && [from, to].every((one) => one === other || one === target),
+      )
+    const sources = nodes.filter((one) => one.report?.losesAllPacketsTo?.includes(target.nodeId) && !isExplained(one))
+    if (sources.length === 0) return []
+    return `the published ports of ${sources.map(({ name }) => name).join(", ")} do not reach the tasks on ${target.name}: let the firewall there forward packets on the interface dd-ingress. With firewalld, that belongs in the zone docker`
   })
 }

@@ -15,7 +15,7 @@ import { isNameServer } from "../names/exchange.ts"
 import { type Peer, vxlanPort } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 import type { NetworkReport } from "./diagnose.ts"
-import { losesFullPackets } from "./full-packets.ts"
+import { lostPackets } from "./full-packets.ts"
 import { encodeProbe, largestProbe, probeSizes, smallestProbe } from "./probe.ts"
 
 type ExaminedDriver = Pick<NetworkDriver, "view" | "containerAddresses" | "answers" | "underlay">
@@ -84,16 +84,23 @@ export class NetworkExaminer {
       yield* Effect.delay(send, learning_ms)
     }).pipe(orReport("cannot send probes"))
 
-  /** Sends full packets to one task of each node, the way that published ports do. */
-  readonly probePorts = (networkId: string): Effect.Effect<Pick<NetworkReport, "losesFullPacketsTo">> =>
+  /** Sends full packets to the tasks of each node, the way that published ports do. */
+  readonly probePorts = (
+    networkId: string,
+  ): Effect.Effect<Pick<NetworkReport, "losesFullPacketsTo" | "losesAllPacketsTo">> =>
     Effect.promise(async () => {
       const own = ownPeer(this.#view, this.#nodeId, networkId)
       if (own === undefined || !this.#view.network(networkId)?.Spec.Ingress) return {}
       const local = localAddressOf(own, this.#driver.underlay().nat)
       const active = this.#view.endpoints(networkId).filter(({ isActive, address }) => isActive && address !== "")
-      const tasks = new Map(active.map(({ nodeId, address }) => [nodeId, address]))
-      const lost = [...tasks].map(async ([nodeId, task]) => ((await losesFullPackets(local, task)) ? [nodeId] : []))
-      return { losesFullPacketsTo: (await Promise.all(lost)).flat() }
+      const nodes = [...new Set(active.map(({ nodeId }) => nodeId))]
+      const tasksOn = (id: string) =>
+        active.flatMap(({ nodeId, address }) => (nodeId === id ? address : [])).slice(0, 3)
+      const lost = await Promise.all(nodes.map((id) => lostPackets(local, tasksOn(id))))
+      return {
+        losesFullPacketsTo: nodes.filter((_, at) => lost[at] === "full"),
+        losesAllPacketsTo: nodes.filter((_, at) => lost[at] === "all"),
+      }
     })
 
   readonly report = (networkId: string, round: number): Effect.Effect<NetworkReport, HostNetworkError> =>

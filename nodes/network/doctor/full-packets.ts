@@ -1,5 +1,5 @@
 import { createSocket } from "node:dgram"
-import { taskProbePort } from "../driver/prober.ts"
+import { Prober, taskProbePort } from "../driver/prober.ts"
 
 /** What fills a visitor's packet of 1,500 bytes. */
 const full_bytes = 1_472
@@ -8,14 +8,21 @@ const small_bytes = 1
 const wait_ms = 1_100
 
 /**
- * Whether a task on the ingress network gets small packets from this host, but not full ones. They take the route of a
- * published port, to a closed port of the task, whose kernel refuses those that arrive. If small ones get no response
- * either, the cause is not their size.
+ * Which packets from this host are lost on the way to a node's tasks on the ingress network. They take the route of a
+ * published port, to a closed port of a task, whose kernel refuses those that arrive.
  */
-export async function losesFullPackets(localAddress: string, task: string): Promise<boolean> {
-  const arrives = (size: number): Promise<boolean> => isRefused(localAddress, task, size)
-  if ((await arrives(full_bytes)) || (await arrives(full_bytes))) return false
-  return arrives(small_bytes)
+export async function lostPackets(
+  localAddress: string,
+  tasks: ReadonlyArray<string>,
+): Promise<"none" | "full" | "all"> {
+  const arrives = (size: number): Promise<boolean> => isRefused(localAddress, tasks[0] ?? "", size)
+  if (await arrives(full_bytes)) return "none"
+  // One task alone may just have exited, or have a firewall that drops datagrams.
+  const prober = new Prober(tasks.map((host) => ({ host, port: taskProbePort, localAddress })))
+  const isReachable = prober.mayBeReachable().then((answers) => answers || prober.mayBeReachable())
+  if (await arrives(full_bytes)) return "none"
+  if (await arrives(small_bytes)) return "full"
+  return (await isReachable) ? "none" : "all"
 }
 
 const isRefused = (localAddress: string, host: string, size: number): Promise<boolean> =>

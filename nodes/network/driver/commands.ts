@@ -19,7 +19,7 @@ export interface CommandPlace {
 
 /** Runs a program. Succeeds with what it printed. */
 export const hostCommand = (
-  program: "ip" | "bridge" | "nft" | "iptables" | "conntrack" | "sh",
+  program: "ip" | "bridge" | "nft" | "iptables" | "conntrack" | "firewall-cmd" | "sh",
   args: ReadonlyArray<string>,
   { input = "", pid, namespace = pid === undefined ? undefined : `/proc/${pid}/ns/net` }: CommandPlace = {},
 ): Effect.Effect<string, HostNetworkError> =>

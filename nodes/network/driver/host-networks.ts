@@ -6,6 +6,7 @@ import * as Semaphore from "effect/Semaphore"
 import { orReport } from "../../../core/or-report.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { bridgesWithoutNat, missingNatAdvice } from "../host/engine-nat.ts"
+import { FirewalldZone } from "../host/firewalld.ts"
 import { HostKeeper } from "../host/keeper.ts"
 import { type HostKernel, hostKernel } from "../host/kernel.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
@@ -24,7 +25,7 @@ import { detectFailures, FailureDetector, type PeerAddresses, type Probe } from 
 import { FlowMover } from "./flow-mover.ts"
 import { HostNames } from "./host-names.ts"
 import { HostWarnings } from "./host-warnings.ts"
-import { type IngressNetwork, ingressDevice, makeIngressNetwork } from "./ingress-network.ts"
+import { type IngressNetwork, ingressBridge, ingressDevice, makeIngressNetwork } from "./ingress-network.ts"
 import { isMislearnt } from "./learnt-macs.ts"
 import { bridgeName, deviceName, strayBridges } from "./overlay.ts"
 import { PendingChanges } from "./pending-changes.ts"
@@ -73,6 +74,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly #containerNames: ContainerNames
   readonly #flows: FlowMover
   readonly #limits: ConnectionLimits
+  /** Undefined for a kernel that was passed in. */
+  readonly #zone: FirewalldZone | undefined
   /** The engine's bridge of each network that containers here are on, by network ID. */
   readonly #bridges = new Map<string, string>()
   /** The index that each of those bridges had when it was connected. */
@@ -123,6 +126,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#containerNames = new ContainerNames({ view, nodeId, warnings, isRunning })
     this.#flows = new FlowMover(view, features)
     this.#limits = new ConnectionLimits({ warn })
+    this.#zone = options.kernel ? undefined : new FirewalldZone(ingressBridge, warn)
   }
 
   readonly bridge = (networkId: string): Bridge | undefined => describeBridge(this.view, networkId, this.#options)
@@ -200,6 +204,16 @@ class HostNetworks implements NetworkDriver, KeptHost {
     const moveFlows = this.#flows.setRoutes(routes)
     await this.#run(Effect.andThen(this.#isWaiting ? this.#reachManagers : this.#keepOrWarn, this.#attachAll))
     void this.#run(moveFlows)
+    this.#keepZone()
+  }
+
+  get #isZoneDue(): boolean {
+    return this.#zone?.isDue === true && this.#present.has(ingressBridge)
+  }
+
+  /** Nothing waits for this, because firewalld is slow. */
+  #keepZone(): void {
+    if (this.#zone && this.#isZoneDue) void this.#run(this.#zone.keep)
   }
 
   get applied(): Effect.Effect<void> {
@@ -255,6 +269,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
       Effect.andThen(this.#devices.withPermit(this.#names.service.stop)),
       Effect.andThen(this.#keepOrWarn),
       Effect.andThen(this.#warnings.attempt(standbyRules, this.#standby.leave)),
+      Effect.andThen(this.#zone?.leave ?? Effect.void),
     )
   })
 
@@ -332,11 +347,15 @@ class HostNetworks implements NetworkDriver, KeptHost {
   }
 
   get isDue(): boolean {
-    if (this.#warnings.isFailing || this.#names.service.isBroken) return true
+    if (this.#warnings.isFailing || this.#names.service.isBroken || this.#isZoneDue) return true
     return JSON.stringify(this.#options.underlay()) !== this.#keptUnderlay
   }
 
   readonly isAffectedBy = (event: HostEvent): boolean => {
+    if (event.type === "firewalld") {
+      this.#zone?.changed()
+      return this.#isZoneDue
+    }
     if (event.type !== "unrouted") return event.type === "changed" || isMislearnt(this.view, event)
     return this.view.networks.some((id) => this.view.endpointAt(id, event.address)?.nodeId === this.#options.nodeId)
   }
@@ -348,6 +367,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
       this.#mustRead = true
       this.#mayLackNat = true
       yield* this.#keepOrWarn
+      this.#keepZone()
       yield* this.#devices.withPermit(this.#names.service.repair)
       yield* this.#attachAll
       yield* this.#warnings.attempt(standbyRules, this.#standby.repair)

@@ -2,8 +2,9 @@ import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import { parseAddress } from "../../../core/ip.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
-import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
+import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 import { type HostChange, unknownMac } from "./changes.ts"
+import { inPortions } from "./large-maps.ts"
 import { parseRoutes, routesFile, routesFile_bytes_max } from "./routes.ts"
 import { type Device, type HostState, withFamily } from "./state.ts"
 import { type HostEvent, watchKernel } from "./watch.ts"
@@ -79,7 +80,11 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
         case "bridge":
           return Effect.asVoid(hostCommand(program, ["-force", "-batch", "-"], { input, ...where }))
         case "nft":
-          return Effect.asVoid(hostCommand(program, ["-f", "-"], { input, ...where }))
+          return Effect.catch(applyRules(input, pid), (error) =>
+            error.message.includes("Message too long")
+              ? Effect.forEach(inPortions(input), (portion) => applyRules(portion, pid), { discard: true })
+              : Effect.fail(error),
+          )
         case "iptables":
           return Effect.asVoid(hostCommand("sh", ["-ec", lines.map((line) => `iptables -w ${line}`).join("\n")], where))
         case "sysctl":

@@ -6,6 +6,8 @@ import { reportUnless } from "../../../core/unexpected.ts"
 /** What the kernel reports of the things that the driver keeps on a host. */
 export type HostEvent =
   | { readonly type: "changed" }
+  /** firewalld has changed its rules, as in a reload. */
+  | { readonly type: "firewalld" }
   /** The routing rule for a container's address was removed, as the driver does after each task. */
   | { readonly type: "unrouted"; readonly address: string }
   /** A VXLAN device has learnt behind which host a MAC address is. */
@@ -37,6 +39,8 @@ export function parseHostEvent(line: string): HostEvent | undefined {
   if (host && device && mac) return { type: "learnt", device, mac, host }
   const [, address] = /^\[RULE\]Deleted 31998:\s+from ([\d.]+)/.exec(line) ?? []
   if (address) return { type: "unrouted", address }
+  if (/^\w+ (table|chain|rule) (inet firewalld|ip filter FORWARD_(IN_)?ZONES)\b/.test(line))
+    return { type: "firewalld" }
   return changes.some((pattern) => pattern.test(line)) ? { type: "changed" } : undefined
 }
 

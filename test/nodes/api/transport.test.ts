@@ -165,6 +165,12 @@ describe("bodies", () => {
     })
   })
 
+  test("that are too large because of their ports say so", async () => {
+    const Ports = Array.from({ length: 65_535 }, (_, i) => ({ TargetPort: i + 1, PublishedPort: i + 1 }))
+    const { text } = await ask("POST", "/services/create", { body: { EndpointSpec: { Ports } } })
+    expect(text).toContain("can't be sent: the service publishes 65535 ports")
+  })
+
   test("that nest beyond all measure are refused", async () => {
     const body = `${"[".repeat(100_000)}${"]".repeat(100_000)}`
     expect(await ask("POST", "/services/create", { body })).toMatchObject({

@@ -27,6 +27,20 @@ describe("what is wrong with a network is said in one sentence", () => {
   it.each<readonly [string, ReadonlyArray<ExaminedNode>, ReadonlyArray<string>]>([
     ["nothing", cluster(), []],
     [
+      "a firewall that forwards nothing to tasks",
+      cluster(undefined, { a: { losesAllPacketsTo: ["b"] }, c: { losesAllPacketsTo: ["b"] } }),
+      [
+        expect.stringContaining(
+          "the published ports of a, c do not reach the tasks on b: let the firewall there forward",
+        ),
+      ],
+    ],
+    [
+      "a closed VXLAN port, which explains that too",
+      cluster((from, to) => (from === "a" && to === "b" ? 0 : 1_450), { a: { losesAllPacketsTo: ["b"] } }),
+      [`no packet from a arrives at b: ${open}`],
+    ],
+    [
       "a node that hears nobody",
       cluster((_, to) => (to === "b" ? 0 : 1_450)),
       [`no packet from other nodes arrives at b: ${open}`],

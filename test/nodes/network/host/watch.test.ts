@@ -45,3 +45,8 @@ test("what a VXLAN device learns is passed on, to be compared with the view", ()
     host: "192.0.2.2",
   })
 })
+
+test("a reload of firewalld is noticed", () => {
+  expect(parseHostEvent("add table inet firewalld")).toEqual({ type: "firewalld" })
+  expect(parseHostEvent("add element inet firewalld banned { 198.51.100.7 }")).toBeUndefined()
+})

@@ -1,0 +1,36 @@
+import type { HostSetup, TestHost } from "./setup.ts"
+
+/** Its configuration and its bus, which are not to be this machine's. */
+const folderOf = ({ machine }: Pick<TestHost, "machine">): string => `/tmp/drydock-firewalld-${machine.namespace}`
+
+export const busOf = (host: Pick<TestHost, "machine">): Readonly<Record<string, string>> => ({
+  DBUS_SYSTEM_BUS_ADDRESS: `unix:path=${folderOf(host)}/bus`,
+})
+
+const busConfiguration = `<busconfig><listen>unix:tmpdir=/tmp</listen><policy context="default">
+  <allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy></busconfig>`
+
+/** The firewall of Fedora and RHEL, open for other nodes. It also sees bridged packets, as with br_netfilter. */
+export const firewalld: HostSetup = {
+  name: "firewalld",
+  programs: ["firewalld", "firewall-cmd", "dbus-daemon"],
+  environment: busOf,
+  boot: async (host) => {
+    const folder = folderOf(host)
+    await host.sh(`set -e
+      export DBUS_SYSTEM_BUS_ADDRESS=${busOf(host).DBUS_SYSTEM_BUS_ADDRESS}
+      mkdir -p ${folder}
+      cp -a /etc/firewalld ${folder}/etc
+      echo '${busConfiguration}' >${folder}/bus.conf
+      dbus-daemon --config-file ${folder}/bus.conf --address "$DBUS_SYSTEM_BUS_ADDRESS" --fork --print-pid >${folder}/pids
+      firewalld --nofork --nopid --system-config ${folder}/etc --log-target console >${folder}/log 2>&1 &
+      echo $! >>${folder}/pids
+      for _ in $(seq 200); do firewall-cmd -q --state && break; sleep 0.5; done
+      firewall-cmd --permanent --add-port 2377/tcp --add-port 4789/udp
+      firewall-cmd --reload
+      sysctl -qw net.bridge.bridge-nf-call-iptables=1`)
+  },
+  remove: async (host) => {
+    await host.sh(`kill -9 $(cat ${folderOf(host)}/pids); rm -rf ${folderOf(host)}`)
+  },
+}
