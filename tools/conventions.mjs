@@ -15,7 +15,9 @@ const rules = [
   },
   {
     pattern: /[eE]ngine\??\.get[<(]|\.(get|post|delete)</,
-    appliesTo: (file) => /^(cli|client|rehearsal|web)\//.test(file) && !/^client\/api\/|\/recording\.ts$/.test(file),
+    // Two files only pass responses on.
+    appliesTo: (file) =>
+      /^(cli|client|rehearsal|web)\//.test(file) && !/^client\/(api\/|poll\.ts$)|\/recording\.ts$/.test(file),
     message: "unchecked response: use a function of client/api",
   },
 ]

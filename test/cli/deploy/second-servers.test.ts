@@ -5,7 +5,10 @@ import { Shop } from "../../support/shop.ts"
 
 const data = "/var/lib/postgresql/data"
 const postgres = (mount: unknown, more = {}) => ({
-  ...{ image: "postgres:16", restart: "always", environment: { POSTGRES_PASSWORD: "x" }, volumes: [mount] },
+  image: "postgres:16",
+  restart: "always",
+  environment: { POSTGRES_PASSWORD: "x" },
+  volumes: [mount],
   ...more,
 })
 const long = { type: "bind", source: "/srv/db", target: data }

@@ -10,8 +10,18 @@ const at = (target: string, place = "/srv/db", isWritable = true) => ({ mounts: 
 const onVolume = (target: string) => ({ mounts: [{ target, place: "/v/_data", isWritable: true, volume: "v" }] })
 
 const standalone = (more: Partial<Writer> = {}): Writer => ({
-  ...{ id: "old", name: "old", labels: {}, image: "postgres:16", imageId: more.image ?? "16", command: [], env: [] },
-  ...{ service: undefined, project: undefined, hasShareLabel: false, isRunning: true, hasRestartPolicy: true },
+  id: "old",
+  name: "old",
+  labels: {},
+  image: "postgres:16",
+  imageId: more.image ?? "16",
+  command: [],
+  env: [],
+  service: undefined,
+  project: undefined,
+  hasShareLabel: false,
+  isRunning: true,
+  hasRestartPolicy: true,
   ...at(data),
   ...more,
 })

@@ -19,7 +19,14 @@ const database = {
   serviceLabels: { ...project, [namespaceLabel]: "shop" },
 }
 const listed = (name: string, labels = {}) => ({
-  ...{ id: name, name, labels, image: "postgres:16", imageId: "16", command: [], env: [], isRunning: true },
+  id: name,
+  name,
+  labels,
+  image: "postgres:16",
+  imageId: "16",
+  command: [],
+  env: [],
+  isRunning: true,
   mounts: [{ target: dataPath, place: "/srv/db", isWritable: true }],
 })
 const own = listed("own", { "com.docker.swarm.node.id": "node1", "com.docker.swarm.service.name": "web" })
