@@ -1,3 +1,4 @@
+import { shellWord } from "../core/shell-word.ts"
 import { type HostPlace, LiveCluster, nodeName } from "./cluster.ts"
 import { type Dockerd, startDockerd } from "./dockerd.ts"
 import { hostState } from "./host-state.ts"
@@ -70,7 +71,7 @@ export async function startFleet({
           machine,
           hostname: nodeName(index, managers),
           flags,
-          wrapper: ["env", ...variables],
+          wrapper: ["env", ...variables.map(shellWord)],
         })
       }),
     )

@@ -1,10 +1,12 @@
+import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { main } from "../../testbed/node-process.ts"
 import { request } from "../../testbed/request.ts"
 import { missingForSetups } from "../../testbed/setups/apply.ts"
-import { busOf } from "../../testbed/setups/firewalld.ts"
+import { firewalldVariables } from "../../testbed/setups/firewalld.ts"
 import { runDrydock } from "../support/processes.ts"
 import { managerCli, quick } from "./manager-cli.ts"
 
@@ -29,12 +31,13 @@ describe.skipIf((missingDockerd() ?? missingForSetups("firewalld")) !== undefine
   const nodeAt = (index: number) => fleet.cluster.nodes[index] ?? expect.unreachable("there is no such node")
 
   /** On the worker, which has the task. */
-  function firewallCmd(...args: ReadonlyArray<string>): Promise<string> {
+  function onWorker(...command: ReadonlyArray<string>): Promise<string> {
     const { machine = expect.unreachable("the node has no host") } = nodeAt(1)
-    const bus = `DBUS_SYSTEM_BUS_ADDRESS=${busOf({ machine }).DBUS_SYSTEM_BUS_ADDRESS}`
-    return fleet.engines[1]?.inNamespace("env", bus, "firewall-cmd", ...args) ?? expect.unreachable("no engine")
+    const engine = fleet.engines[1] ?? expect.unreachable("there is no engine")
+    return engine.inNamespace("env", ...firewalldVariables({ machine }), ...command)
   }
 
+  const firewallCmd = (...args: ReadonlyArray<string>) => onWorker("firewall-cmd", ...args)
   const zone = () => firewallCmd("--get-zone-of-interface=dd-ingress")
   const visit = () => request(fleet.outside, `${nodeAt(0).address}:8080`, 3)
   const doctor = () =>
@@ -49,6 +52,13 @@ describe.skipIf((missingDockerd() ?? missingForSetups("firewalld")) !== undefine
     expect(await doctor()).toMatchObject({ status: 0 })
   })
 
+  it("daemon --check names firewalld and the zone", async () => {
+    const check = [process.execPath, main, "daemon", "--check", "--data-dir", join(fleet.cluster.folder, "check")]
+    // Other checks fail.
+    const output = await onWorker("sh", "-c", '"$@" 2>&1 || true', "sh", ...check, "--engine", "unix:///nowhere")
+    expect(output).toContain("firewalld runs: the daemon keeps dd-ingress in the zone docker")
+  })
+
   it.each(Object.keys(networks))("containers reach each other on the network %s", async (name) => {
     const engine = fleet.engines[0] ?? expect.unreachable("there is no engine")
     const id = await engine.docker("ps", "-q", "--filter", `label=com.docker.swarm.service.name=${name}-client`)
@@ -57,10 +67,12 @@ describe.skipIf((missingDockerd() ?? missingForSetups("firewalld")) !== undefine
 
   it("a zone that the administrator has chosen stays, and the doctor reports that it blocks the port", async () => {
     await firewallCmd("--permanent", "--zone=block", "--add-interface=dd-ingress")
+    await firewallCmd("--permanent", "--zone=block", "--remove-forward")
     await firewallCmd("--reload")
+    await expect(visit()).rejects.toThrow()
     expect(await doctor()).toMatchObject({
       status: 1,
-      stdout: expect.stringContaining("do not reach the tasks on worker1"),
+      stderr: expect.stringContaining("do not reach the tasks on worker1"),
     })
     expect(await zone()).toBe("block")
   })
