@@ -40,6 +40,8 @@ export interface ContainerInspect {
     readonly Mounts?: ReadonlyArray<Mount> | null
     readonly LogConfig?: { readonly Type?: string; readonly Config?: Readonly<Record<string, string>> | null }
     readonly Dns?: ReadonlyArray<string>
+    readonly CapAdd?: ReadonlyArray<string> | null
+    readonly Privileged?: boolean
     readonly RestartPolicy?: { readonly Name?: string }
   }
   readonly NetworkSettings: {

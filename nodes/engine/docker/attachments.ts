@@ -311,12 +311,15 @@ export class Attachments {
   #start(containers: ReadonlyArray<ContainerInspect>, bridges: ReadonlyMap<string, string>): Effect.Effect<void> {
     const { networks, driver } = this.#options
     // The rules depend on the container's address and on the node's, which may be granted after the start.
+    // The name server answers for the container's name.
     const describe = ([name, { IPAddress }]: [string, ContainerEndpoint]): string =>
       `${name} ${IPAddress} ${driver.bridge(bridges.get(name) ?? "")?.address}`
     const before = this.#started
     this.#started = new Map(
-      containers.flatMap(({ Id, State, NetworkSettings }) =>
-        State.Running ? [[Id, [State.Pid, ...Object.entries(NetworkSettings.Networks).map(describe)].join(" ")]] : [],
+      containers.flatMap(({ Id, Name, State, NetworkSettings }) =>
+        State.Running
+          ? [[Id, [Name, State.Pid, ...Object.entries(NetworkSettings.Networks).map(describe)].join(" ")]]
+          : [],
       ),
     )
     for (const id of before.keys()) if (!this.#started.has(id)) networks.stopped(id)

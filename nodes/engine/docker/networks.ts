@@ -16,7 +16,7 @@ import { isInSwarmMode } from "./describe.ts"
 import { moveToRecreatedBridge } from "./endpoints.ts"
 import { EngineError } from "./error.ts"
 import { configurationOf } from "./network-configuration.ts"
-import type { NetworkNames } from "./resolver-config.ts"
+import { isAskedFromInside, type NetworkNames } from "./resolver-config.ts"
 import { hasHealthCheck } from "./summary.ts"
 
 export const taskLabel = "com.docker.swarm.task.id"
@@ -131,7 +131,7 @@ export class Networks {
         nameServers,
         clusterServers,
         engineNames: [Name.replace(/^\//, ""), Id.slice(0, 12), Config.Hostname ?? "", ...aliases],
-        hasEngineOnlyNames: own.length < attached.size || hasLinks,
+        hasEngineOnlyNames: own.length < attached.size || hasLinks || isAskedFromInside(nameServers, HostConfig),
         hasHealthCheck: hasHealthCheck(Config),
       }
 

@@ -1,3 +1,5 @@
+import type { ContainerInspect } from "./api-types.ts"
+
 /** How a container on a network of the cluster finds names. */
 export interface NetworkNames {
   /** Whom it is to ask. */
@@ -32,4 +34,16 @@ export function resolverConfig(networks: ReadonlyArray<NetworkNames>, asked: Res
     Dns: [...networks.slice(0, servers_max).map(({ server }) => server), ...Dns],
     ...(allowed.length < options.length && { DnsOptions: allowed.length > 0 ? allowed : [usual] }),
   }
+}
+
+/**
+ * Whether only the container itself may reach one of its name servers: on its loopback, or through a VPN of its own.
+ * The engine asks from the container's network namespace, and the cluster's name server from the host's.
+ */
+export function isAskedFromInside(
+  nameServers: ReadonlyArray<string>,
+  { CapAdd, Privileged }: ContainerInspect["HostConfig"],
+): boolean {
+  const setsRoutes = Privileged === true || (CapAdd ?? []).some((name) => /^(CAP_)?(NET_ADMIN|ALL)$/i.test(name))
+  return nameServers.some((server) => setsRoutes || server.startsWith("127.") || server === "::1")
 }

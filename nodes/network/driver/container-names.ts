@@ -51,6 +51,11 @@ export class ContainerNames {
     )
   }
 
+  /** Undefined if it lacks its rules, or never had the choice. */
+  asksCluster(container: AttachedContainer): boolean | undefined {
+    return container.clusterServers.length > 0 ? this.#asksCluster.get(container) : undefined
+  }
+
   /** A container that is no task may run on without the cluster's networks. It then asks its engine alone. */
   restore({ id, pid, taskId }: AttachedContainer): Effect.Effect<void> {
     this.#options.warnings.succeeded(namesOf(id))

@@ -6,6 +6,7 @@ import { orReport } from "../../../core/or-report.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
 import type { AttachedContainer } from "../names/names.ts"
+import { engineResolver } from "../names/redirect.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRulesIn, hostCommand } from "./commands.ts"
 import { parseStatistics, readOrEmpty } from "./connection-limits.ts"
@@ -91,6 +92,14 @@ export class FlowMover {
       const stale = flows.filter((flow) => isStaleForVirtualIp(this.#view, networkIds, flow))
       return deleteFlows(stale.map(toReceiver), pid)
     })
+  }
+
+  /** A resolver that keeps its socket, as nginx does, would go on asking whoever got its first query. */
+  moveLookups({ pid }: AttachedContainer, asksCluster: boolean): Effect.Effect<void> {
+    if (!this.#features.hasConntrack) return Effect.void
+    const isStale = ({ destination, port, receiver }: UdpFlow): boolean =>
+      destination === engineResolver && port === 53 && (receiver === engineResolver) === asksCluster
+    return Effect.flatMap(listFlows(pid), (flows) => deleteFlows(flows.filter(isStale).map(toReceiver), pid))
   }
 
   #cleanHost(ports: ReadonlySet<number>): Effect.Effect<void> {

@@ -315,13 +315,24 @@ class HostNetworks implements NetworkDriver, KeptHost {
     // The engine's network has the ID as a suffix where the plain name was taken.
     const isKnown = (id: string): boolean => network === this.view.network(id)?.Spec.Name || network.endsWith(`.${id}`)
     if (container === undefined || container.networkIds.some(isKnown)) return
-    this.#containers.set(containerId, { ...container, hasEngineOnlyNames: true })
-    void this.#run(this.#settle)
+    const joined = { ...container, hasEngineOnlyNames: true }
+    this.#containers.set(containerId, joined)
+    void this.#run(Effect.andThen(this.#settle, this.#moveLookups([joined])))
   }
 
   readonly setEngineAway = (isAway: boolean): void => {
     this.#containerNames.isEngineAway = isAway
-    if (!this.#hasLeft) void this.#run(this.#containerNames.update(this.#containers))
+    if (this.#hasLeft) return
+    const redirect = this.#containerNames.update(this.#containers)
+    void this.#run(Effect.andThen(redirect, this.#moveLookups([...this.#containers.values()])))
+  }
+
+  #moveLookups(containers: ReadonlyArray<AttachedContainer>): Effect.Effect<void> {
+    const move = (container: AttachedContainer): Effect.Effect<void> => {
+      const asksCluster = this.#containerNames.asksCluster(container)
+      return asksCluster === undefined ? Effect.void : this.#flows.moveLookups(container, asksCluster)
+    }
+    return Effect.suspend(() => Effect.forEach(containers, move, { concurrency: 2, discard: true }))
   }
 
   readonly underlay = (): Underlay => {

@@ -19,7 +19,7 @@ export interface AttachedContainer {
   readonly clusterServers: ReadonlyArray<string>
   /** The names under which the engine itself answers with its address. */
   readonly engineNames?: ReadonlyArray<string>
-  /** Whether it has links, or is also on networks of the engine alone. */
+  /** Whether it has links, is also on networks of the engine alone, or has name servers that the host may not reach. */
   readonly hasEngineOnlyNames?: boolean
   /** Undefined if the engine has not said. */
   readonly hasHealthCheck?: boolean | undefined

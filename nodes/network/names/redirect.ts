@@ -5,7 +5,7 @@ import { reporting } from "../../../core/unexpected.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
 /** Where the engine answers a container's questions for names. */
-const engineResolver = "127.0.0.11"
+export const engineResolver = "127.0.0.11"
 const table = "drydock-names"
 
 export interface NameServerAddresses {
