@@ -1,4 +1,5 @@
 import { isKnownDatabase } from "../../core/model/data/databases.ts"
+import { modeOf } from "../../core/model/defaults.ts"
 import { isSpared } from "../../core/model/health.ts"
 import { isStopped } from "../../core/model/lifecycle.ts"
 import { leftDetail } from "../../core/model/node.ts"
@@ -12,6 +13,7 @@ import { each, scan, type Work } from "../../core/work.ts"
 import { mountsData } from "../data/holdings.ts"
 import { hasLeftData } from "../data/whereabouts.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
+import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { endLastResort, isDesiredRunning } from "../tasks.ts"
 import { isTaskDirty } from "./update/dirty.ts"
 
@@ -54,6 +56,8 @@ function keepsTraffic(reader: Reader, task: Task): boolean {
   if (!isLastResort(task) || service === undefined || node === undefined) return false
   // After a recovery, the managers may have forgotten the task's replacement.
   if (node.Spec.Availability === "drain" || node.Status.Detail === leftDetail || node.Status.IsUnseen) return false
+  // A global service has no replacement in the task's slot, but a label may have moved it to another node.
+  if (modeOf(service.Spec) === "global" && !nodeMatches(constraintsOf(service.Spec.TaskTemplate), node)) return false
   const isUpdated = service.SpecVersion.Index !== task.LastResort?.ServiceVersion && isTaskDirty(reader, service, task)
   if (isUpdated || isStopped(service.Spec) || hasLeftData(reader, task)) return false
 

@@ -107,6 +107,14 @@ describe("a task that no other node can replace", () => {
     expect(world.store.get("tasks", world.taskId)?.LastResort).toBeUndefined()
   })
 
+  it("loses it when a label takes its global service off the node", () => {
+    const placement = { constraints: ["node.labels.db!=no", "node.hostname==node1"] }
+    const world = new LostWorld({ ...withVolume, deploy: { mode: "global", placement } }).after(10)
+    expect(world.hasTraffic).toBe(true)
+    world.changeNode("node1", (node) => ({ ...node, Spec: { ...node.Spec, Labels: { db: "no" } } }))
+    expect(world.after(10).hasTraffic).toBe(false)
+  })
+
   it.each([
     { op: "volume.use", name: "shop_data", node: "node2", empty: true },
     { op: "volume.import", name: "shop_data", node: "node2", id: "import" },
