@@ -76,9 +76,13 @@ export const reportLoss =
 const withEngine = <C extends Waiter>(caller: C, requests: Partial<Engine>): C =>
   overlay(caller, { engine: overlay(caller.engine, requests) })
 
+/** The engines that `outlastingElections` has made. A deadline around their reads would cut their minute short. */
+const patient = new WeakSet<Engine>()
+
 /** For the looks of a wait: a manager that hangs counts as lost. */
 export function withQuickReads<C extends Waiter>(caller: C): C {
   const { engine } = caller
+  if (patient.has(engine)) return caller
   return withEngine(caller, {
     async get<A>(path: string, options: RequestOptions = {}): Promise<A> {
       const late = new AbortController()
@@ -100,6 +104,7 @@ export function withQuickReads<C extends Waiter>(caller: C): C {
  * repeat, and wait for a lost manager. Other writes are sent once.
  */
 export function outlastingElections<C extends Waiter>(caller: C): C {
+  if (patient.has(caller.engine)) return caller
   const { engine } = withQuickReads(caller)
   let hasGivenUp = false
 
@@ -118,7 +123,7 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
     }
   }
 
-  return withEngine(caller, {
+  const waiter = withEngine(caller, {
     get: (path, options) => repeated(() => engine.get(path, options)),
     delete: <A>(path: string, options?: RequestOptions) =>
       repeated((isRepeat) =>
@@ -129,4 +134,6 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
         }),
       ),
   })
+  patient.add(waiter.engine)
+  return waiter
 }

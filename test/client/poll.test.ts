@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, it, onTestFinished, vi } from "vitest"
 import type { Engine } from "../../client/engine-client.ts"
 import { ConnectionError, ResponseError } from "../../client/errors.ts"
-import { limitAfter, poll, withQuickReads } from "../../client/poll.ts"
+import { limitAfter, outlastingElections, poll, withQuickReads } from "../../client/poll.ts"
 
 function newClock() {
   let time = 0
@@ -56,4 +56,18 @@ it("counts a manager that never answers a read as lost", async () => {
   const read = withQuickReads({ ...newClock(), engine, err: () => {} }).engine.get("/tasks")
   vi.runAllTimers()
   await expect(read).rejects.toBeInstanceOf(ConnectionError)
+})
+
+it("reports an outage once and leaves no wait behind, if one step of a command calls another", async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const back = Date.now() + 30_000
+  const get = async () => (Date.now() < back ? Promise.reject(new ConnectionError("no manager")) : "answer")
+  const sleep = (span_ms: number) => new Promise<void>((done) => setTimeout(done, span_ms))
+  const caller = { now: Date.now, sleep, engine: { get } as unknown as Engine, err: vi.fn() }
+  const read = outlastingElections(outlastingElections(caller)).engine.get("/tasks")
+  await vi.advanceTimersByTimeAsync(31_000)
+  expect(await read).toBe("answer")
+  expect(caller.err).toHaveBeenCalledOnce()
+  expect(vi.getTimerCount()).toBe(0)
 })
