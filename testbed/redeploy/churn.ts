@@ -25,6 +25,8 @@ export class Churn {
   readonly #busy = new Set<string>()
   /** The ID of the node that is drained, or is about to be. */
   #leaving: string | undefined
+  /** The name of a node that is not to be drained. */
+  #spared: string | undefined
 
   constructor(cluster: LiveCluster, random: Random) {
     this.#cluster = cluster
@@ -51,6 +53,14 @@ export class Churn {
     }
     await Promise.all(Array.from({ length: users }, user))
     await this.settled()
+  }
+
+  /** Begins no drain of a node during the work. */
+  sparing<A>(name: string, work: () => Promise<A>): Promise<A> {
+    this.#spared = name
+    return work().finally(() => {
+      this.#spared = undefined
+    })
   }
 
   /** Every service has as many running tasks as it is to have, and no others. */
@@ -107,9 +117,10 @@ export class Churn {
     return true
   }
 
-  /** False if the node has all tasks of a service. */
+  /** False if the node has all tasks of a service, or is spared. */
   async #drain(): Promise<boolean> {
     const { name } = this.#random.pick(this.#cluster.nodes) ?? { name: "" }
+    if (name === this.#spared) return false
     // No task comes to a paused node, so what is counted off it stays off it.
     const id = await this.#setAvailability(name, "pause")
     this.#leaving = id

@@ -4,7 +4,9 @@ import { answering } from "../cluster.ts"
 import { eventually } from "../eventually.ts"
 import type { NodeProcess } from "../node-process.ts"
 import { nodesOf } from "../views.ts"
+import type { Churn } from "./churn.ts"
 import type { Failure } from "./clients.ts"
+import { withPinnedTask } from "./pinned.ts"
 import type { Shop } from "./shop.ts"
 import type { TaskWatch } from "./task-watch.ts"
 
@@ -25,8 +27,10 @@ export const liveRestoreAt = (index: number): ReadonlyArray<string> => (index % 
 interface Fault {
   readonly kind: Kind
   readonly node: string
-  readonly began: number
+  began: number
   healed: number
+  /** What went wrong with a task that nothing could replace. */
+  findings: ReadonlyArray<string>
 }
 
 /** How long after the cluster knows that a task is gone a request may still be sent to it. */
@@ -36,10 +40,12 @@ const known_ms = 1_000
 export class HostFaults {
   readonly faults: Array<Fault> = []
   readonly #shop: Shop
+  readonly #churn: Churn
   readonly #random: Random
 
-  constructor(shop: Shop, random: Random) {
+  constructor(shop: Shop, churn: Churn, random: Random) {
     this.#shop = shop
+    this.#churn = churn
     this.#random = random
   }
 
@@ -52,16 +58,23 @@ export class HostFaults {
     const hasLiveRestore = (one: NodeProcess): boolean => liveRestoreAt(cluster.nodes.indexOf(one)).length > 0
     const node = this.#random.pick(kind === "engine killed with live restore" ? able.filter(hasLiveRestore) : able)
     if (node === undefined || kind === undefined) return undefined
-    const fault: Fault = { kind, node: node.name, began: Date.now(), healed: Number.POSITIVE_INFINITY }
+    const never = Number.POSITIVE_INFINITY
+    const fault: Fault = { kind, node: node.name, began: never, healed: never, findings: [] }
     this.faults.push(fault)
-    await this.#play(kind, node, isPartial(kind) ? (this.#random.pick(partial_ms) ?? 0) : length_ms)
-    await answering(node)
-    await eventually(`${node.name} is ready again`, async () => {
-      const nodes = nodesOf(await cluster.nodes[0]?.get("/nodes"))
-      return nodes.some(({ Description, Status }) => Description.Hostname === node.name && Status.State === "ready")
-    })
-    if (kind === "engine killed" || kind === "host lost") await this.#shop.askFrom(node)
-    fault.healed = Date.now()
+    const away = async (): Promise<void> => {
+      fault.began = Date.now()
+      await this.#play(kind, node, isPartial(kind) ? (this.#random.pick(partial_ms) ?? 0) : length_ms)
+      await answering(node)
+      await eventually(`${node.name} is ready again`, async () => {
+        const nodes = nodesOf(await cluster.nodes[0]?.get("/nodes"))
+        return nodes.some(({ Description, Status }) => Description.Hostname === node.name && Status.State === "ready")
+      })
+      if (kind === "engine killed" || kind === "host lost") await this.#shop.askFrom(node)
+      fault.healed = Date.now()
+    }
+    if (isPartial(kind) && this.#shop.isPublished)
+      fault.findings = await this.#churn.sparing(node.name, () => withPinnedTask(this.#shop.fleet, node, away))
+    else await away()
     return fault
   }
 
@@ -73,7 +86,7 @@ export class HostFaults {
       if (!isAtTheTime) return false
       if (isPartial(kind)) {
         // Containers go on without their daemon or engine. But without its daemon, the kernel is not told which tasks end.
-        const isUninformed = failure.node === node && kind.startsWith("daemon")
+        const isUninformed = failure.node === node && kind.startsWith("daemon") && !failure.reason.startsWith("query")
         if (isUninformed && !watch.isActive(service, taskAddress, asked + failure.took_ms)) return true
         return watch.hadNoTask(service, asked - known_ms, asked + known_ms)
       }

@@ -75,7 +75,7 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
     note(await staleEntries(fleet))
     const before = clients.failures.length
     const watch = new TaskWatch()
-    const hosts = new HostFaults(shop, random.fork("faults"))
+    const hosts = new HostFaults(shop, churn, random.fork("faults"))
     if (faults > 0) {
       await shop.setHeartbeat("5s")
       const watched = new AbortController()
@@ -83,7 +83,10 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
       await deploy(async () => {
         for (let i = 0; i < faults; i++) {
           const fault = await hosts.next(away_ms)
-          log(`${fault?.kind}: ${fault?.node}`)
+          log(
+            `${fault?.kind}: ${fault?.node}, for ${Math.round(((fault?.healed ?? 0) - (fault?.began ?? 0)) / 1_000)} s`,
+          )
+          note(fault?.findings.map((finding) => `${fault.kind}: ${finding}`) ?? [])
           await pause(away_ms)
         }
       })

@@ -29,12 +29,12 @@ export class Shop {
   readonly services: ReadonlyArray<string>
   readonly clients = new Clients()
   readonly lasting = new LastingClients()
-  readonly #isPublished: boolean
+  readonly isPublished: boolean
 
   private constructor(fleet: Fleet, services: ReadonlyArray<string>, isPublished: boolean) {
     this.fleet = fleet
     this.services = services
-    this.#isPublished = isPublished
+    this.isPublished = isPublished
   }
 
   /** `isPublished`: with virtual IPs and published ports. Otherwise names lead to tasks: Docker's virtual IPs need IPVS. */
@@ -103,7 +103,7 @@ export class Shop {
   async ask(): Promise<void> {
     const { cluster, engines, outside } = this.fleet
     for (const node of cluster.nodes) await this.askFrom(node)
-    if (!this.#isPublished) return
+    if (!this.isPublished) return
     const published = cluster.nodes.flatMap(({ address }) =>
       this.services.map((service, i) => ({ service, host: address, port: firstPort + i })),
     )
@@ -118,7 +118,7 @@ export class Shop {
 
   /** Those that the set-ups ask for. Without virtual IPs, a socket would stay with the address of one task. */
   #lastingTargets(host: string, udp: number, websocket: number): ReadonlyArray<LastingTarget> {
-    const protocols = this.#isPublished ? this.fleet.setups.flatMap(({ clients }) => clients ?? []) : []
+    const protocols = this.isPublished ? this.fleet.setups.flatMap(({ clients }) => clients ?? []) : []
     return protocols.map((protocol) => ({ protocol, host, port: { udp, websocket }[protocol] }))
   }
 
