@@ -11,6 +11,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
     about: "a manager's memory and database after many stacks have come and gone",
     through: inRounds,
   },
+  away: {
+    file: "bench/live/away.js",
+    about: "failed requests while each daemon, and then each engine, is away for a minute",
+    requires: [...engines, realImages],
+  },
   clients: { file: "bench/clients/main.js", about: "the test suites of Docker's client libraries", requires: engines },
   compose: { file: "bench/compose.js", about: "loading compose files" },
   "crash-loop": {
