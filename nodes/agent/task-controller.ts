@@ -194,7 +194,7 @@ export class TaskController implements LocalTask {
 
   get mayWrite(): boolean {
     const { state, isRevived } = this.#container ?? {}
-    return Boolean(state === "running" || isRevived || this.#busy === "start" || this.#hooks?.steps.isRunning)
+    return Boolean(state === "running" || isRevived || this.#busy === "start" || this.#hooks?.mayWrite)
   }
 
   get listedContainer(): ListedContainer | undefined {

@@ -14,13 +14,14 @@ import { isOfProject } from "../../core/model/labels/project-labels.ts"
 import { hooksLabel } from "../../core/model/labels/values/hooks.ts"
 import { isStopped, oneOffLabel } from "../../core/model/lifecycle.ts"
 import { anchorTarget, mountsOf } from "../../core/model/mounts.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { constraintsOf, type NodeAttributes, nodeMatches } from "../placement/constraint.ts"
+import { isDesiredRunning } from "../tasks.ts"
 
 /** The server of a service that is meant to run, and is no job. */
-function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | undefined {
+export function lastingServer(spec: ServiceSpec): MountedServer<PlacedUse> | undefined {
   const isMeantToRun = modeOf(spec) === "global" || (modeOf(spec) === "replicated" && replicasOf(spec) > 0)
   return isMeantToRun && !isStopped(spec) ? serverOfService(spec) : undefined
 }
@@ -35,6 +36,7 @@ export function waitsForItself(spec: ServiceSpec): boolean {
 export function projectDataOf(
   reader: Reader,
   spec: ServiceSpec,
+  nodeId: string,
 ): { readonly project?: string; readonly databases?: ReadonlyArray<readonly [string, Server]> } {
   const isSideWork = modeOf(spec).endsWith("job") || hooksLabel.isIn(spec.TaskTemplate.ContainerSpec?.Labels)
   if (!isSideWork || mountsOf(spec).length === 0) return {}
@@ -44,14 +46,23 @@ export function projectDataOf(
   if (project === undefined) return {}
 
   const places = programOf(spec).mounts.flatMap(({ place, isWritable }) => (isWritable && place) || [])
-  const databases = reader.find("services", "stack", project).flatMap(({ Spec }) => {
+  const databases = reader.find("services", "stack", project).flatMap((service) => {
+    const { Spec } = service
     const found = Spec.Name === spec.Name ? undefined : lastingServer(Spec)
-    if (found === undefined || found.canShare) return []
+    if (found === undefined || found.canShare || !mayComeTo(reader, service, nodeId)) return []
     const { mount: _, ...server } = found
     const isWritten = places.some((place) => isWithin(server.directory, place) || isWithin(place, server.directory))
     return isWritten ? [[Spec.Name, server] as const] : []
   })
   return { ...(copied && { project }), ...(databases.length > 0 && { databases }) }
+}
+
+/** A database that belongs on other nodes waits for no server of this one, even if both have the same path. */
+function mayComeTo(reader: Reader, { ID, Spec }: Service, nodeId: string): boolean {
+  const node = reader.get("nodes", nodeId)
+  if (node && !nodeMatches(constraintsOf(Spec.TaskTemplate), node)) return false
+  const tasks = reader.find("tasks", "service", ID).filter(isDesiredRunning)
+  return tasks.length === 0 || tasks.some(({ NodeID = nodeId }) => NodeID === nodeId)
 }
 
 export interface SecondServer {

@@ -29,6 +29,7 @@ import { policyOf } from "../../core/store/policy.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { lastingServer } from "../data/second-servers.ts"
 import { isDesiredRunning, mayBeAlive } from "../tasks.ts"
 import { folderHomeOf, mountingSpec, reportedFacts, stateOn } from "./rules.ts"
 
@@ -94,6 +95,8 @@ interface Asker {
   readonly server: MountedServer<PlacedUse>
   /** Of a job: the service of this database, whose own server is no obstacle. */
   readonly serviceId?: string
+  /** That database is stopped, so it waits for no other. */
+  readonly isStopped?: boolean
 }
 
 /** The task's own server, or for rule 3 the databases to whose mounts it writes. */
@@ -107,7 +110,8 @@ function askersFor(reader: Reader, task: Task): ReadonlyArray<Asker> {
   const written = usesOf(spec).flatMap(({ isWritable, volume }) => (isWritable && volume) || [])
   for (const { ID, Spec, JobStatus } of reader.find("services", "stack", stackNameOf(spec) ?? "")) {
     const server = JobStatus ? undefined : guardedServer(Spec)
-    if (server && written.includes(server.mount.volume ?? "")) askers.push({ server, serviceId: ID })
+    if (server && written.includes(server.mount.volume ?? ""))
+      askers.push({ server, serviceId: ID, isStopped: lastingServer(Spec) === undefined })
   }
   return askers
 }
@@ -123,19 +127,22 @@ export function holderAgainst(reader: Reader, task: Task, nodeId: string): Holde
 
   const dataBeside = (server: MountedServer<PlacedUse>, { Serves }: Holder): NetworkData | undefined => {
     const { folder = "" } = server.mount
-    // A node that has not reported on the folder may see the same one.
-    const isUnknown = folder === Serves.Name && (stateOn(task, folder, nodeId) ?? "unknown") === "unknown"
-    return dataOf(reader, server, isUnknown ? Serves.Facts : reportedFacts(task, folder, nodeId))
+    if ((stateOn(task, folder, nodeId) ?? "unknown") !== "unknown")
+      return dataOf(reader, server, reportedFacts(task, folder, nodeId))
+    // A node that has not reported on the folder may see the same one, also under another path.
+    if (folder === Serves.Name) return dataOf(reader, server, Serves.Facts)
+    const reported = Object.values(task.Folders?.Facts?.[folder] ?? {}).find(({ Storage }) => Storage === "network")
+    return dataOf(reader, server, reported)
   }
   const askers = askersFor(reader, task)
   return holders.find((holder) =>
-    askers.some(({ server, serviceId }) => {
+    askers.some(({ server, serviceId, isStopped }) => {
       const data = dataBeside(server, holder)
       if (data === undefined || (data.Facts && compareFolders(data.Facts, holder.Serves.Facts) !== "shared"))
         return false
       if (holder.ServiceID === serviceId) return !isDesiredRunning(holder)
       if (slotKey(holder) === slotKey(task)) return data.Name === holder.Serves.Name || isSameDirectory(data, holder)
-      return isSameDirectory(data, holder) && isRival(reader, server, holder)
+      return !isStopped && isSameDirectory(data, holder) && isRival(reader, server, holder)
     }),
   )
 }

@@ -26,11 +26,13 @@ import { runsScript } from "../../core/model/data/servers.ts"
 import { jobSizeOf, modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { supports } from "../../core/model/features.ts"
 import { checkoutOf } from "../../core/model/in-place.ts"
-import { isOfProject } from "../../core/model/labels/project-labels.ts"
+import { earlyNamesLabel, isOfProject } from "../../core/model/labels/project-labels.ts"
 import { hasShareLabel } from "../../core/model/labels/volume-labels.ts"
+import { oneOffLabel } from "../../core/model/lifecycle.ts"
 import { type MountUse, usesOf } from "../../core/model/mounts.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { namespaceLabel, stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
@@ -53,9 +55,20 @@ export const foldersOf = (spec: ServiceSpec | undefined): ReadonlyArray<FolderUs
 
 /** The spec of a project's service, with the mounts of this task. Undefined if it has none. */
 export function mountingSpec(reader: Reader, task: Task): ServiceSpec | undefined {
-  const spec = reader.get("services", task.ServiceID)?.Spec
+  const own = reader.get("services", task.ServiceID)?.Spec
+  const spec = own && asOfProject(reader, own)
   const TaskTemplate = spec && isOfProject(spec.Labels) ? specOf(reader, task) : undefined
   return spec && TaskTemplate?.ContainerSpec?.Mounts && { ...spec, TaskTemplate }
+}
+
+/** The job of `compose run` has no labels of a project, but uses the data of the service that it copies. */
+function asOfProject(reader: Reader, spec: ServiceSpec): ServiceSpec {
+  const copied = spec.Labels?.[oneOffLabel]
+  if (copied === undefined) return spec
+  const origin = reader.find("services", "name", copied)[0]?.Spec
+  if (origin && !isOfProject(origin.Labels)) return spec
+  const stack = origin && stackNameOf(origin)
+  return { ...spec, Labels: { ...spec.Labels, [earlyNamesLabel]: "true", ...(stack && { [namespaceLabel]: stack }) } }
 }
 
 export const foldersOfTask = (reader: Reader, task: Task): ReadonlyArray<FolderUse> =>

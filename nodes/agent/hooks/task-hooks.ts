@@ -48,6 +48,11 @@ export class TaskHooks {
     return this.#busy !== undefined
   }
 
+  /** Whether a `pre_start` step runs, or its start is under way. */
+  get mayWrite(): boolean {
+    return this.steps.isRunning || this.#busy?.op === "start"
+  }
+
   get isIdle(): boolean {
     return this.#busy === undefined
   }

@@ -54,7 +54,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     ...(needed.length > 0 && { neededFolders: needed }),
     ...(emptied.length > 0 && { emptiedFolders: emptied }),
     ...(newFolders.length > 0 && { newFolders }),
-    ...(service && !isEnding(task) && projectDataOf(store, { ...service.Spec, TaskTemplate: spec })),
+    ...(service && !isEnding(task) && projectDataOf(store, { ...service.Spec, TaskTemplate: spec }, task.NodeID ?? "")),
     ...(fileTimes.length > 0 && { fileTimes }),
     ...(hostname && { hostname }),
     ...(volumes && { volumes }),

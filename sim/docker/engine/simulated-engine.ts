@@ -243,7 +243,9 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       const now = options.liveRestore ? container : afterCrash(container, at)
       this.#containers.add(now)
       if (options.liveRestore && container.State.Status === "running") this.#runtime.resume(options.now, container)
-      if (!options.liveRestore && isRunning) this.#runtime.recover(options.now, now)
+      // `docker stop` lasts only until the engine's next start, unless the policy is `unless-stopped`.
+      const returns = container.State.Status === "exited" && container.Settings?.RestartPolicy?.Name === "always"
+      if (!options.liveRestore && (isRunning || returns)) this.#runtime.recover(options.now, now)
     }
   }
 

@@ -178,6 +178,24 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect(tasks.at(-1)?.Status).toMatchObject({ State: "pending", Err: expect.stringContaining("may still run") })
   })
 
+  it("holds no job of a project whose own database is stopped", async () => {
+    const { shop, db, save } = await site(form)
+    const deploy = { ...onWorker, mode: "replicated-job" }
+    const job = { image: "busybox:1.37", command: ["true"], volumes: [form.mount], deploy }
+    save({ db: { ...db, deploy: { ...onWorker, replicas: 0 } }, job })
+    await shop.deploys(0, "-p", "copy", "--timeout", "1m")
+  })
+
+  it("counts the server of compose run, and lets its clients start", async () => {
+    const { shop, home, servers, most } = await site(form)
+    await shop.does("compose run -T db ls /")
+    await shop.does("compose run -d db")
+    await shop.does(`node update --availability pause ${home}`)
+    await shop.does("service update -d --force shop_db")
+    expect(servers()).toHaveLength(1)
+    expect(most()).toBe(1)
+  })
+
   it("fails over if its mount is per-node, of which the plan warns", async () => {
     const { shop, home, servers } = await site(form, { labels: { [`drydock.volume.${target}`]: "per-node" } })
     expect(await shop.does("deploy --dry-run")).toContain("shop_db is a database on network storage")
@@ -203,6 +221,21 @@ it("of two projects that are deployed onto an empty share, one starts", async ()
   for (const name of ["one", "two"]) await shop.does(`deploy --detach -p ${name}`)
   shop.cluster.run("2m")
   expect([...shop.cluster.running("one_db"), ...shop.cluster.running("two_db")]).toHaveLength(1)
+  expect(most()).toBe(1)
+})
+
+it("a second server under another path gets no node that has not reported on that path", async () => {
+  const { shop, db, save, other, servers, most } = await site(forms["a folder on NFS"])
+  const environment = { ...db.environment, PGDATA: `${target}/db` }
+  for (const { engine } of shop.cluster.world.hosts)
+    engine.putHostFolder("/mnt", engine.copyHostFolder("/mnt"), nfs("6"))
+  const deploy = { placement: { constraints: [`node.hostname==${other}`] } }
+  save({ db: { ...db, environment, volumes: [{ type: "bind", source: "/mnt", target }], deploy } })
+  shop.cluster.apply({ type: "freeze", host: other })
+  await shop.run("deploy", "--detach", "-p", "copy")
+  shop.cluster.run("6s")
+  shop.cluster.apply({ type: "thaw", host: other })
+  expect(servers()).toHaveLength(1)
   expect(most()).toBe(1)
 })
 

@@ -1,6 +1,7 @@
 // Two servers on one data directory, and neighbours that are none.
 
 import { describe, expect, it } from "vitest"
+import { perform } from "../../../sim/actions/table.ts"
 import { Shop } from "../../support/shop.ts"
 
 const data = "/var/lib/postgresql/data"
@@ -104,6 +105,52 @@ it("a step waits with its database, and both start once the old server has stopp
   shop.cluster.run("1m")
   expect(shop.shell("db", `ls ${data}`)).toContain("upgraded")
   expect(serversOf(shop)).toEqual(["shop_db"])
+})
+
+it("a job starts beside its database, although another node's has the same path", async () => {
+  const shop = newShop(1)
+  const on = (host: string) => ({ placement: { constraints: [`node.hostname==${host}`] } })
+  shop.save({
+    here: postgres(long, { deploy: on("manager1") }),
+    there: postgres(long, { deploy: on("worker1") }),
+    job: {
+      image: "alpine",
+      command: "true",
+      volumes: [long],
+      depends_on: ["here"],
+      deploy: { ...on("manager1"), mode: "replicated-job" },
+    },
+  })
+  await shop.deploys(0, "--timeout", "1m")
+})
+
+it("of two projects whose steps and servers are about to start together, one waits", async () => {
+  const shop = newShop()
+  await shop.does(runOld)
+  const pre_start = [{ image: "alpine", command: "sleep 5", per_replica: true }]
+  shop.save({ db: postgres(long, { pre_start, deploy: { replicas: 0 } }) })
+  for (const name of ["one", "two"]) await shop.deploys(0, "-p", name)
+  await shop.does("service scale -d one_db=1 two_db=1")
+  shop.cluster.run("1m")
+  perform(shop.cluster, { do: "slow-engine", host: "manager1", factor: 20 })
+  await shop.does("stop old")
+  let most = 0
+  shop.cluster.world.listen(({ engine }) => {
+    most = Math.max(most, engine.containers().filter(({ State }) => State.Status === "running").length)
+  })
+  shop.cluster.run("2m")
+  expect([most, serversOf(shop).length]).toEqual([1, 1])
+})
+
+it("an old server that was only stopped returns at a boot, and the database waits again", async () => {
+  const shop = newShop()
+  await shop.does(runOld)
+  await shop.does("stop old")
+  shop.save({ db: postgres(`/srv/db:${data}`) })
+  await shop.deploys()
+  for (const type of ["crash", "start"] as const) shop.cluster.apply({ type, host: "manager1" })
+  shop.cluster.run("1m")
+  expect(serversOf(shop)).toEqual(["old"])
 })
 
 it("why names a server that somebody starts later as a failure, until it stops", async () => {
