@@ -35,13 +35,23 @@ export function parseArguments(words: ReadonlyArray<string>): Result.Result<Chao
     ...(given.has("--shipping") && { shipping: true }),
     ...(given.has("--sizes") && { sizes: true }),
     ...(given.has("--serving") && { serving: true }),
+    ...(given.has("--writers") && { writers: true }),
     log: given.has("--log"),
     ...(steps && { steps }),
     ...(clients && { clients }),
   })
 }
 
-const switches = ["--log", "--cluster", "--dependencies", "--volumes", "--shipping", "--sizes", "--serving"]
+const switches = [
+  "--log",
+  "--cluster",
+  "--dependencies",
+  "--volumes",
+  "--shipping",
+  "--sizes",
+  "--serving",
+  "--writers",
+]
 const names = ["--seed", "--seeds", "--minutes", "--steps", "--clients", ...switches]
 
 function places(text: string | undefined): ReadonlyArray<number> | undefined | "invalid" {

@@ -7,6 +7,7 @@ import { type PlanParts, selectParts, shrink } from "./shrink.ts"
 import { sizeSuite } from "./sizes/run.ts"
 import type { Account, ChaosPlan, ChaosSuite, Failure, Run } from "./suite.ts"
 import { volumeSuite } from "./volumes/run.ts"
+import { writerSuite } from "./writers/run.ts"
 
 export interface ChaosOptions {
   /** Whole clusters instead of Raft groups. */
@@ -20,6 +21,8 @@ export interface ChaosOptions {
   /** The largest inputs, on slow links. */
   readonly sizes?: boolean
   readonly serving?: boolean
+  /** Second servers on a database's files, and harmless neighbours. */
+  readonly writers?: boolean
   /** The first seed. */
   readonly seed: number
   readonly seeds: number
@@ -57,6 +60,7 @@ export function runChaos(options: ChaosOptions, io: ChaosIo): boolean {
   if (options.dependencies) return runSuite(dependencySuite, options, io)
   if (options.shipping) return runSuite(shippingSuite, options, io)
   if (options.serving) return runSuite(servingSuite, options, io)
+  if (options.writers) return runSuite(writerSuite, options, io)
   if (options.sizes) return runSuite(sizeSuite, options, io)
   if (options.volumes) return runSuite(volumeSuite, options, io)
   return options.cluster ? runSuite(clusterSuite, options, io) : runSuite(raftSuite, options, io)

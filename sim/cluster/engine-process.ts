@@ -49,6 +49,11 @@ export class EngineProcess {
     return this.#away !== undefined
   }
 
+  /** The IDs of the containers whose start the agent has asked for, and that it has no answer about. */
+  get starting(): ReadonlyArray<string> {
+    return [...this.#asked.values()].flatMap((command) => (command.op === "start" ? command.containerId : []))
+  }
+
   command(number: number, command: EngineCommand): void {
     this.#asked.set(number, command)
     if (this.#away === undefined) this.#driver.input({ type: "command", number, command })

@@ -155,6 +155,11 @@ export class Host {
     return this.#running?.node
   }
 
+  /** The IDs of the containers that its agent has told its engine to start. */
+  get starting(): ReadonlyArray<string> {
+    return this.#running?.engine.starting ?? []
+  }
+
   /** Its identity in the swarm, also while it is down. */
   get identity(): Identity | undefined {
     return this.#running?.node.identity ?? this.#identity.identity

@@ -1,7 +1,7 @@
 // docs/reference/project-reference.md, "Kinds of services".
 
 import { expect, it } from "vitest"
-import { oneOffSpec } from "../../cli/compose/deployed/one-off.ts"
+import { oneOffSpec } from "../../client/compose/one-off.ts"
 import { kindOf, type ServiceKind } from "../../core/model/service-kind.ts"
 import { asProject } from "../nodes/manager/stacks/wanted.ts"
 

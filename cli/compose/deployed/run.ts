@@ -1,6 +1,7 @@
 // `compose run` on a deployed project: a job with the service's spec, to whose container the command attaches.
 
 import * as api from "../../../client/api/index.ts"
+import { type OneOff, oneOffSpec } from "../../../client/compose/one-off.ts"
 import { unless } from "../../../client/compose/state.ts"
 import type { ImageWish } from "../../../client/deploy/ahead.ts"
 import { at } from "../../../client/engine-client.ts"
@@ -18,7 +19,6 @@ import { requireUpgrade } from "./checks.ts"
 import { type Deployed, serviceNamed } from "./find.ts"
 import { runJob } from "./jobs.ts"
 import { changeService, inWaves, startDeployed, withDependencies, withoutLabel } from "./lifecycle.ts"
-import { type OneOff, oneOffSpec } from "./one-off.ts"
 import { newestFirst, tasksOf } from "./tasks.ts"
 
 /** How long the job may wait for a node. Pulling its image has no limit. */

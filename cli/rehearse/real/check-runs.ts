@@ -1,6 +1,7 @@
 // One run of a check. The cluster runs a script once in a release, and a health check at its interval: too rarely to time an outage.
 
 import * as api from "../../../client/api/index.ts"
+import { oneOffSpec } from "../../../client/compose/one-off.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, unlessGone } from "../../../client/errors.ts"
 import { runIn } from "../../../client/tasks/exec.ts"
@@ -8,7 +9,6 @@ import { type Millis, nanosToMillis, seconds } from "../../../core/instant.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { isTerminal } from "../../../core/model/task-state.ts"
-import { oneOffSpec } from "../../compose/deployed/one-off.ts"
 import type { RealCluster } from "./cluster.ts"
 import { type Mode, modeVariable } from "./mode.ts"
 import { nodeNames } from "./project.ts"

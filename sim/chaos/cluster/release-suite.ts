@@ -19,7 +19,7 @@ export type ReleaseSuite<Count extends string> = ChaosSuite<
 interface Definition<Count extends string> extends Pick<ReleaseSuite<Count>, "script" | "draw"> {
   /** What the summary adds up. */
   readonly counts: ReadonlyArray<Count>
-  readonly prepare: () => ReleaseRun<Count>
+  readonly prepare: (seed: number) => ReleaseRun<Count>
 }
 
 const smallCluster = { managers: 3, workers: 1, spares: 0, raftLimits: {}, network: {} }
@@ -34,7 +34,7 @@ export function releaseSuite<Count extends string>({
     script,
     draw,
     play(plan, options) {
-      const run = prepare()
+      const run = prepare(plan.seed)
       const { failure, figures } = runPlan({ ...plan, ...smallCluster }, { ...options, ...run })
       return { failure, figures: { ...run.count(), leaderships: figures.leaderships } }
     },

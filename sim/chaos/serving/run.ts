@@ -51,7 +51,7 @@ function operationsWith(disturbs: (host: string) => void): Operations {
   }
 }
 
-const returns = ({ hosts }: World): ReadonlyArray<Action> =>
+export const returns = ({ hosts }: World): ReadonlyArray<Action> =>
   hosts.flatMap(
     ({ name: host, running, hasEngine, conditions }): ReadonlyArray<Action> => [
       ...(conditions.isFrozen ? [{ do: "thaw", host } as const] : []),

@@ -6,6 +6,7 @@ import { isRevived, type SimulatedContainer } from "../../docker/engine/containe
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import { Copies, noWrite, readLatest } from "./copies.ts"
 import { Intent } from "./intent.ts"
+import { LateStarts } from "./late-starts.ts"
 import { roleLabel } from "./services.ts"
 
 const writeInterval_ms: Millis = 250
@@ -30,12 +31,14 @@ export class Ledger {
   /** Writes of tasks to protected volumes. */
   protectedWrites = 0
   readonly #world: World
+  readonly #lateStarts: LateStarts
   #dueAt: Instant = 0
   /** By the ID of a standalone container. */
   readonly #isLateWriter = new Map<string, boolean>()
 
   constructor(world: World) {
     this.#world = world
+    this.#lateStarts = new LateStarts(world)
     this.copies = new Copies(world)
     this.intent = new Intent(world, this.copies)
     // A container may run for less than the interval.
@@ -121,9 +124,10 @@ export class Ledger {
     if (!this.intent.protections.has(volume)) this.#isLateWriter.set(standalone.Id, false)
     if (!this.#isLateWriter.get(standalone.Id)) return
 
-    for (const { Name, Volumes, Request, Created } of running) {
-      // A container that was created earlier may have passed its check by then.
-      if (Request.labels[roleLabel] !== undefined && Volumes.includes(volume) && fromRfc3339(Created) > since)
+    for (const task of running) {
+      const { Name, Volumes, Request, State } = task
+      if (isRevived(task) || this.#lateStarts.isLate(standalone, task)) continue
+      if (Request.labels[roleLabel] !== undefined && Volumes.includes(volume) && fromRfc3339(State.StartedAt) > since)
         this.#fail("one writer", `${Name} has started beside ${standalone.Name} on volume ${volume} on ${host.name}`)
     }
   }

@@ -1,0 +1,18 @@
+import type { World } from "../../cluster/world.ts"
+import type { SimulatedContainer } from "../../docker/engine/containers/container.ts"
+
+/** An agent lists the containers just before it asks for a start. It cannot know of one that somebody starts after that. */
+export class LateStarts {
+  /** By the ID of a standalone container: the containers whose start was under way at its own. */
+  readonly #overtaken = new Map<string, ReadonlyArray<string>>()
+
+  constructor(world: World) {
+    world.listen((host, { Action, Actor }) => {
+      if (Action === "start" && host.engine.container(Actor.ID)?.Settings) this.#overtaken.set(Actor.ID, host.starting)
+    })
+  }
+
+  isLate(standalone: SimulatedContainer, task: SimulatedContainer): boolean {
+    return this.#overtaken.get(standalone.Id)?.includes(task.Id) ?? false
+  }
+}

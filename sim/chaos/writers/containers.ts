@@ -1,0 +1,73 @@
+// What the simulated engines run, and on which files. None of it asks the product's rules.
+
+import { file, folder } from "../../../core/files/entry.ts"
+import { cleanPath } from "../../../core/go/path.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import type { Host } from "../../cluster/host.ts"
+import type { World } from "../../cluster/world.ts"
+import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import { dataTarget, serverImage, sharedFolder } from "./project.ts"
+
+export interface Running {
+  readonly host: Host
+  readonly container: SimulatedContainer
+  readonly spec: ContainerSpec
+  /** Undefined for a standalone container. */
+  readonly service: string | undefined
+}
+
+export const describeOn = (host: Host, container: SimulatedContainer): Running => ({
+  host,
+  container,
+  spec: container.Request.spec.ContainerSpec ?? {},
+  service: container.Request.labels["com.docker.swarm.service.name"],
+})
+
+export const listRunning = ({ hosts }: World): ReadonlyArray<Running> =>
+  hosts.flatMap((host) =>
+    host.engine
+      .containers()
+      .flatMap((container) => (host.running && isUp(container.State) ? describeOn(host, container) : [])),
+  )
+
+export const isServer = ({ Image = "", Command = [], Args = [] }: ContainerSpec): boolean =>
+  Image.startsWith(serverImage) && Command.length + Args.length === 0
+
+export const projectOf = (service = ""): string => service.replace(/_.*/, "")
+
+export const mayShare = (service = ""): boolean => service.endsWith("_sharing")
+
+const dataPathOf = ({ Env = [] }: ContainerSpec): string =>
+  Env.find((pair) => pair.startsWith("PGDATA="))?.slice("PGDATA=".length) ?? dataTarget
+
+/** The disk and the path that a container on this host has at its data directory, such as "worker1:/srv/db/main". */
+export function filesOf(spec: ContainerSpec, host: Host): string {
+  const { Source = "", VolumeOptions = {} } = spec.Mounts?.find(({ Target }) => Target === dataTarget) ?? {}
+  const share = VolumeOptions.DriverConfig?.Options?.device ?? (Source.startsWith(sharedFolder) && `:${Source}`)
+  const root = share ? `nas${share}` : `${host.name}:${Source}`
+  return cleanPath(`${root}/${VolumeOptions.Subpath ?? ""}/${dataPathOf(spec).slice(dataTarget.length)}`)
+}
+
+/** The servers that run on the files which this spec has on that host. */
+export const serversOn = (running: ReadonlyArray<Running>, spec: ContainerSpec, host: Host): ReadonlyArray<Running> =>
+  running.filter(
+    (other) =>
+      isServer(other.spec) && !mayShare(other.service) && filesOf(other.spec, other.host) === filesOf(spec, host),
+  )
+
+/** Simulated hosts share no files, so each gets its own copy of the share. */
+export function mountShare({ hosts }: World): void {
+  for (const { engine } of hosts)
+    for (const [index, path] of ["", "/main", "/other"].entries())
+      engine.putHostFolder(sharedFolder + path, folder(), { Inode: `${index + 1}`, Storage: "network" })
+}
+
+/** Writes a server's first file. A simulated Postgres writes nothing until it gets a row. */
+export function initialize({ hosts }: World, { host, container, spec }: Running): void {
+  const files = host.engine.files(container)
+  if (files.find(dataPathOf(spec)) === undefined) files.makeFolder(dataPathOf(spec))
+  files.write(`${dataPathOf(spec)}/PG_VERSION`, "16")
+  const [, path = ""] = filesOf(spec, host).split(":")
+  if (path.startsWith(sharedFolder))
+    for (const { engine } of hosts) engine.putHostFolder(`${path}/PG_VERSION`, file("16"))
+}

@@ -1,0 +1,100 @@
+// Projects with a Postgres, and the many ways in which a compose file can name one data directory.
+
+import * as Result from "effect/Result"
+import { draftDeploy } from "../../../client/deploy/draft.ts"
+import { loadDeployable } from "../../../client/deploy/load.ts"
+import type { StackSpecs } from "../../../compose/index.ts"
+import type { Mount } from "../../../core/model/container-spec.ts"
+import { useOf } from "../../../core/model/mounts.ts"
+import { Random } from "../../../core/random.ts"
+
+export const serverImage = "postgres:16"
+const toolImage = "busybox:1"
+export const backupImage = "alpine:3"
+export const dataTarget = "/var/lib/postgresql/data"
+
+/** Every host mounts one share here. */
+export const sharedFolder = "/mnt/db"
+
+const nfs = { type: "nfs", o: "addr=192.0.2.9,rw", device: ":/export/db" }
+
+/** Where all databases of a run keep their files, as `docker run` mounts it. */
+export const storages: ReadonlyArray<Mount> = [
+  { Type: "volume", Source: "data" },
+  { Type: "bind", Source: "/srv/db" },
+  { Type: "bind", Source: sharedFolder },
+  { Type: "volume", Source: "nas", VolumeOptions: { DriverConfig: { Name: "local", Options: nfs } } },
+]
+
+/** The storage of a run, and the data directory in it: its root, or a folder. */
+export interface Site {
+  readonly seed: number
+  readonly storage: Mount
+  readonly directory: string
+}
+
+export interface ProjectFile {
+  readonly name: string
+  readonly database: string
+  /** A new one replaces all tasks. */
+  readonly version: number
+  readonly extra: (typeof extras)[number]
+}
+
+/** What a project has beside its database. */
+export const extras = ["nothing", "step", "step per replica", "job", "other directory", "label to share"] as const
+
+/** A service keeps its form of mount during a run. */
+function mountFor({ seed, storage }: Site, service: string, directory: string) {
+  const random = new Random(`writers ${seed} ${service}`)
+  const byVariable = directory === "" || random.chance(0.5)
+  const environment = {
+    POSTGRES_PASSWORD: "x",
+    ...(byVariable && directory && { PGDATA: `${dataTarget}/${directory}` }),
+  }
+  if (useOf(storage).isVolume) {
+    const mount = { type: "volume", source: "data", target: dataTarget }
+    return { environment, volumes: [byVariable ? mount : { ...mount, volume: { subpath: directory } }], deploy: {} }
+  }
+  const source = byVariable ? storage.Source : `${storage.Source}/${directory}`
+  return {
+    environment,
+    volumes: [random.chance(0.5) ? `${source}:${dataTarget}` : { type: "bind", source, target: dataTarget }],
+    deploy: random.chance(0.25) ? { placement: { constraints: ["node.hostname==worker1"] } } : {},
+  }
+}
+
+function servicesOf(site: Site, { name, database, version, extra }: ProjectFile): object {
+  function server(key: string, directory: string) {
+    const mounted = mountFor(site, `${name}_${key}`, directory)
+    return { ...mounted, image: serverImage, restart: "always", environment: { ...mounted.environment, V: version } }
+  }
+  const db = server(database, site.directory)
+  const work = { image: toolImage, command: "sleep 5" }
+  switch (extra) {
+    case "nothing":
+      return { [database]: db }
+    case "step":
+    case "step per replica":
+      return { [database]: { ...db, pre_start: [{ ...work, per_replica: extra !== "step" }] } }
+    case "job":
+      return {
+        [database]: db,
+        job: { ...db, ...work, restart: "no", deploy: { ...db.deploy, mode: "replicated-job" } },
+      }
+    case "other directory":
+      return { [database]: db, other: server("other", "other") }
+    case "label to share":
+      return { [database]: db, sharing: { ...db, deploy: { ...db.deploy, labels: { "drydock.share": "true" } } } }
+  }
+}
+
+/** As `drydock deploy` converts it. Each project has its own name for a share. */
+export function projectSpecs(site: Site, file: ProjectFile): StackSpecs {
+  const data = site.storage.VolumeOptions ? { driver_opts: nfs } : { name: "data" }
+  const text = JSON.stringify({ name: file.name, services: servicesOf(site, file), volumes: { data } })
+  const readFile = () => Result.fail("no such file")
+  const input = { files: [{ path: "compose.yaml", text }], paths: ["/shop/compose.yaml"], directory: "/shop" }
+  const project = Result.getOrThrow(loadDeployable({ ...input, env: {}, profiles: [], readFile }))
+  return Result.getOrThrow(draftDeploy(project, { namespace: file.name, readFile, standInFor: () => "" })).specs
+}

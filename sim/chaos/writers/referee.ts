@@ -1,0 +1,192 @@
+import { fromRfc3339, type Instant, minutes, seconds, zeroTime } from "../../../core/instant.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import { useOf, usesOf } from "../../../core/model/mounts.ts"
+import type { Service } from "../../../core/model/service.ts"
+import { isTerminal, type Task } from "../../../core/model/task.ts"
+import type { ClusterStore } from "../../../core/store/store.ts"
+import type { Host } from "../../cluster/host.ts"
+import type { World } from "../../cluster/world.ts"
+import { isUp, type SimulatedContainer } from "../../docker/engine/containers/container.ts"
+import { OrchestrationViolation } from "../cluster/observation.ts"
+import { LateStarts } from "../volumes/late-starts.ts"
+import {
+  describeOn,
+  filesOf,
+  initialize,
+  isServer,
+  listRunning,
+  mayShare,
+  projectOf,
+  type Running,
+  serversOn,
+} from "./containers.ts"
+import type { Site } from "./project.ts"
+
+/** How long a task may take to start on a cluster without faults. */
+export const start_ms_max = minutes(1)
+
+const specOf = ({ Spec }: Service) => Spec.TaskTemplate.ContainerSpec ?? {}
+
+/** The leader knows only tasks, so nothing protects a share from a standalone server on another host. */
+const knownServersOn: typeof serversOn = (running, spec, host) =>
+  serversOn(running, spec, host).filter((other) => other.service !== undefined || other.host === host)
+
+const openTasks = (store: ClusterStore, { ID }: Service): ReadonlyArray<Task> =>
+  store.find("tasks", "service", ID).filter(({ Status }) => !isTerminal(Status.State))
+
+const sharesVolume = (a: Service, b: Service): boolean =>
+  usesOf(a.Spec).some(({ isVolume, volume }) => isVolume && usesOf(b.Spec).some((other) => other.volume === volume))
+
+/**
+ * - "one server": no agent starts a server beside another on the same files.
+ * - "work waits": no job or step starts on the files for which a database of its project waits.
+ * - "nothing else waits": on a cluster without faults, a database or a job that nothing holds starts.
+ */
+export class Referee {
+  readonly counts = { "servers started": 0, "jobs and steps started": 0, "seconds held": 0 }
+  readonly #world: World
+  readonly #site: Site
+  readonly #lateStarts: LateStarts
+  readonly #started: Array<Running> = []
+  /** Since when a project's database waits for a server, by project and files. */
+  #waits = new Map<string, Instant>()
+  /** Since when a service could run and does not, by its ID. */
+  #overdue = new Map<string, Instant>()
+  /** The tasks of jobs that have waited with their database. To stop that database does not release them. */
+  readonly #heldJobs = new Set<string>()
+  #dueAt: Instant = 0
+
+  constructor(world: World, site: Site) {
+    this.#world = world
+    this.#site = site
+    this.#lateStarts = new LateStarts(world)
+    world.listen((host, { Action, Actor }) => {
+      const container = Action === "start" && host.engine.container(Actor.ID)
+      if (container) this.#started.push(describeOn(host, container))
+    })
+  }
+
+  /** Call it after every event. Throws the first violation. */
+  check(): undefined {
+    if (this.#started.length === 0 && this.#world.now < this.#dueAt) return
+    this.#dueAt = this.#world.now + seconds(1)
+    const running = listRunning(this.#world)
+    const store = this.#world.bestStore()
+    if (store) this.#noteWaits(store, running)
+    for (const started of this.#started.splice(0)) this.#checkStart(started, running)
+    if (store) this.#checkOverdue(store, running)
+  }
+
+  #checkStart(started: Running, running: ReadonlyArray<Running>): void {
+    const { host, container, spec, service } = started
+    if (isServer(spec)) initialize(this.#world, started)
+    if (service === undefined || mayShare(service)) return
+    this.counts[isServer(spec) ? "servers started" : "jobs and steps started"]++
+
+    const files = filesOf(spec, host)
+    const other = knownServersOn(running, spec, host).find(
+      (other) => other.container.Id !== container.Id && !this.#lateStarts.isLate(other.container, container),
+    )
+    if (other === undefined) return
+    const what = `${container.Name} has started on ${host.name} while ${other.container.Name} on ${other.host.name} serves ${files}`
+    if (isServer(spec)) this.#fail("one server", what)
+
+    // A node cannot know of a wait that is younger than its task.
+    const task = this.#world.bestStore()?.get("tasks", container.Request.labels["com.docker.swarm.task.id"] ?? "")
+    const since = this.#waits.get(`${projectOf(service)} ${files}`) ?? Number.POSITIVE_INFINITY
+    if (container.Name.includes(".pre_start.") || (task && since < fromRfc3339(task.CreatedAt)))
+      this.#fail("work waits", what)
+  }
+
+  #noteWaits(store: ClusterStore, running: ReadonlyArray<Running>): void {
+    const keys = idleDatabases(store, running).flatMap((service) =>
+      this.#world.hosts
+        .filter((host) => !mayShare(service.Spec.Name) && knownServersOn(running, specOf(service), host).length > 0)
+        .map((host) => `${projectOf(service.Spec.Name)} ${filesOf(specOf(service), host)}`),
+    )
+    this.#waits = this.#lasting(this.#waits, keys)
+  }
+
+  #checkOverdue(store: ClusterStore, running: ReadonlyArray<Running>): void {
+    const jobs = [...store.all("services")].filter(
+      (job) =>
+        job.JobStatus && openTasks(store, job).length > 0 && !running.some(({ service }) => service === job.Spec.Name),
+    )
+    const databases = idleDatabases(store, running)
+    const held = databases.filter((database) => this.#isHeld(store, database, running, true))
+    if (held.length > 0) this.counts["seconds held"]++
+
+    const isFree = (service: Service): boolean => {
+      const own = held.filter(({ Spec }) => projectOf(Spec.Name) === projectOf(service.Spec.Name))
+      const tasks = openTasks(store, service)
+      // The users of a volume get their node together.
+      if (!service.JobStatus)
+        return !own.some((other) => other === service || (sharesVolume(service, other) && !tasks[0]?.NodeID))
+      if (own.length > 0) for (const { ID } of tasks) this.#heldJobs.add(ID)
+      const waitsForServers = isServer(specOf(service)) || tasks.some(({ ID }) => this.#heldJobs.has(ID))
+      return own.length === 0 && !this.#isHeld(store, service, running, waitsForServers)
+    }
+    const free = [...databases, ...jobs].filter(isFree)
+    this.#overdue = this.#lasting(this.#overdue, isCalm(this.#world, store) ? free.map(({ ID }) => ID) : [])
+
+    const { now } = this.#world
+    const late = free.find(({ ID }) => now - (this.#overdue.get(ID) ?? now) > start_ms_max)
+    if (late === undefined) return
+    const reasons = store.find("tasks", "service", late.ID).map(({ Status }) => Status.Err ?? Status.State)
+    this.#fail(
+      "nothing else waits",
+      `${late.Spec.Name} does not start, although nothing holds it (${reasons.join("; ")})`,
+    )
+  }
+
+  /** On the node of its task, or on any while it has none. */
+  #isHeld(store: ClusterStore, service: Service, running: ReadonlyArray<Running>, waitsForServers: boolean): boolean {
+    const { Name } = service.Spec
+    if (mayShare(Name)) return false
+    const hosts = openTasks(store, service).flatMap(({ NodeID = "" }) => this.#world.host(NodeID) ?? [])
+    const hasVolume = useOf(this.#site.storage).isVolume
+    return (hosts.length > 0 ? hosts : this.#world.hosts).some(
+      (host) =>
+        (waitsForServers && serversOn(running, specOf(service), host).length > 0) ||
+        (hasVolume && running.some((other) => other.host === host && this.#holdsVolume(other, Name))),
+    )
+  }
+
+  /** On a protected volume: the same program outside the project, or what may be a restore. */
+  #holdsVolume({ host, container, spec, service }: Running, waiting: string): boolean {
+    if (isServer(spec)) return !mayShare(service) && projectOf(service) !== projectOf(waiting)
+    if (service !== undefined || container.Settings?.RestartPolicy) return false
+    const endOf = ({ State }: SimulatedContainer) => (isUp(State) ? this.#world.now : fromRfc3339(State.FinishedAt))
+    const hasRunBeside = (task: SimulatedContainer): boolean =>
+      describeOn(host, task).service === waiting &&
+      task.State.StartedAt !== zeroTime &&
+      [task, container].every(({ State }) => endOf(task) - fromRfc3339(State.StartedAt) >= minutes(1))
+    return !host.engine.containers().some(hasRunBeside)
+  }
+
+  #lasting(before: ReadonlyMap<string, Instant>, keys: ReadonlyArray<string>): Map<string, Instant> {
+    return new Map(keys.map((key) => [key, before.get(key) ?? this.#world.now]))
+  }
+
+  #fail(checker: string, what: string): never {
+    throw new OrchestrationViolation(checker, this.#world.now, what)
+  }
+}
+
+/** The databases that are meant to run, and have no server. */
+const idleDatabases = (store: ClusterStore, running: ReadonlyArray<Running>): ReadonlyArray<Service> =>
+  [...store.all("services")].filter(
+    (one) =>
+      !one.JobStatus &&
+      replicasOf(one.Spec) > 0 &&
+      !running.some(({ service, spec }) => service === one.Spec.Name && isServer(spec)),
+  )
+
+function isCalm({ hosts, network }: World, store: ClusterStore): boolean {
+  const isWell = (host: Host): boolean =>
+    host.hasEngine &&
+    !host.conditions.isFrozen &&
+    store.get("nodes", host.nodeId)?.Spec.Availability === "active" &&
+    hosts.every(({ name }) => name === host.name || network.connected(host.name, name))
+  return hosts.every(isWell)
+}

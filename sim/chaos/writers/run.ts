@@ -1,0 +1,89 @@
+import { minutes, seconds } from "../../../core/instant.ts"
+import { Random } from "../../../core/random.ts"
+import { type Choice, nth } from "../../actions/cluster-row.ts"
+import { perform } from "../../actions/table.ts"
+import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
+import type { RunUntil } from "../property/target.ts"
+import { mountShare } from "./containers.ts"
+import { recover, type Scene, servicesOf, stopOldServers, tellEngine, writerOperations } from "./operations.ts"
+import { backupImage, type Site, serverImage, storages } from "./project.ts"
+import { Referee, start_ms_max } from "./referee.ts"
+
+type Count = keyof Referee["counts"]
+type Kind = keyof typeof writerOperations
+
+/** Whatever may start a second server on a database's files, and neighbours that must hold nobody. */
+export const writerSuite: ReleaseSuite<Count> = releaseSuite({
+  script: "chaos writers",
+  draw: drawPlan,
+  counts: ["servers started", "jobs and steps started", "seconds held"],
+  prepare,
+})
+
+const kinds = Object.keys(writerOperations)
+
+/** Steps that are drawn singly would rarely line up. */
+const stories: ReadonlyArray<ReadonlyArray<Kind>> = [
+  ["run old server", "deploy", "stop old servers", "reboot host"],
+  ["scale to 0", "run old server", "scale to 1", "run jobs again", "stop old servers"],
+  ["rename with prune"],
+  ["scale to 0", "deploy copy", "scale to 1", "run jobs again", "remove copy"],
+  ["scale to 2", "restart", "scale to 1"],
+  ["run backup", "restart"],
+  ["kill daemon", "deploy", "recover"],
+  ["isolate host", "remove project", "deploy", "recover"],
+  ["stall daemon", "drain host", "recover"],
+]
+
+function drawPlan(seed: number): ReleasePlan {
+  const random = new Random(`writers ${seed}`)
+  const drawOne = (): string => random.pick(kinds) ?? ""
+  const drawStory = (): ReadonlyArray<string> =>
+    (random.pick(stories) ?? []).flatMap((kind) => (random.chance(0.3) ? [drawOne(), kind] : kind))
+  const drawn = Array.from({ length: random.range(2, 4) }, () => [...drawStory(), drawOne(), "recover"])
+  const steps = ["deploy", ...drawn.flat()].map((kind) => ({
+    act: { kind, n: random.int(1_000), m: random.int(1_000) },
+    // The short ones meet a task that is about to start.
+    run_ms: random.range(0, random.pick([seconds(1), seconds(8), seconds(40), minutes(2)]) ?? 0),
+  }))
+  return { seed, steps }
+}
+
+function prepare(seed: number): ReleaseRun<Count> {
+  const site: Site = { seed, storage: nth(storages, seed) ?? {}, directory: seed % 3 === 0 ? "" : "main" }
+  let scene: Scene | undefined
+  let referee: Referee | undefined
+  const operations = Object.entries(writerOperations).map(([kind, aim]) => {
+    const pick = (choice: Choice) => scene && aim(choice, scene)
+    return [kind, { weight: 1, pick }] as const
+  })
+  return {
+    operations: Object.fromEntries(operations),
+    checkers: [],
+    checks: [{ name: "writers", watch: () => ({ event: () => referee?.check() }) }],
+    setup(cluster) {
+      scene = { cluster, site, serial: 0 }
+      referee = new Referee(cluster.world, site)
+      mountShare(cluster.world)
+      for (const host of cluster.world.hosts)
+        for (const image of [serverImage, backupImage]) tellEngine(scene, host, { op: "pull", image })
+      cluster.run("2s")
+    },
+    settle: (_, __, runUntil) => scene && settle(scene, runUntil),
+    count: () => referee?.counts ?? { "servers started": 0, "jobs and steps started": 0, "seconds held": 0 },
+  }
+}
+
+/** Ends the faults. Then the servers that hold others go, so that those have to start. */
+function settle(scene: Scene, runUntil: RunUntil): undefined {
+  const { cluster } = scene
+  function wait(): void {
+    for (const action of recover(cluster.world)) perform(cluster, action)
+    runUntil(() => false, start_ms_max + seconds(15))
+  }
+  wait()
+  stopOldServers(scene)
+  for (const { Spec } of servicesOf(cluster.world))
+    if (/^copy_|-run-/.test(Spec.Name)) perform(cluster, { do: "remove-service", service: Spec.Name })
+  wait()
+}
