@@ -52,7 +52,7 @@ export class Referee {
   #waits = new Map<string, Instant>()
   /** Since when a service could run and does not, by its ID. */
   #overdue = new Map<string, Instant>()
-  /** The tasks of jobs that have waited with their database. To stop that database does not release them. */
+  /** The tasks of jobs whose database has waited or was stopped. A node keeps the databases that came with the task. */
   readonly #heldJobs = new Set<string>()
   #dueAt: Instant = 0
 
@@ -119,10 +119,11 @@ export class Referee {
     const isFree = (service: Service): boolean => {
       const own = held.filter(({ Spec }) => projectOf(Spec.Name) === projectOf(service.Spec.Name))
       const tasks = openTasks(store, service)
+      if (service.Hold && hasUnfinishedStep(store, service)) return false
       // The users of a volume get their node together.
       if (!service.JobStatus)
         return !own.some((other) => other === service || (sharesVolume(service, other) && !tasks[0]?.NodeID))
-      if (own.length > 0) for (const { ID } of tasks) this.#heldJobs.add(ID)
+      for (const task of tasks) if (own.length > 0 || wasStoppedSince(store, service, task)) this.#heldJobs.add(task.ID)
       const waitsForServers = isServer(specOf(service)) || tasks.some(({ ID }) => this.#heldJobs.has(ID))
       return own.length === 0 && !this.#isHeld(store, service, running, waitsForServers)
     }
@@ -180,6 +181,23 @@ const idleDatabases = (store: ClusterStore, running: ReadonlyArray<Running>): Re
       !one.JobStatus &&
       replicasOf(one.Spec) > 0 &&
       !running.some(({ service, spec }) => service === one.Spec.Name && isServer(spec)),
+  )
+
+const projectAround = (store: ClusterStore, { Spec }: Service): ReadonlyArray<Service> =>
+  store.find("services", "stack", projectOf(Spec.Name))
+
+/** A step that waits, or that a fault has killed, holds its release as any migration does. */
+const hasUnfinishedStep = (store: ClusterStore, service: Service): boolean =>
+  projectAround(store, service).some(
+    ({ ID, Spec }) =>
+      Spec.Name.includes("-pre-start-") &&
+      store.find("tasks", "service", ID).some(({ Status }) => Status.State !== "complete"),
+  )
+
+const wasStoppedSince = (store: ClusterStore, job: Service, { CreatedAt }: Task): boolean =>
+  projectAround(store, job).some(
+    ({ Spec, JobStatus, UpdatedAt }) =>
+      !JobStatus && replicasOf(Spec) === 0 && fromRfc3339(UpdatedAt) >= fromRfc3339(CreatedAt),
   )
 
 function isCalm({ hosts, network }: World, store: ClusterStore): boolean {
