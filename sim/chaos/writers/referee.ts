@@ -153,9 +153,10 @@ export class Referee {
     )
   }
 
-  /** On a protected volume: the same program outside the project, or what may be a restore. */
+  /** On a protected volume: the same program outside the project's releases, or what may be a restore. */
   #holdsVolume({ host, container, spec, service }: Running, waiting: string): boolean {
-    if (isServer(spec)) return !mayShare(service) && projectOf(service) !== projectOf(waiting)
+    if (isServer(spec))
+      return !mayShare(service) && (projectOf(service) !== projectOf(waiting) || /-run-/.test(service ?? ""))
     if (service !== undefined || container.Settings?.RestartPolicy) return false
     const endOf = ({ State }: SimulatedContainer) => (isUp(State) ? this.#world.now : fromRfc3339(State.FinishedAt))
     const hasRunBeside = (task: SimulatedContainer): boolean =>
