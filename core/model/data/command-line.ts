@@ -8,13 +8,20 @@ export interface Call {
 
 const shell = /^(ba|a|da|z)?sh$/
 /** Words after which the real program follows. */
-const wrapper = /^(exec|env|nohup|nice|time|tini|dumb-init|busybox|if|then|elif|else|while|until|do|!|\{)$/
+const wrapper = /^(exec|env|nohup|nice|time|tini|dumb-init|busybox|xargs|if|then|elif|else|while|until|do|!|\{)$/
 const wrapperWithArgument = /^(gosu|su-exec|su|runuser|timeout)$/
 const usualEntrypoint = /^docker-entrypoint(\.sh)?$/
 
 /** Programs of the shell and its toolbox, which start no server. */
-export const plainTools =
-  /^(sleep|tail|cat|echo|printf|true|false|test|\[\[?|ls|du|df|cp|mv|rm|mkdir|touch|chown|chmod|tar|gzip|gunzip|date|grep|sed|find|wget|curl|set|export|cd|exit|wait|for|fi|done|\}|:)$/
+export const plainTools = new RegExp(
+  `^(${[
+    /sleep|true|false|test|\[\[?|set|export|cd|exit|wait|trap|break|continue|for|fi|done|\}|:/,
+    /ls|du|df|cp|mv|rm|ln|mkdir|touch|chown|chmod|stat|find|tar|gzip|gunzip|bzip2|xz|zstd|wget|curl/,
+    /cat|echo|printf|date|head|tail|grep|sed|sort|cut|tr|wc|tee|basename|dirname|base64|jq/,
+  ]
+    .map(({ source }) => source)
+    .join("|")})$`,
+)
 
 const nameOf = (word: string): string => word.replace(/^.*\//, "")
 
@@ -41,10 +48,20 @@ function callsOfScript(script: string): ReadonlyArray<Call> {
     .replace(/\\\n|(^|\s)#.*|\d?>&\d|&>/g, " ")
     .replace(/\b(echo|printf)\s+("[^"]*"|'[^']*')/g, "$1")
     .replace(/["']/g, "")
-  return code
+  return withoutSubstitutions(code)
     .split(/[;&|\n`]|\$?\(|\)\S*/)
     .map((command) => command.split(/\s+/).filter(Boolean))
     .flatMap((command) => (command.length > 0 ? callsOf(command) : []))
+}
+
+/** Moves each `$(...)` to a line of its own, so that the words after it stay arguments. */
+function withoutSubstitutions(code: string): string {
+  const inner: Array<string> = []
+  const outer = code.replace(/\$\(\([^()]*\)\)|\$\(([^()]*)\)|`([^`]*)`/g, (_, first?: string, second?: string) => {
+    inner.push(first ?? second ?? "")
+    return "$OUTPUT"
+  })
+  return [outer, ...inner].join("\n")
 }
 
 /** Whether the command is a shell, or a file that may be a script. */

@@ -38,7 +38,8 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
     recognizedAt: /^\/var\/lib\/postgresql(\/|$)/,
     directories: ["/var/lib/postgresql/data", "/bitnami/postgresql/data", "/home/postgres/pgdata/data"],
     variable: "PGDATA",
-    flag: /-D|--pgdata|data_directory/,
+    // In Debian's layout, as in Supabase's image, -D names only the folder of the settings.
+    flag: /-D(?! \/etc\/postgresql\b)|--pgdata|data_directory/,
     servers: /^(postgres|postmaster|pg_ctl|pg_ctlcluster|patroni)$/,
     clients: /^(psql|pg_(dump|dumpall|restore|basebackup|isready|receivewal|archivecleanup)|pgbench|\w+(db|user))$/,
   },

@@ -7,6 +7,7 @@ import { deployedImageLabel } from "../lifecycle.ts"
 import { type MountUse, usesOf } from "../mounts.ts"
 import type { ServiceSpec } from "../service.ts"
 import { isShipped } from "../shipped-image.ts"
+import { callsOf } from "./command-line.ts"
 import { type DatabaseRow, databaseTable } from "./database-table.ts"
 
 export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
@@ -37,12 +38,18 @@ export const isKnownDatabase = (spec: ServiceSpec): boolean => rowOfService(spec
 
 /** The data directory that a flag or a variable has chosen. */
 export function chosenFolder(
-  { flag, variable }: DatabaseRow,
+  { flag, variable, servers, clients }: DatabaseRow,
   { Env = [], Command = [], Args = [] }: ContainerSpec,
 ): string | undefined {
-  const byFlag = flag && new RegExp(`(?:^|\\s)(?:${flag.source})[= ]["']?(/[^\\s;,"']+)`)
-  const byVariable = variable && Env.find((pair) => pair.startsWith(`${variable}=/`))?.slice(variable.length + 1)
-  const path = byFlag?.exec([...Command, ...Args].join(" "))?.[1] ?? byVariable?.split(",")[0]
+  const words = [...Command, ...Args]
+  const pathAfter = (name: string, among = words) =>
+    new RegExp(`(?:^|\\s)(?:${name})[= ]["']?(/[^\\s;,"']+)`).exec(among.join(" "))?.[1]
+  // A standby's pg_basebackup has the same flag, and may write elsewhere.
+  const calls = flag && pathAfter(flag.source) ? callsOf(words) : []
+  const hasServer = calls.some(({ program }) => servers.test(program))
+  const flags = hasServer ? calls.flatMap(({ program, args }) => (clients?.test(program) ? [] : args)) : words
+  const inEnv = variable && Env.find((pair) => pair.startsWith(`${variable}=/`))?.slice(variable.length + 1)
+  const path = (flag && pathAfter(flag.source, flags)) ?? (variable && pathAfter(variable)) ?? inEnv?.split(",")[0]
   return path && cleanPath(path)
 }
 
