@@ -55,8 +55,13 @@ export const heldStarts = (
     .map(({ NodeID, Status }) => ({
       ...about("volume", ofService(service), "writer"),
       Cause: `${service.Spec.Name} on ${hostOf(reader, NodeID)} is ${Status.Err}`,
-      Advice: `it starts by itself once ${Status.Err?.startsWith("waiting for its checkout") ? "the folder is back" : "that container has stopped"}`,
+      Advice: `it starts by itself once ${endOfWait(Status.Err)}`,
     }))
+
+function endOfWait(reason = ""): string {
+  if (reason.startsWith("waiting for its checkout")) return "the folder is back"
+  return reason.startsWith("waiting for its engine") ? "the engine answers" : "that container has stopped"
+}
 
 /** Databases beside which somebody has started a second server. */
 export const secondServers = (facts: ClusterFacts, service: Service): ReadonlyArray<Problem> =>

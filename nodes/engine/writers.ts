@@ -21,7 +21,7 @@ export interface ListedContainer extends Omit<Program<ListedMount>, "project" | 
   readonly ran?: { readonly from: Instant; readonly to: Instant }
 }
 
-/** `others`: at least those that mount one of its volumes, and the running ones that may be a database. */
+/** `others`: at least those that mount one of its volumes, and the running ones that may be a database where it writes. */
 export interface WriterListing {
   readonly own: ListedContainer
   readonly others: ReadonlyArray<ListedContainer>

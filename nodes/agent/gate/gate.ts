@@ -74,8 +74,12 @@ export class Gate {
     this.#isListing = true
     volumes?.listWriters(task.taskId, containerId, (at, answer) => {
       this.#isListing = false
-      this.container = answer?.listing?.own ?? this.container
-      return answer !== undefined && done(at, answer.listing)
+      if (typeof answer === "string") {
+        this.obstacle = `waiting for its engine to list the containers that may use its data: ${answer}`
+        return false
+      }
+      this.container = answer.listing?.own ?? this.container
+      return done(at, answer.listing)
     })
   }
 }

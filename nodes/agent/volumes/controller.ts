@@ -68,7 +68,7 @@ export class VolumeController {
   /** The tasks' looks at host folders, by their ID. */
   readonly #searches = new Map<string, (found: Inspected | undefined) => void>()
   /** The same for the listings of their gates. */
-  readonly #listings = new Map<string, (now: Instant, answer: WritersListed | undefined) => void>()
+  readonly #listings = new Map<string, (now: Instant, answer: WritersListed | string) => void>()
   /** The last `retain` command, as text. */
   #retained: string | undefined
   /** The state that was last sent for each job, in this session. */
@@ -170,11 +170,11 @@ export class VolumeController {
     this.#options.command({ op: "inspect", name, id })
   }
 
-  /** Lists a task's container, and those that may write where it does. `done` is as for `inspectFolder`. */
+  /** Lists a task's container, and those that may write where it does. `done` gets those or an error, and returns whether to resume the task. */
   listWriters(
     taskId: string,
     containerId: string,
-    done: (now: Instant, answer: WritersListed | undefined) => boolean,
+    done: (now: Instant, answer: WritersListed | string) => boolean,
   ): void {
     const id = `writers ${taskId}`
     this.#listings.set(id, (now, answer) => {
@@ -186,7 +186,7 @@ export class VolumeController {
 
   handle(now: Instant, event: VolumeEvent | MarksListed): void {
     if (event.type === "writers") this.#listings.get(event.id)?.(now, event)
-    if (event.type === "failed") this.#listings.get(event.id)?.(now, undefined)
+    if (event.type === "failed") this.#listings.get(event.id)?.(now, reportable(event.error))
     if (event.type === "inspected") this.#searches.get(event.id)?.(event)
     if (event.type === "failed") this.#searches.get(event.id)?.(undefined)
     if ((event.type === "copied" || event.type === "failed") && this.#copies.has(event.id)) {

@@ -2,6 +2,7 @@
 
 import * as Schema from "effect/Schema"
 import { cleanPath } from "../../../core/go/path.ts"
+import { isWithin } from "../../../core/model/data/databases.ts"
 import { mayBeDatabase, placeBelow, placeOfVolume } from "../../../core/model/data/servers.ts"
 import { directoryVariables, type ListedContainer, type WriterListing } from "../../engine/writers.ts"
 
@@ -9,9 +10,8 @@ const optional = <S extends Schema.Top>(schema: S) => Schema.optionalKey(Schema.
 const Text = optional(Schema.String)
 const Words = optional(Schema.Array(Schema.String))
 const Texts = optional(Schema.Record(Schema.String, Schema.String))
-const Mounts = optional(
-  Schema.Array(Schema.Struct({ Name: Text, Source: Text, Destination: Text, RW: Schema.Boolean })),
-)
+const Mount = Schema.Struct({ Name: Text, Driver: Text, Source: Text, Destination: Text, RW: Schema.Boolean })
+const Mounts = optional(Schema.Array(Mount))
 const Config = Schema.Struct({ Image: Text, Entrypoint: Words, Cmd: Words, Env: Words, Labels: Texts })
 
 const Summary = Schema.Struct({ Id: Schema.String, Image: Text, Command: Text, State: Text, Mounts })
@@ -32,7 +32,7 @@ const Container = Schema.Struct({
 const decodeSummaries = Schema.decodeUnknownSync(Schema.Array(Summary))
 const decodeContainer = Schema.decodeUnknownSync(Container)
 const decodeImage = Schema.decodeUnknownSync(Schema.UndefinedOr(Schema.Struct({ Config: optional(Config) })))
-const decodeVolume = Schema.decodeUnknownSync(Schema.UndefinedOr(Schema.Struct({ Options: Texts })))
+const decodeVolume = Schema.decodeUnknownSync(Schema.UndefinedOr(Schema.Struct({ Options: Texts, Mountpoint: Text })))
 
 export interface WriterSource {
   /** The body of a GET request, or undefined after a 404. */
@@ -48,19 +48,40 @@ export async function listWriters(given: WriterSource, containerId: string): Pro
   if (own === undefined) return undefined
 
   const volumes = own.mounts.flatMap(({ volume, isWritable }) => (volume && isWritable ? volume : []))
-  const isRelevant = ({ Id, Image, Command, State, Mounts }: typeof Summary.Type): boolean => {
-    const written = (Mounts ?? []).filter(({ RW }) => RW)
-    if (Id === own.id || written.length === 0) return false
-    if (written.some(({ Name }) => volumes.includes(Name ?? ""))) return true
-    if (State === "exited" || State === "created") return false
-    // The list shows only an ID once a tag has moved.
-    if (/^(sha256:)?[\da-f]{12,}$/.test(Image ?? "")) return true
-    const mounts = written.map(({ Destination }) => ({ target: cleanPath(Destination ?? ""), isWritable: true }))
-    return mayBeDatabase({ image: Image ?? "", command: (Command ?? "").split(" "), mounts })
+  const places = own.mounts.flatMap(({ place, isWritable }) => (isWritable && place) || [])
+  const overlaps = (root: string): boolean =>
+    root !== "" && places.some((place) => isWithin(place, root.replace(/\/$/, "")) || isWithin(root, place))
+
+  // An engine can hang on a single container, so it is asked only about those that matter.
+  async function describeIfRelevant(summary: typeof Summary.Type): Promise<ListedContainer | undefined> {
+    const written = (summary.Mounts ?? []).filter(({ RW }) => RW)
+    if (summary.Id === containerId) return undefined
+    const isRelevant =
+      written.some(({ Name }) => volumes.includes(Name ?? "")) ||
+      (mayBeServer(summary) && (await Promise.all(written.map((mount) => rootOf(source, mount)))).some(overlaps))
+    return isRelevant ? describe(source, summary.Id) : undefined
   }
-  const relevant = decodeSummaries(await given.find("/containers/json", { all: 1 })).filter(isRelevant)
-  const others = await Promise.all(relevant.map(({ Id }) => describe(source, Id)))
+  const summaries = decodeSummaries(await given.find("/containers/json", { all: 1 }))
+  const others = await Promise.all(summaries.map(describeIfRelevant))
   return { own, others: others.filter((other) => other !== undefined) }
+}
+
+function mayBeServer({ Image, Command, State, Mounts }: typeof Summary.Type): boolean {
+  if (State === "exited" || State === "created") return false
+  // The list shows only an ID once a tag has moved.
+  if (/^(sha256:)?[\da-f]{12,}$/.test(Image ?? "")) return true
+  const mounts = (Mounts ?? []).map(({ Destination, RW }) => ({ target: cleanPath(Destination ?? ""), isWritable: RW }))
+  return mayBeDatabase({ image: Image ?? "", command: (Command ?? "").split(" "), mounts })
+}
+
+/** The place of a mount, without its subpath. The plugin of another driver may be away, and is not asked. */
+async function rootOf({ find, realPath }: WriterSource, mount: typeof Mount.Type): Promise<string> {
+  const { Name, Driver, Source, RW } = mount
+  const isLocal = Name && (Driver || "local") === "local"
+  const { Options, Mountpoint } = (isLocal && decodeVolume(await find(`/volumes/${encodeURIComponent(Name)}`))) || {}
+  const root = Name ? placeOfVolume(Name, Options ?? {}, Mountpoint || Source || undefined) : (Source ?? "")
+  const isHostPath = RW && root.startsWith("/") && (!Name || Options?.device !== undefined)
+  return (isHostPath && (await realPath(root))) || root
 }
 
 /** Replicas have the same image and mounts, so one listing asks for each only once. */
@@ -69,19 +90,19 @@ function once<A>(read: (key: string) => Promise<A>): (key: string) => Promise<A>
   return (key) => answers.set(key, answers.get(key) ?? read(key)).get(key) ?? read(key)
 }
 
-async function describe({ find, realPath }: WriterSource, id: string): Promise<ListedContainer | undefined> {
+async function describe(source: WriterSource, id: string): Promise<ListedContainer | undefined> {
+  const { find } = source
   const found = await find(`/containers/${id}/json`)
   if (found === undefined) return undefined
   const { Id, Name, Image, Config, Mounts, State, HostConfig } = decodeContainer(found)
   const defaults = decodeImage(await find(`/images/${Image}/json`))?.Config
 
-  const mounts = (Mounts ?? []).map(async ({ Name: volume, Source, Destination, RW: isWritable }) => {
+  const mounts = (Mounts ?? []).map(async (mount) => {
+    const { Name: volume, Destination, RW: isWritable } = mount
     const target = cleanPath(Destination ?? "")
-    const options = volume ? decodeVolume(await find(`/volumes/${encodeURIComponent(volume)}`))?.Options : undefined
-    const root = volume ? placeOfVolume(volume, options ?? {}, Source || undefined) : (Source ?? "")
-    const isHostPath = isWritable && root.startsWith("/") && (!volume || options?.device !== undefined)
+    const root = await rootOf(source, mount)
     const subpath = HostConfig.Mounts?.find(({ Target }) => cleanPath(Target ?? "") === target)?.VolumeOptions?.Subpath
-    const place = root && placeBelow((isHostPath && (await realPath(root))) || root, subpath ?? "")
+    const place = root && placeBelow(root, subpath ?? "")
     return { target, place, isWritable, ...(volume && { volume }) }
   })
 

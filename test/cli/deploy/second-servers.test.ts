@@ -1,6 +1,7 @@
 // Two servers on one data directory, and neighbours that are none.
 
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { VolumeController } from "../../../nodes/agent/volumes/controller.ts"
 import { perform } from "../../../sim/actions/table.ts"
 import { Shop } from "../../support/shop.ts"
 
@@ -165,6 +166,27 @@ it("why names a server that somebody starts later as a failure, until it stops",
   await shop.does("stop old")
   shop.cluster.run("1m")
   expect((await shop.run("why")).text).not.toContain("old on manager1")
+})
+
+it("a database says that its engine cannot list the containers, and starts once it can", async () => {
+  const { handle } = VolumeController.prototype
+  const fault = vi.spyOn(VolumeController.prototype, "handle")
+  onTestFinished(() => fault.mockRestore())
+  fault.mockImplementation(function (this: VolumeController, now, event) {
+    handle.call(this, now, event.type === "writers" ? { ...event, type: "failed", error: "timed out" } : event)
+  })
+  const shop = newShop()
+  shop.save({
+    db: postgres(`/srv/db:${data}`),
+    web: { image: "nginx", restart: "always", volumes: [{ ...long, source: "/srv/web", target: "/site" }] },
+  })
+  await shop.deploys(0, "--detach")
+  shop.cluster.run("1m")
+  expect([serversOf(shop), shop.tasks("web").length]).toEqual([[], 1])
+  expect((await shop.run("why")).text.replace(/\s+/g, " ")).toMatch(/its data: timed out.* once the engine answers/)
+  fault.mockRestore()
+  shop.cluster.run("10s")
+  expect(serversOf(shop)).toEqual(["shop_db"])
 })
 
 it("a database restarts beside a backup container that it has run beside", async () => {
