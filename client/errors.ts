@@ -100,6 +100,11 @@ export const isUncertain = (error: unknown): error is CliError =>
   error instanceof ConnectionError ||
   (error instanceof ResponseError && error.status >= 500 && error.status !== 501 && !refusals.test(error.message))
 
+/** The same without an engine's own refusals, which also have status 500, but do not come from the swarm. */
+export const isManagerLost = (error: unknown): error is CliError =>
+  isUncertain(error) &&
+  !(error instanceof ResponseError && error.status === 500 && !/rpc error|leader|deadline exceeded/.test(error.message))
+
 export const isCliError = (error: unknown): error is CliError => error instanceof CliError
 
 /** An election, or an object that was removed between two requests. A command that polls asks again. */

@@ -3,7 +3,7 @@
 import { shownLine } from "../core/shown-text.ts"
 import { type Caller, type Clock, overlay } from "./caller.ts"
 import type { Engine, RequestOptions } from "./engine-client.ts"
-import { type CliError, ConnectionError, isNotFound, isUncertain, reasonOf } from "./errors.ts"
+import { type CliError, ConnectionError, isManagerLost, isNotFound, isUncertain, reasonOf } from "./errors.ts"
 
 /** How long a command asks again while no manager answers. An election or the restart of a daemon takes less. */
 export const silence_ms_max = 60_000
@@ -114,11 +114,11 @@ export function outlastingElections<C extends Waiter>(caller: C): C {
     // The minute counts once, however many requests follow.
     const silence_ms = hasGivenUp ? 0 : silence_ms_max
     try {
-      const { answer } = await poll(caller, look, { silence_ms, onLost: reportLoss(caller) })
+      const { answer } = await poll(caller, look, { isLost: isManagerLost, silence_ms, onLost: reportLoss(caller) })
       hasGivenUp = false
       return answer
     } catch (error) {
-      hasGivenUp = isUncertain(error)
+      hasGivenUp = isManagerLost(error)
       throw error
     }
   }

@@ -26,6 +26,8 @@ const remainders = (formerManagers: number): ReadonlyArray<readonly [field: RegE
   [/^PortPool.#next/, 1],
   [/^LoadOrder\./, 10],
   [/^Liveness.#silence.#heap/, 3],
+  // The idle ingress network and the node's address on it. They are copied here when a node registers again.
+  [/^RecordLog.#records/, 2],
   // The leader has one time for each node, until that node is removed.
   [/^RollCall.#confirmed/, 1],
 ]
