@@ -386,6 +386,12 @@ export const features = {
     shownBy: "nothing",
     what: "[connections to a node whose daemon or engine is away](../concepts/routing.md#when-only-a-daemon-or-an-engine-is-away)",
   },
+  "standalone-servers": {
+    since: "0.12.0",
+    on: "the managers and the old server's node",
+    shownBy: "release",
+    what: "waiting for a container on another node that serves a database's [share](../reference/host-folders.md#databases-on-network-storage)",
+  },
   "engine-returns": {
     since: "0.12.0",
     on: "the task's node",

@@ -4,6 +4,7 @@ import { cutImports } from "../../scheduler/data/first-imports.ts"
 import { lastFolderNode, volumeHomeOf } from "../../scheduler/data/whereabouts.ts"
 import { hasEmptiedHome, leftFolders } from "../../scheduler/folders/advice.ts"
 import { awaitedHolder, secondServerAdvice } from "../../scheduler/folders/network-advice.ts"
+import { standaloneAgainst } from "../../scheduler/folders/standalone-servers.ts"
 import { nodeArgument } from "../../scheduler/volumes/advice.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import type { Problem } from "../protocol/problem.ts"
@@ -21,11 +22,10 @@ export const dataProblems = ({ reader, now }: ClusterFacts, service: Service): R
 export function examineFolderWait(facts: ClusterFacts, service: Service, task: Task): ProblemOrConsequence {
   const { Name } = service.Spec
   const text = `${Name} is ${task.Status.Err}`
-  const holder = awaitedHolder(
-    facts.reader,
-    task,
-    Array.from(facts.reader.all("nodes"), ({ ID }) => ID),
-  )
+  const nodeIds = Array.from(facts.reader.all("nodes"), ({ ID }) => ID)
+  const holder =
+    awaitedHolder(facts.reader, task, nodeIds) ??
+    nodeIds.flatMap((id) => standaloneAgainst(facts.reader, task, id) ?? [])[0]
   const nodeId = holder?.NodeID ?? lastFolderNode(facts.reader, task) ?? ""
   if (facts.reader.get("nodes", nodeId) && isOutOfAction(facts, nodeId)) return { nodeId, service: Name, text }
   const Advice = holder ? secondServerAdvice : folderWaitAdvice(facts, task, nodeId)

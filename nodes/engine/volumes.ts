@@ -5,7 +5,7 @@ import type { MovePeer } from "../../core/model/data/volume-orders.ts"
 import { hasShareLabel } from "../../core/model/labels/volume-labels.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
 import type { VolumeContent } from "../protocol/node-volumes.ts"
-import type { WriterListing } from "./writers.ts"
+import type { ServerListing, WriterListing } from "./writers.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
 export interface VolumeJob {
@@ -33,6 +33,8 @@ export type VolumeCommand =
   | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & FolderJob)
   /** `name` is the ID of a container. It needs no order, and `writers` answers it. */
   | ({ readonly op: "list-writers" } & VolumeJob)
+  /** Lists the running containers that may be a database on a share or in a host folder. */
+  | ({ readonly op: "list-servers"; readonly place: string } & VolumeJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
   /** Accepts passes from one node. `receiving` answers it, and `sealed` follows the last pass. */
@@ -116,6 +118,7 @@ export type VolumeEvent =
           }
         /** It has no listing if the container does not exist. */
         | { readonly type: "writers"; readonly listing: WriterListing | undefined }
+        | { readonly type: "servers"; readonly listing: ServerListing }
         | { readonly type: "merged"; readonly note: string | undefined }
         | { readonly type: "copied" }
         | { readonly type: "receiving" }

@@ -27,6 +27,12 @@ export interface WriterListing {
   readonly others: ReadonlyArray<ListedContainer>
 }
 
+/** At least the running containers that may be a database in one place. `root`: that place, without symbolic links. */
+export interface ServerListing {
+  readonly root: string
+  readonly containers: ReadonlyArray<ListedContainer>
+}
+
 /** Only the variables that choose a data directory leave the engine. The others may be passwords. */
 export const directoryVariables = (env: ReadonlyArray<string>): ReadonlyArray<string> =>
   env.filter((pair) => databaseTable.some(({ variable }) => variable && pair.startsWith(`${variable}=`)))

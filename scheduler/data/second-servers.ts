@@ -32,6 +32,15 @@ export function waitsForItself(spec: ServiceSpec): boolean {
   return server !== undefined && !server.canShare && areRivalServers(server, server)
 }
 
+/** The service that a `compose run` copies. If a rename has removed it since, a release of its stack still has it. */
+export function copiedSpec(reader: Reader, name: string): ServiceSpec | undefined {
+  const present = reader.find("services", "name", name)[0]?.Spec
+  if (present) return present
+  const stacks = [...name.matchAll(/_/g)].map(({ index }) => name.slice(0, index))
+  const releases = stacks.flatMap((stack) => reader.find("releases", "stack", stack))
+  return releases.flatMap(({ Services }) => Services).find(({ Name }) => Name === name)
+}
+
 /** What the node of a job, or of a task with steps, has to know about its project. */
 export function projectDataOf(
   reader: Reader,
@@ -41,7 +50,7 @@ export function projectDataOf(
   const isSideWork = modeOf(spec).endsWith("job") || hooksLabel.isIn(spec.TaskTemplate.ContainerSpec?.Labels)
   if (!isSideWork || mountsOf(spec).length === 0) return {}
   const copied = spec.Labels?.[oneOffLabel]
-  const origin = copied === undefined ? spec : reader.find("services", "name", copied)[0]?.Spec
+  const origin = copied === undefined ? spec : copiedSpec(reader, copied)
   const project = origin && isOfProject(origin.Labels) ? stackNameOf(origin) : undefined
   if (project === undefined) return {}
 

@@ -33,6 +33,7 @@ import {
   runsAlone,
   stateOn,
 } from "../folders/rules.ts"
+import { sharedPlacesOf, standaloneAgainst } from "../folders/standalone-servers.ts"
 import { newestOf } from "../tasks.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
@@ -239,7 +240,8 @@ export const lastFolderNode = (reader: Reader, task: Task): string | undefined =
 export function isKeptFrom(reader: Reader, task: Task, nodeId: string): boolean {
   if (holderAgainst(reader, task, nodeId)) return true
   if (task.Folders === undefined) return false
-  if (awaitsAnswersFor(reader, task, nodeId)) return true
+  if (awaitsAnswersFor(reader, task, nodeId) || standaloneAgainst(reader, task, nodeId)) return true
+  if (task.Folders.IsOpen && sharedPlacesOf(reader, task).length > 0) return true
   return whereabouts(reader, task, { store: "folder", strength: "must" }).some(({ admits }) => !admits?.(nodeId))
 }
 

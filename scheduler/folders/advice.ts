@@ -17,6 +17,7 @@ import { hostOf } from "../volumes/records.ts"
 import { isHalted, putFolderHome } from "./homes.ts"
 import { awaitedHolder, describeHolder } from "./network-advice.ts"
 import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
+import { standaloneAgainst } from "./standalone-servers.ts"
 
 export interface DataWarning {
   /** Tells the warnings of one service apart. */
@@ -131,6 +132,10 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
     const text = describeHolder(reader, holder)
     return text && waitPrefix + text
   }
+
+  const [rival] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
+  if (rival)
+    return `${waitPrefix}${rival.data} on ${hostOf(reader, rival.NodeID)}: the database in the container ${rival.Container} runs on it; ${rival.Remedy}`
 
   const homeId = folderHomeOf(reader, task)?.Node
   if (homeId === undefined) return undefined

@@ -9,6 +9,7 @@
  * 5. Only the user ends the wait for a node that is down, with `node rm` or `volume use`.
  *
  * A mount that is `per-node`, or a service with `drydock.share`, neither holds nor waits.
+ * Servers that are no tasks are in standalone-servers.ts.
  */
 
 import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"
@@ -91,7 +92,7 @@ export function noteServedData(tx: Transaction, task: Task): void {
   if (Serves) tx.update("tasks", { ...task, Serves })
 }
 
-interface Asker {
+export interface Asker {
   readonly server: MountedServer<PlacedUse>
   /** Of a job: the service of this database, whose own server is no obstacle. */
   readonly serviceId?: string
@@ -100,7 +101,7 @@ interface Asker {
 }
 
 /** The task's own server, or for rule 3 the databases to whose mounts it writes. */
-function askersFor(reader: Reader, task: Task): ReadonlyArray<Asker> {
+export function askersFor(reader: Reader, task: Task): ReadonlyArray<Asker> {
   const spec = mountingSpec(reader, task)
   if (spec === undefined || !policyOf(reader).knowsVolumes) return []
   const own = guardedServer(spec)

@@ -32,6 +32,7 @@ import {
   scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
+import { serverOrders, withServers } from "./standalone-servers.ts"
 
 /**
  * - `first`: a new task's survey. It stands until the task has a node, so a node that joins meanwhile answers too.
@@ -90,9 +91,11 @@ export function folderOrders(reader: Reader, nodeId: string): ReadonlyArray<Volu
       reader.find("tasks", "slot", slotKey({ ServiceID, Slot: Number(slot) })),
     ),
   )
-  return [...reader.find("tasks", "state", "surveying"), ...running.filter(isWatched)]
-    .flatMap((task) => questionsOf(reader, task, nodeId))
-    .map(orderFor)
+  const node = reader.get("nodes", nodeId)
+  return [...reader.find("tasks", "state", "surveying"), ...running.filter(isWatched)].flatMap((task) => [
+    ...questionsOf(reader, task, nodeId).map(orderFor),
+    ...serverOrders(reader, task, node),
+  ])
 }
 
 /** Whether a change may give any node other orders. */
@@ -107,6 +110,9 @@ export function changesFolderOrders(reader: Reader, { table, before, after }: Ap
 /** What a report changes. Undefined if it was not asked for, or is no news: nodes repeat theirs. */
 function effectOf(reader: Reader, nodeId: string, report: VolumeReport): ((tx: Transaction) => void) | undefined {
   const task = reader.get("tasks", report.id.split(" ")[0] ?? "")
+  const listed = task && withServers(reader, task, nodeId, report)
+  if (listed) return (tx) => void tx.update("tasks", listed)
+
   const isAnswered = ({ name, id }: VolumeOrder): boolean => name === report.name && id === report.id
   const question = task && questionsOf(reader, task, nodeId).find((asked) => isAnswered(orderFor(asked)))
   if (task === undefined || question === undefined) return undefined

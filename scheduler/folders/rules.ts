@@ -36,6 +36,7 @@ import { namespaceLabel, stackNameOf } from "../../core/model/stack.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { copiedSpec } from "../data/second-servers.ts"
 import { boundVolumes } from "../volumes/binding.ts"
 import { copyOn } from "../volumes/records.ts"
 import { mayStartEmpty } from "./emptied.ts"
@@ -65,7 +66,7 @@ export function mountingSpec(reader: Reader, task: Task): ServiceSpec | undefine
 function asOfProject(reader: Reader, spec: ServiceSpec): ServiceSpec {
   const copied = spec.Labels?.[oneOffLabel]
   if (copied === undefined) return spec
-  const origin = reader.find("services", "name", copied)[0]?.Spec
+  const origin = copiedSpec(reader, copied)
   if (origin && !isOfProject(origin.Labels)) return spec
   const stack = origin && stackNameOf(origin)
   return { ...spec, Labels: { ...spec.Labels, [earlyNamesLabel]: "true", ...(stack && { [namespaceLabel]: stack }) } }

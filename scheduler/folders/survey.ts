@@ -32,6 +32,7 @@ import {
   scriptedFoldersOf,
   stateOn,
 } from "./rules.ts"
+import { hasListedServers, sharedPlacesOf } from "./standalone-servers.ts"
 
 /** How long a silent node can delay a start. */
 const survey_ms_max = seconds(5)
@@ -55,7 +56,8 @@ export class FolderSurveyor implements ControlLoop {
   *turn({ tx, now, first, changes }: CycleInput): Work<void> {
     if (!policyOf(tx).knowsVolumes) return
     const due = new Set<string>()
-    const note = (task: Task): unknown => (task.Folders || foldersOfTask(tx, task).length > 0) && due.add(task.ID)
+    const note = (task: Task): unknown =>
+      (task.Folders || foldersOfTask(tx, task).length > 0 || sharedPlacesOf(tx, task).length > 0) && due.add(task.ID)
     if (first) yield* scan(tx.all("tasks"), note)
     if (first) yield* each([...tx.all("services")], (service) => noteStop(tx, service))
     const noteServers = (tasks: ReadonlyArray<Task>): void => {
@@ -65,8 +67,11 @@ export class FolderSurveyor implements ControlLoop {
     yield* scan(changes, ({ table, before, after }) => {
       if (table === "tasks" && after?.Folders) noteServers(tx.find("tasks", "slot", slotKey(after)))
       if (table === "services" && after) noteServers(serverTasksOf(tx, after))
-      if (table === "volumes" && after?.Share !== before?.Share && after)
-        noteServers(liveUsers(tx, after).flatMap(({ tasks }) => tasks))
+      if (table === "volumes" && after?.Share !== before?.Share && after) {
+        const users = liveUsers(tx, after).flatMap(({ tasks }) => tasks)
+        noteServers(users)
+        users.forEach(note)
+      }
       if (table === "tasks" && after && before?.Status.State !== "running") note(after)
       if (table === "tasks" && before && after) noteEnd(tx, before, after)
       if (table === "nodes" && after?.Status.State === "ready" && before?.Status.State !== "ready")
@@ -133,6 +138,7 @@ function recordHome(tx: Transaction, task: Task): void {
   const service = tx.get("services", ServiceID)
   const before = folderHomeOf(tx, task)
   if (Folders) tx.update("tasks", settled)
+  if (foldersOfTask(tx, task).length === 0) return
   if (service === undefined || service.JobStatus || (Folders === undefined && before?.Node === NodeID)) return
   putFolderHome(tx, task, homeAfterStart(tx, task, NodeID))
 }
@@ -167,5 +173,8 @@ const haveAllAnswered = (reader: Reader, task: Task): boolean =>
   [...reader.all("nodes")].every(
     (node) =>
       node.Status.State === "down" ||
-      Object.keys(task.Folders?.Answers ?? {}).every((path) => stateOn(task, path, node.ID) || !canAnswer(node, path)),
+      (Object.keys(task.Folders?.Answers ?? {}).every(
+        (path) => stateOn(task, path, node.ID) || !canAnswer(node, path),
+      ) &&
+        hasListedServers(reader, task, node)),
   )

@@ -101,6 +101,11 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     return drydock("deploy", "--file", fileOf(name), ...flags)
   }
 
+  function runOld(host: number, mount: string) {
+    const options = `--name=old --restart=always --user=postgres --stop-signal=SIGINT --env=PGDATA=${data} -v ${mount}`
+    return engine(host).docker("run", "--detach", ...options.split(" "), "real/postgres", "sh", "-c", entrypoint)
+  }
+
   async function switchWorkerOff(): Promise<void> {
     await node(1).end("SIGKILL")
     await engine(1).terminate()
@@ -129,8 +134,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
 
   it("through a reboot after the advice for its old container, which why names if somebody starts it", async () => {
     const mount = `${folder("taken")}:${data}`
-    const options = `--name=old --restart=always --user=postgres --stop-signal=SIGINT --env=PGDATA=${data} -v ${mount}`
-    await engine(1).docker("run", "--detach", ...options.split(" "), "real/postgres", "sh", "-c", entrypoint)
+    await runOld(1, mount)
     await addRows()
     await deploy("taken", { db: postgres(mount) }, "--detach")
     const [, advice = ""] = /'(docker [^']*docker stop old)'/.exec(await says("docker stop old")) ?? []
@@ -202,7 +206,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     expect(await rows("_copy")).toBe("100")
   })
 
-  it.skipIf(missingShare() !== undefined)("on a share, while only its node's daemon is dead", async () => {
+  it.skipIf(missingShare() !== undefined)("on a share, beside an old server or a dead daemon", async () => {
     // sshfs talks to the server through a pipe.
     const [share, ssh] = [folder("share"), join(root, "ssh")]
     writeFileSync(ssh, `#!/bin/sh\nexec ${sftpServer}\n`, { mode: 0o755 })
@@ -211,10 +215,15 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     execFileSync("sshfs", ["-o", options, `nas:${folder("exported")}`, share], { stdio: "ignore" })
     const source = join(share, "db")
 
-    await swarm("node", "update", "--availability=pause", "manager1")
-    await deploy("shared", { db: postgres({ type: "bind", source, target: data }, { deploy: {} }) })
-    await swarm("node", "update", "--availability=active", "manager1")
+    await runOld(0, `${source}:${data}`)
     await addRows()
+    await swarm("node", "update", "--availability=pause", "manager1")
+    await deploy("shared", { db: postgres({ type: "bind", source, target: data }, { deploy: {} }) }, "--detach")
+    await says("on manager1: the database in the container old runs on it")
+    await addRows()
+    await engine(0).docker("stop", "old")
+    await addRows()
+    await swarm("node", "update", "--availability=active", "manager1")
     await node(1).end("SIGKILL")
     await says("Power that host off first")
     await addRows()
@@ -228,6 +237,6 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     await addRows()
     await switchWorkerOn()
     await swarm("node", "update", "--availability=active", "worker1")
-    expect([await rows(), await servers()]).toMatchObject(["200", [{ host: 0 }]])
+    expect([await rows(), await servers()]).toMatchObject(["300", [{ host: 0 }]])
   })
 })

@@ -49,6 +49,19 @@ export interface FolderLook {
   readonly Facts?: FolderFacts
 }
 
+/** A database's server that is no task of the cluster, as its node lists it. */
+export interface StandaloneServer {
+  readonly Container: string
+  readonly Family: string
+  /** Its data directory, below the share or folder that the node was asked about. It starts with a slash. */
+  readonly Directory: string
+  /** How to get it off the data. */
+  readonly Remedy: string
+}
+
+/** The most of them in one report. */
+export const standaloneServers_max = 20
+
 type ByPath<A> = Readonly<Record<string, A>>
 type ByPathAndNode<A> = ByPath<Readonly<Record<string, A>>>
 
@@ -58,6 +71,8 @@ export interface FolderSurvey {
   readonly Facts?: ByPathAndNode<FolderFacts>
   /** The folders that are empty at its home, and still the same ones that had files. */
   readonly Emptied?: ReadonlyArray<string>
+  /** By share or shared folder (scheduler/folders/standalone-servers.ts). */
+  readonly Servers?: ByPathAndNode<ReadonlyArray<StandaloneServer>>
   /** The task still waits for answers. */
   readonly IsOpen?: true
 }

@@ -1,5 +1,5 @@
 import type { MoveProgress } from "../volume.ts"
-import type { FolderFacts } from "./folders.ts"
+import type { FolderFacts, StandaloneServer } from "./folders.ts"
 import type { CopyMark, ExpectedCopy } from "./volume-mark.ts"
 
 /** The other node of a move. */
@@ -64,6 +64,8 @@ export type VolumeOrder = {
       /** Somebody may be copying files into the folder, so report them only once they have stopped changing. */
       readonly awaitsRest?: true
     }
+  /** Report the standalone servers on a share or in a host folder, and list them again while the order stands. */
+  | { readonly type: "list-servers"; readonly place: string }
   | {
       readonly type: "send"
       readonly to: MovePeer
@@ -128,6 +130,8 @@ export interface VolumeReport {
   readonly facts?: FolderFacts
   /** With "not-local": what the volume mounts over the network. */
   readonly share?: string
+  /** For "list-servers". */
+  readonly servers?: ReadonlyArray<StandaloneServer>
   /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
   readonly isOlder?: boolean
   /** From a guard: see `VolumeRecord.Sharers`. */

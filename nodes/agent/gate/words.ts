@@ -1,16 +1,17 @@
 import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
+import type { ListedContainer } from "../../engine/writers.ts"
 import type { Obstacle, Writer } from "./rules.ts"
 
 /** How to get another container off the data, so that it does not return at the next boot either. */
-export function remedyFor(own: Writer, { name, labels, hasRestartPolicy }: Writer): string {
+export function remedyFor(own: Writer | undefined, { name, labels, hasRestartPolicy }: ListedContainer): string {
   const service = labels["com.docker.swarm.service.name"]
   if (service === undefined) {
     const update = hasRestartPolicy ? `docker update --restart=no ${name} && ` : ""
     return `stop it with '${update}docker stop ${name}' on that node`
   }
-  if (service === own.service) return "run one replica, or give each its own folder"
-  if (oneOffLabel in own.labels) return `stop the service ${service} first`
+  if (service === own?.service) return "run one replica, or give each its own folder"
+  if (own && oneOffLabel in own.labels) return `stop the service ${service} first`
   return `remove the service ${service} if this one replaces it`
 }
 

@@ -3,13 +3,7 @@ import { limits } from "../../../core/limits.ts"
 import { isFolderName } from "../../../core/model/data/folders.ts"
 import type { RollbackCopy } from "../../../core/model/data/rollback-copy.ts"
 import { type MarkedVolume, markedVolumes_max } from "../../../core/model/data/volume-mark.ts"
-import {
-  type Sharing,
-  type VolumeOrder,
-  type VolumeReport,
-  volumeError_max,
-} from "../../../core/model/data/volume-orders.ts"
-import { shortened, shownLine } from "../../../core/shown-text.ts"
+import type { Sharing, VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
 import type {
   FolderJob,
@@ -21,7 +15,7 @@ import type {
 } from "../../engine/volumes.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 import { GuardJob, type PendingStart } from "./guard-job.ts"
-import type { Job, JobContext } from "./job.ts"
+import { type Job, type JobContext, reportable } from "./job.ts"
 import { startJob } from "./jobs.ts"
 
 export interface VolumeControllerOptions {
@@ -45,7 +39,7 @@ const revision_ms = minutes(10)
 
 const keyOf = ({ type, name, id }: VolumeOrder): string => `${type} ${name} ${id}`
 
-const isTransfer = ({ type }: VolumeOrder): boolean => type !== "watch" && type !== "look" && type !== "guard"
+const isTransfer = ({ type }: VolumeOrder): boolean => !["watch", "look", "list-servers", "guard"].includes(type)
 
 /**
  * Carries out the leader's orders for volumes. Reports are not acknowledged: the leader withdraws or changes an order
@@ -299,6 +293,3 @@ function reportOf({ order: { name, id }, result }: Job): ReadonlyArray<VolumeRep
   const error = result.error && reportable(result.error)
   return [{ name, id, ...result, ...(error && { error }) }]
 }
-
-/** Errors quote the names of files, which a container may choose. */
-const reportable = (error: string): string => shortened(shownLine(error).replace(/\p{Cs}/gu, "?"), volumeError_max)

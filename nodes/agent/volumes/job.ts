@@ -1,5 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { VolumeOrder, VolumeReport } from "../../../core/model/data/volume-orders.ts"
+import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/data/volume-orders.ts"
+import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 import type { Inspected, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
 
@@ -33,6 +34,9 @@ export const failureResult = (error: string, isPermanent?: boolean): Result => (
   error,
   ...(isPermanent && { isPermanent }),
 })
+
+/** Reports quote the names of files and containers, which a user or a container may choose. */
+export const reportable = (text: string): string => shortened(shownLine(text).replace(/\p{Cs}/gu, "?"), volumeError_max)
 
 /** Carries out one order. */
 export abstract class Job<Order extends VolumeOrder = VolumeOrder> {

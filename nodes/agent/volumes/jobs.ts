@@ -8,6 +8,7 @@ import { GuardJob } from "./guard-job.ts"
 import { ImportJob } from "./import-job.ts"
 import { failureResult, inspectionResult, Job, type JobContext } from "./job.ts"
 import { SendJob } from "./send-job.ts"
+import { ServersJob } from "./servers-job.ts"
 
 type OrderOf<Type> = Extract<VolumeOrder, { readonly type: Type }>
 
@@ -22,6 +23,8 @@ export function startJob(order: VolumeOrder, context: JobContext, now: Instant):
       return new GuardJob(order, context, now)
     case "look":
       return isFolderName(order.name) ? new FolderLookJob(order, context, now) : new LookJob(order, context, now)
+    case "list-servers":
+      return new ServersJob(order, context, now)
     case "send":
       return new SendJob(order, context, now)
     case "receive":

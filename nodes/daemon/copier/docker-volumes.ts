@@ -153,6 +153,9 @@ export class DockerVolumes implements DaemonVolumes {
     if (command.op === "list-writers")
       return emit({ type: "writers", name, id, listing: await this.#engine.listWriters(name) })
 
+    if (command.op === "list-servers")
+      return emit({ type: "servers", name, id, listing: await this.#engine.listServers(command.place) })
+
     if (command.op === "copy-aside") {
       const copier = new EngineCopier(this.#options.address, this.#engine)
       const copied = this.#copies.then(() => copyAside(this.#engine, this.archives, copier, command))

@@ -13,9 +13,9 @@ import { objectAt } from "../../api/http/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { inspectedFolder } from "../../engine/folders.ts"
 import { type FolderJob, type Inspected, mountingContainer } from "../../engine/volumes.ts"
-import type { WriterListing } from "../../engine/writers.ts"
+import type { ServerListing, WriterListing } from "../../engine/writers.ts"
 import { readFolder, readListing, readRealPath } from "./folder-state.ts"
-import { listWriters } from "./list-writers.ts"
+import { listServers, listWriters, type WriterSource } from "./list-writers.ts"
 import { readMark } from "./marks.ts"
 import { copyError } from "./programs.ts"
 import { isEmptyFolder } from "./tree.ts"
@@ -141,9 +141,17 @@ export class EngineVolumes {
   }
 
   async listWriters(containerId: string): Promise<WriterListing | undefined> {
+    return listWriters(await this.#writerSource(), containerId)
+  }
+
+  async listServers(place: string): Promise<ServerListing> {
+    return listServers(await this.#writerSource(), place)
+  }
+
+  async #writerSource(): Promise<WriterSource> {
     this.#sharesFiles ||= existsSync((await this.identify()).dataRoot)
     const realPath = async (path: string) => (this.#sharesFiles ? await readRealPath(path) : undefined)
-    return listWriters({ find: (path, query) => this.#find(path, query), realPath }, containerId)
+    return { find: (path, query) => this.#find(path, query), realPath }
   }
 
   /** Reports the volumes that are removed, until `signal` ends it. Those removed while the engine is away are missed. */

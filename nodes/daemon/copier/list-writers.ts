@@ -4,7 +4,12 @@ import * as Schema from "effect/Schema"
 import { cleanPath } from "../../../core/go/path.ts"
 import { isWithin } from "../../../core/model/data/databases.ts"
 import { mayBeDatabase, placeBelow, placeOfVolume } from "../../../core/model/data/servers.ts"
-import { directoryVariables, type ListedContainer, type WriterListing } from "../../engine/writers.ts"
+import {
+  directoryVariables,
+  type ListedContainer,
+  type ServerListing,
+  type WriterListing,
+} from "../../engine/writers.ts"
 
 const optional = <S extends Schema.Top>(schema: S) => Schema.optionalKey(Schema.NullOr(schema))
 const Text = optional(Schema.String)
@@ -49,21 +54,37 @@ export async function listWriters(given: WriterSource, containerId: string): Pro
 
   const volumes = own.mounts.flatMap(({ volume, isWritable }) => (volume && isWritable ? volume : []))
   const places = own.mounts.flatMap(({ place, isWritable }) => (isWritable && place) || [])
+  return { own, others: await listOthers(source, places, volumes, containerId) }
+}
+
+export async function listServers(given: WriterSource, place: string): Promise<ServerListing> {
+  const source = { find: once(given.find), realPath: once(given.realPath) }
+  const root = (place.startsWith("/") && (await source.realPath(place))) || place
+  return { root, containers: await listOthers(source, [root]) }
+}
+
+/** Those that may be a server in one of the places, and those that mount one of the volumes. */
+async function listOthers(
+  source: WriterSource,
+  places: ReadonlyArray<string>,
+  volumes: ReadonlyArray<string> = [],
+  ownId?: string,
+): Promise<ReadonlyArray<ListedContainer>> {
   const overlaps = (root: string): boolean =>
     root !== "" && places.some((place) => isWithin(place, root.replace(/\/$/, "")) || isWithin(root, place))
 
   // An engine can hang on a single container, so it is asked only about those that matter.
   async function describeIfRelevant(summary: typeof Summary.Type): Promise<ListedContainer | undefined> {
     const written = (summary.Mounts ?? []).filter(({ RW }) => RW)
-    if (summary.Id === containerId) return undefined
+    if (summary.Id === ownId) return undefined
     const isRelevant =
       written.some(({ Name }) => volumes.includes(Name ?? "")) ||
       (mayBeServer(summary) && (await Promise.all(written.map((mount) => rootOf(source, mount)))).some(overlaps))
     return isRelevant ? describe(source, summary.Id) : undefined
   }
-  const summaries = decodeSummaries(await given.find("/containers/json", { all: 1 }))
+  const summaries = decodeSummaries(await source.find("/containers/json", { all: 1 }))
   const others = await Promise.all(summaries.map(describeIfRelevant))
-  return { own, others: others.filter((other) => other !== undefined) }
+  return others.filter((other) => other !== undefined)
 }
 
 function mayBeServer({ Image, Command, State, Mounts }: typeof Summary.Type): boolean {
@@ -85,9 +106,13 @@ async function rootOf({ find, realPath }: WriterSource, mount: typeof Mount.Type
 }
 
 /** Replicas have the same image and mounts, so one listing asks for each only once. */
-function once<A>(read: (key: string) => Promise<A>): (key: string) => Promise<A> {
+function once<A, Rest extends Array<unknown>>(read: (key: string, ...rest: Rest) => Promise<A>): typeof read {
   const answers = new Map<string, Promise<A>>()
-  return (key) => answers.set(key, answers.get(key) ?? read(key)).get(key) ?? read(key)
+  return (key, ...rest) => {
+    const answer = answers.get(key) ?? read(key, ...rest)
+    answers.set(key, answer)
+    return answer
+  }
 }
 
 async function describe(source: WriterSource, id: string): Promise<ListedContainer | undefined> {

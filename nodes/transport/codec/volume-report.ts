@@ -1,5 +1,10 @@
 import * as Schema from "effect/Schema"
-import { type FolderFacts, folderStorages } from "../../../core/model/data/folders.ts"
+import {
+  type FolderFacts,
+  folderStorages,
+  type StandaloneServer,
+  standaloneServers_max,
+} from "../../../core/model/data/folders.ts"
 import { share_max } from "../../../core/model/data/network-data.ts"
 import type { CopyMark } from "../../../core/model/data/volume-mark.ts"
 import {
@@ -33,6 +38,13 @@ const Facts = Schema.Struct({
   Storage: Schema.optionalKey(Schema.Literals(folderStorages)),
 }) satisfies Shape<FolderFacts>
 
+const Server = Schema.Struct({
+  Container: Line(volumeError_max),
+  Family: Line(64),
+  Directory: Line(volumeError_max),
+  Remedy: Line(volumeError_max),
+}) satisfies Shape<StandaloneServer>
+
 export const ReportedVolume = Schema.Struct({
   name: Line(255),
   id: Line(64),
@@ -42,6 +54,7 @@ export const ReportedVolume = Schema.Struct({
   isEmpty: Schema.optionalKey(Schema.Boolean),
   facts: Schema.optionalKey(Facts),
   share: Schema.optionalKey(Line(share_max)),
+  servers: Schema.optionalKey(Schema.Array(Server).check(Schema.isMaxLength(standaloneServers_max))),
   isOlder: Schema.optionalKey(Schema.Boolean),
   sharers: Schema.optionalKey(Lines(255, sharers_max)),
   wasUnused: Schema.optionalKey(Schema.Boolean),

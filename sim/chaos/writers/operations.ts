@@ -30,11 +30,11 @@ const databasesOf = (world: World, project: string): ReadonlyArray<Service> =>
   servicesOf(world).filter(({ Spec }) => projectOf(Spec.Name) === project && /^\w+_(db|postgres)$/.test(Spec.Name))
 
 const deploy =
-  (name: string, { renames = false, prune = true } = {}): Aim =>
+  (name: string, { renames = false, prune = true, choices = extras } = {}): Aim =>
   ({ world, n }, scene) => {
     const isDb = databasesOf(world, name)[0]?.Spec.Name !== `${name}_postgres`
     const database = isDb === renames ? "postgres" : "db"
-    const file = { name, database, version: ++scene.serial, extra: nth(extras, n) ?? "nothing" }
+    const file = { name, database, version: ++scene.serial, extra: nth(choices, n) ?? "nothing" }
     const stack = wantedStack(projectSpecs(scene.site, file))
     return { do: "request", request: { op: "stack.deploy", stack, keepImages: true, prune } }
   }
@@ -117,6 +117,7 @@ export const recover = (world: World): ReadonlyArray<Action> => [...repairs(worl
 /** `n` selects a database or what a project has beside it, and `m` a host. */
 export const writerOperations = {
   deploy: deploy("shop"),
+  "deploy with job": deploy("shop", { choices: ["job"] }),
   "rename with prune": deploy("shop", { renames: true }),
   "rename without prune": deploy("shop", { renames: true, prune: false }),
   "remove project": remove("shop"),
@@ -125,6 +126,7 @@ export const writerOperations = {
   "scale to 0": scale(0),
   "scale to 1": scale(1),
   "scale to 2": scale(2),
+  "scale beyond the nodes": (choice, scene) => scale(choice.world.hosts.length + 1)(choice, scene),
   restart: onDatabase(({ Spec }) => ({ do: "force-update", service: Spec.Name })),
   "run jobs again": ({ world }) =>
     servicesOf(world).flatMap(

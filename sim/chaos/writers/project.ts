@@ -38,11 +38,20 @@ export interface ProjectFile {
   readonly database: string
   /** A new one replaces all tasks. */
   readonly version: number
-  readonly extra: (typeof extras)[number]
+  readonly extra: Extra
 }
 
 /** What a project has beside its database. */
-export const extras = ["nothing", "step", "step per replica", "job", "other directory", "label to share"] as const
+type Extra = "nothing" | "step" | "step per replica" | "job" | "other directory" | "label to share"
+
+export const extras: ReadonlyArray<Extra> = [
+  "nothing",
+  "step",
+  "step per replica",
+  "job",
+  "other directory",
+  "label to share",
+]
 
 /** A service keeps its form of mount during a run. */
 function mountFor({ seed, storage }: Site, service: string, directory: string) {
@@ -84,8 +93,11 @@ function servicesOf(site: Site, { name, database, version, extra }: ProjectFile)
       }
     case "other directory":
       return { [database]: db, other: server("other", "other") }
-    case "label to share":
-      return { [database]: db, sharing: { ...db, deploy: { ...db.deploy, labels: { "drydock.share": "true" } } } }
+    case "label to share": {
+      // A rename leaves its mount and its constraint as they are.
+      const own = server("db", site.directory)
+      return { [database]: db, sharing: { ...own, deploy: { ...own.deploy, labels: { "drydock.share": "true" } } } }
+    }
   }
 }
 

@@ -27,9 +27,8 @@ export const start_ms_max = minutes(1)
 
 const specOf = ({ Spec }: Service) => Spec.TaskTemplate.ContainerSpec ?? {}
 
-/** The leader knows only tasks, so nothing protects a share from a standalone server on another host. */
-const knownServersOn: typeof serversOn = (running, spec, host) =>
-  serversOn(running, spec, host).filter((other) => other.service !== undefined || other.host === host)
+/** How long a host may take to register again after a fault. */
+const return_ms_max = seconds(20)
 
 const openTasks = (store: ClusterStore, { ID }: Service): ReadonlyArray<Task> =>
   store.find("tasks", "service", ID).filter(({ Status }) => !isTerminal(Status.State))
@@ -54,6 +53,8 @@ export class Referee {
   #overdue = new Map<string, Instant>()
   /** The tasks of jobs whose database has waited or was stopped. A node keeps the databases that came with the task. */
   readonly #heldJobs = new Set<string>()
+  /** When each host last had a fault that keeps it from answering. */
+  readonly #troubledAt = new Map<Host, Instant>()
   #dueAt: Instant = 0
 
   constructor(world: World, site: Site) {
@@ -72,6 +73,7 @@ export class Referee {
     this.#dueAt = this.#world.now + seconds(1)
     const running = listRunning(this.#world)
     const store = this.#world.bestStore()
+    for (const host of this.#world.hosts) if (!canAnswer(this.#world, host)) this.#troubledAt.set(host, this.#world.now)
     if (store) this.#noteWaits(store, running)
     for (const started of this.#started.splice(0)) this.#checkStart(started, running)
     if (store) this.#checkOverdue(store, running)
@@ -84,24 +86,33 @@ export class Referee {
     this.counts[isServer(spec) ? "servers started" : "jobs and steps started"]++
 
     const files = filesOf(spec, host)
-    const other = knownServersOn(running, spec, host).find(
-      (other) => other.container.Id !== container.Id && !this.#lateStarts.isLate(other.container, container),
+    const task = this.#world.bestStore()?.get("tasks", container.Request.labels["com.docker.swarm.task.id"] ?? "")
+    const other = serversOn(running, spec, host).find(
+      (other) => other.container.Id !== container.Id && !this.#isUnlisted(other, started, task),
     )
     if (other === undefined) return
     const what = `${container.Name} has started on ${host.name} while ${other.container.Name} on ${other.host.name} serves ${files}`
     if (isServer(spec)) this.#fail("one server", what)
 
     // A node cannot know of a wait that is younger than its task.
-    const task = this.#world.bestStore()?.get("tasks", container.Request.labels["com.docker.swarm.task.id"] ?? "")
     const since = this.#waits.get(`${projectOf(service)} ${files}`) ?? Number.POSITIVE_INFINITY
     if (container.Name.includes(".pre_start.") || (task && since < fromRfc3339(task.CreatedAt)))
       this.#fail("work waits", what)
   }
 
+  /** A standalone server that has started after the last listing, or whose host could not list it for this task. */
+  #isUnlisted(other: Running, started: Running, task: Task | undefined): boolean {
+    if (other.service !== undefined) return false
+    if (other.host === started.host) return this.#lateStarts.isLate(other.container, started.container)
+    const answeringSince = (this.#troubledAt.get(other.host) ?? -return_ms_max) + return_ms_max
+    const knownSince = Math.max(fromRfc3339(other.container.State.StartedAt), answeringSince)
+    return task === undefined || fromRfc3339(task.CreatedAt) <= knownSince
+  }
+
   #noteWaits(store: ClusterStore, running: ReadonlyArray<Running>): void {
     const keys = idleDatabases(store, running).flatMap((service) =>
       this.#world.hosts
-        .filter((host) => !mayShare(service.Spec.Name) && knownServersOn(running, specOf(service), host).length > 0)
+        .filter((host) => !mayShare(service.Spec.Name) && serversOn(running, specOf(service), host).length > 0)
         .map((host) => `${projectOf(service.Spec.Name)} ${filesOf(specOf(service), host)}`),
     )
     this.#waits = this.#lasting(this.#waits, keys)
@@ -201,11 +212,10 @@ const wasStoppedSince = (store: ClusterStore, job: Service, { CreatedAt }: Task)
       !JobStatus && replicasOf(Spec) === 0 && fromRfc3339(UpdatedAt) >= fromRfc3339(CreatedAt),
   )
 
-function isCalm({ hosts, network }: World, store: ClusterStore): boolean {
-  const isWell = (host: Host): boolean =>
-    host.hasEngine &&
-    !host.conditions.isFrozen &&
-    store.get("nodes", host.nodeId)?.Spec.Availability === "active" &&
-    hosts.every(({ name }) => name === host.name || network.connected(host.name, name))
-  return hosts.every(isWell)
-}
+const canAnswer = ({ hosts, network }: World, host: Host): boolean =>
+  host.hasEngine &&
+  !host.conditions.isFrozen &&
+  hosts.every(({ name }) => name === host.name || network.connected(host.name, name))
+
+const isCalm = (world: World, store: ClusterStore): boolean =>
+  world.hosts.every((host) => canAnswer(world, host) && store.get("nodes", host.nodeId)?.Spec.Availability === "active")

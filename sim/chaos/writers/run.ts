@@ -25,10 +25,11 @@ const kinds = Object.keys(writerOperations)
 /** Steps that are drawn singly would rarely line up. */
 const stories: ReadonlyArray<ReadonlyArray<Kind>> = [
   ["run old server", "deploy", "stop old servers", "reboot host"],
-  ["scale to 0", "run old server", "scale to 1", "run jobs again", "stop old servers"],
+  ["deploy with job", "scale to 0", "run old server", "scale to 1", "run jobs again", "stop old servers"],
   ["rename with prune"],
   ["scale to 0", "deploy copy", "scale to 1", "run jobs again", "remove copy"],
   ["scale to 2", "restart", "scale to 1"],
+  ["scale beyond the nodes", "scale to 1"],
   ["run backup", "restart"],
   ["kill daemon", "deploy", "recover"],
   ["isolate host", "remove project", "deploy", "recover"],

@@ -87,7 +87,53 @@ async function site({ mount, volumes, prepare }: Form, deploy: object = {}) {
   }
 }
 
+/** `docker run` of a Postgres on the share, under a volume's name of its own. */
+function runOld(shop: Shop, host: string, { data }: Form, ...Env: ReadonlyArray<string>) {
+  const volume = {
+    Type: "volume",
+    Source: "former",
+    VolumeOptions: { DriverConfig: { Name: "local", Options: options } },
+  }
+  const Mounts = [{ ...(data.startsWith("/") ? { Type: "bind", Source: data } : volume), Target: target }]
+  const ContainerSpec = { Image: "postgres:16", Env: ["POSTGRES_PASSWORD=x", ...Env], Mounts }
+  const containerId = "c".repeat(64)
+  const settings = { Config: {}, HostConfig: {}, RestartPolicy: { Name: "always" } }
+  function tell(request): void {
+    shop.cluster.apply({ type: "engine", host, request })
+    shop.cluster.run("5s")
+  }
+  tell({ op: "pull", image: "postgres:16" })
+  tell({ op: "create", containerId, container: { name: "old", labels: {}, spec: { ContainerSpec } }, settings })
+  tell({ op: "start", containerId })
+  return { stop: () => tell({ op: "stop", containerId, grace_ms: 1000 }) }
+}
+
 describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
+  it("waits for a standalone server on another node, also while that node is silent", async () => {
+    const { shop, other, servers, most } = await site(form, { placement: { constraints: ["node.hostname==worker1"] } })
+    await shop.does("service scale shop_db=0")
+    const old = runOld(shop, other, form)
+    await shop.does("service scale -d shop_db=1")
+    expect(servers()).toEqual([other])
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain(
+      `on ${other}: the database in the container old runs on it; stop it with 'docker update --restart=no old &&`,
+    )
+
+    shop.cluster.apply({ type: "freeze", host: other })
+    expect(servers()).toEqual([other])
+    shop.cluster.apply({ type: "thaw", host: other })
+    old.stop()
+    expect([servers(), most()]).toEqual([["worker1"], 1])
+  })
+
+  it("restarts beside a standalone server of another directory", async () => {
+    const { shop, other, servers } = await site(form)
+    runOld(shop, other, form, `PGDATA=${target}/former`)
+    await shop.does("service update --force shop_db")
+    expect(servers()).toHaveLength(2)
+    expect(shop.started("db").length).toBe(2)
+  })
+
   it("does not fail over from a silent node, and keeps its container when that returns", async () => {
     const { shop, home, servers, silence, most } = await site(form)
     const [task] = shop.tasks("db")

@@ -1,7 +1,12 @@
 import { cleanPath } from "../../../../core/go/path.ts"
 import { fromRfc3339, type Instant, zeroTime } from "../../../../core/instant.ts"
 import { placeBelow, placeOfVolume } from "../../../../core/model/data/servers.ts"
-import { directoryVariables, type ListedContainer, type WriterListing } from "../../../../nodes/engine/writers.ts"
+import {
+  directoryVariables,
+  type ListedContainer,
+  type ServerListing,
+  type WriterListing,
+} from "../../../../nodes/engine/writers.ts"
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 
@@ -10,9 +15,22 @@ export function listWriters(engine: SimulatedEngine, containerId: string, now: I
   const containers = engine.containers()
   const own = containers.find(({ Id }) => Id === containerId)
   if (own === undefined) return undefined
+  const describe = describer(engine, now)
+  const isRelevant = (other: SimulatedContainer): boolean =>
+    other.Volumes.some((name) => own.Volumes.includes(name)) ||
+    (isRunning(other) && (other.Request.spec.ContainerSpec?.Mounts ?? []).length > 0)
+  return { own: describe(own), others: containers.filter((other) => other !== own && isRelevant(other)).map(describe) }
+}
+
+export function listServers(engine: SimulatedEngine, place: string, now: Instant): ServerListing {
+  const root = (place.startsWith("/") && engine.hostFacts(place).RealPath) || place
+  return { root, containers: engine.containers().filter(isRunning).map(describer(engine, now)) }
+}
+
+function describer(engine: SimulatedEngine, now: Instant): (container: SimulatedContainer) => ListedContainer {
   const options = new Map(engine.volumes().map(({ Name, Options }) => [Name, Options]))
 
-  function describe(container: SimulatedContainer): ListedContainer {
+  return (container) => {
     const { Id, Name, Image, ImageID, Defaults = {}, Request, Settings, State } = container
     const { Command = [], Args = [], Env = [], Mounts = [] } = Request.spec.ContainerSpec ?? {}
     const names = [...container.Volumes]
@@ -38,11 +56,6 @@ export function listWriters(engine: SimulatedEngine, containerId: string, now: I
       ...(State.StartedAt !== zeroTime && { ran: { from: fromRfc3339(State.StartedAt), to } }),
     }
   }
-
-  const isRelevant = (other: SimulatedContainer): boolean =>
-    other.Volumes.some((name) => own.Volumes.includes(name)) ||
-    (isRunning(other) && (other.Request.spec.ContainerSpec?.Mounts ?? []).length > 0)
-  return { own: describe(own), others: containers.filter((other) => other !== own && isRelevant(other)).map(describe) }
 }
 
 const isRunning = ({ State }: SimulatedContainer): boolean => isUp(State) || State.Status === "restarting"

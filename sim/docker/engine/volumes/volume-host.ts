@@ -31,7 +31,7 @@ import { layerBetween } from "../../files/layer.ts"
 import { isUp, type SimulatedContainer } from "../containers/container.ts"
 import type { SimulatedEngine } from "../simulated-engine.ts"
 import { inspectFolder } from "./folders.ts"
-import { listWriters } from "./list-writers.ts"
+import { listServers, listWriters } from "./list-writers.ts"
 import { type LocalVolume, plainVolume } from "./mounts.ts"
 import { copyAside, installImport } from "./volume-archives.ts"
 
@@ -104,7 +104,8 @@ export class SimulatedVolumes {
     }
     this.#options.after(command_ms, () => {
       const { name, id } = command
-      if (!["inspect", "list-writers", "copy-aside"].includes(command.op) && !this.#isWanted(command)) return
+      if (!["inspect", "list-writers", "list-servers", "copy-aside"].includes(command.op) && !this.#isWanted(command))
+        return
       const engine = this.#options.engine()
       const error = engine ? this.#run(engine, command, emit) : engineDown
       if (error !== undefined) emit({ type: "failed", name, id, error })
@@ -167,6 +168,11 @@ export class SimulatedVolumes {
       case "list-writers": {
         const { name, id } = command
         emit({ type: "writers", name, id, listing: listWriters(engine, name, this.#options.now()) })
+        return undefined
+      }
+      case "list-servers": {
+        const { name, id, place } = command
+        emit({ type: "servers", name, id, listing: listServers(engine, place, this.#options.now()) })
         return undefined
       }
       case "merge": {

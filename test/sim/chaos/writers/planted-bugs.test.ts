@@ -1,12 +1,14 @@
 import { afterEach, expect, it, vi } from "vitest"
 import * as gate from "../../../../nodes/agent/gate/rules.ts"
 import * as network from "../../../../scheduler/folders/network-storage.ts"
+import * as standalone from "../../../../scheduler/folders/standalone-servers.ts"
 import { writerSuite } from "../../../../sim/chaos/writers/run.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
 import { gateSeeds } from "./seeds.ts"
 
 vi.mock("../../../../nodes/agent/gate/rules.ts", { spy: true })
 vi.mock("../../../../scheduler/folders/network-storage.ts", { spy: true })
+vi.mock("../../../../scheduler/folders/standalone-servers.ts", { spy: true })
 afterEach(() => void vi.resetAllMocks())
 
 const { findObstacle } = await vi.importActual<typeof gate>("../../../../nodes/agent/gate/rules.ts")
@@ -41,6 +43,11 @@ it("a database on network storage that fails over from a silent node is found", 
     return holder && network.isLost(reader, holder) ? undefined : holder
   })
   isFoundAs(/^one server: .* serves nas:/)
+})
+
+it("a database that overlooks an old server on another host of its share is found", () => {
+  vi.mocked(standalone.standaloneAgainst).mockReturnValue(undefined)
+  isFoundAs(/^one server: .* while old\d+ .* serves nas:/)
 })
 
 it("a database that waits for any backup container is found", () => {

@@ -1,0 +1,40 @@
+import { type Instant, seconds } from "../../../core/instant.ts"
+import { isWithin } from "../../../core/model/data/databases.ts"
+import { type StandaloneServer, standaloneServers_max } from "../../../core/model/data/folders.ts"
+import { placeBelow, serverOf } from "../../../core/model/data/servers.ts"
+import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
+import { hasShareLabel } from "../../../core/model/labels/volume-labels.ts"
+import type { VolumeEvent } from "../../engine/volumes.ts"
+import type { ListedContainer } from "../../engine/writers.ts"
+import { remedyFor } from "../gate/words.ts"
+import { Job, reportable } from "./job.ts"
+
+/** Tells the leader of the servers on a share that are no tasks (scheduler/folders/standalone-servers.ts). */
+export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-servers" }>> {
+  run(): void {
+    this.context.command({ op: "list-servers", ...this.key, place: this.order.place })
+  }
+
+  handle(now: Instant, event: VolumeEvent): void {
+    if (event.type === "failed") this.dueAt = now + seconds(1)
+    if (event.type !== "servers") return
+    const { root, containers } = event.listing
+    const servers = containers
+      .filter(({ isRunning, labels }) => isRunning && labels["com.docker.swarm.node.id"] !== this.context.nodeId)
+      .flatMap((container) => serverBelow(root, container) ?? [])
+    this.setResult({ state: "plain", servers: servers.slice(0, standaloneServers_max) })
+    this.dueAt = now + seconds(5)
+  }
+}
+
+function serverBelow(root: string, container: ListedContainer): StandaloneServer | undefined {
+  const server = serverOf({ ...container, project: undefined, hasShareLabel: hasShareLabel(container.labels) })
+  const place = placeBelow(root)
+  if (server === undefined || server.hasShareLabel || !isWithin(server.directory, place)) return undefined
+  return {
+    Container: reportable(container.name),
+    Family: server.family,
+    Directory: reportable(placeBelow("", server.directory.slice(place.length))),
+    Remedy: reportable(remedyFor(undefined, container)),
+  }
+}

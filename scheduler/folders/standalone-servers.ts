@@ -1,0 +1,98 @@
+/*
+ * A server that is no task, such as the one that `docker compose` has started, may run on a share on any node.
+ *
+ * 1. While a task of a database on network storage has no node, all nodes list such servers there, again and again.
+ * 2. The task waits for their first answers as it does for those about its folders, so at most for five seconds.
+ * 3. It gets no node while a listed server has its data directory. Nor does a job of its project that writes there.
+ * 4. A node's last answer stands until it gives another, or is removed.
+ */
+
+import { compareFolders, type FolderFacts, type StandaloneServer } from "../../core/model/data/folders.ts"
+import { pathKey } from "../../core/model/data/project-files.ts"
+import { placeBelow } from "../../core/model/data/servers.ts"
+import type { VolumeOrder, VolumeReport } from "../../core/model/data/volume-orders.ts"
+import { supports } from "../../core/model/features.ts"
+import type { Node } from "../../core/model/node.ts"
+import { isBeingSurveyed, type Task } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { isEqualSpec } from "../spec-equality.ts"
+import { type Asker, askersFor, holdersOf, shareBehind } from "./network-storage.ts"
+import { folderHomeOf, reportedFacts } from "./rules.ts"
+
+/** The share or the shared folder that a database mounts. */
+function sharedPlaceOf(reader: Reader, task: Task, { server, isStopped }: Asker): string | undefined {
+  if (server.canShare || isStopped) return undefined
+  const { folder } = server.mount
+  if (folder === undefined) return shareBehind(reader, server.mount)
+  const home = folderHomeOf(reader, task)
+  const known: ReadonlyArray<FolderFacts | undefined> = [
+    home?.Filled?.[folder],
+    ...Object.values(home?.Elsewhere?.[folder] ?? {}).map(({ Facts }) => Facts),
+    ...Object.values(task.Folders?.Facts?.[folder] ?? {}),
+  ]
+  return known.some((facts) => facts?.Storage === "network") ? folder : undefined
+}
+
+/** Each replica of a global service comes with its node. */
+export const sharedPlacesOf = (reader: Reader, task: Task): ReadonlyArray<string> =>
+  task.Slot === undefined
+    ? []
+    : [...new Set(askersFor(reader, task).flatMap((asker) => sharedPlaceOf(reader, task, asker) ?? []))]
+
+/** Rule 1. */
+export function serverOrders(reader: Reader, task: Task, node: Node | undefined) {
+  const places = isBeingSurveyed(task) && supports(node, "standalone-servers") ? sharedPlacesOf(reader, task) : []
+  return places.map(
+    (place) => ({ type: "list-servers", name: `/${pathKey(place)}`, id: `${task.ID} servers`, place }) as const,
+  ) satisfies ReadonlyArray<VolumeOrder>
+}
+
+/** Rule 2. */
+export const hasListedServers = (reader: Reader, task: Task, node: Node): boolean =>
+  serverOrders(reader, task, node).every(({ place }) => task.Folders?.Servers?.[place]?.[node.ID])
+
+/** The task with a node's answer. Undefined if that was not asked for, or is no news. */
+export function withServers(reader: Reader, task: Task, nodeId: string, report: VolumeReport): Task | undefined {
+  const { Folders } = task
+  const { name, servers } = report
+  const order = serverOrders(reader, task, reader.get("nodes", nodeId)).find((order) => order.name === name)
+  if (Folders === undefined || order === undefined || servers === undefined) return undefined
+  const answers = Folders.Servers?.[order.place] ?? {}
+  if (answers[nodeId] && isEqualSpec(answers[nodeId], servers)) return undefined
+  const Servers = { ...Folders.Servers, [order.place]: { ...answers, [nodeId]: servers } }
+  return { ...task, Folders: { ...Folders, Servers } }
+}
+
+export interface StandaloneRival extends StandaloneServer {
+  readonly NodeID: string
+  /** The volume or folder, for a message. */
+  readonly data: string
+}
+
+/** Rule 3: the server that keeps a task off this node. */
+export function standaloneAgainst(reader: Reader, task: Task, nodeId: string): StandaloneRival | undefined {
+  const { Servers } = task.Folders ?? {}
+  if (Servers === undefined) return undefined
+
+  for (const asker of askersFor(reader, task)) {
+    // A job does not wait if its database runs.
+    if (holdersOf(reader).some(({ ServiceID }) => ServiceID === asker.serviceId)) continue
+    const { family, directory, mount } = asker.server
+    const own = placeBelow(placeBelow("", mount.mount.VolumeOptions?.Subpath), directory.slice(mount.place.length))
+    for (const [NodeID, servers] of Object.entries(Servers[sharedPlaceOf(reader, task, asker) ?? ""] ?? {})) {
+      const rival = servers.find(({ Family, Directory }) => Family === family && Directory === own)
+      if (rival && reader.get("nodes", NodeID) && seeSameFolder(task, mount.folder, NodeID, nodeId))
+        return { ...rival, NodeID, data: mount.folder ?? `volume ${mount.volume}` }
+    }
+  }
+  return undefined
+}
+
+/** Two nodes may mount different shares at one path. One that has not reported on it may see the same. */
+function seeSameFolder(task: Task, folder: string | undefined, serverNode: string, nodeId: string): boolean {
+  if (folder === undefined) return true
+  const theirs = reportedFacts(task, folder, serverNode)
+  const ours = reportedFacts(task, folder, nodeId)
+  if (theirs === undefined || ours === undefined) return (theirs ?? ours)?.Storage === "network"
+  return compareFolders(ours, theirs) === "shared" && ours.Inode === theirs.Inode
+}
