@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import { file, folder } from "../../../core/files/entry.ts"
 import type { FolderFacts } from "../../../core/model/data/folders.ts"
 import { shareOf } from "../../../core/model/data/network-data.ts"
+import type { EngineRequest } from "../../../sim/docker/engine/engine-request.ts"
 import { onWorker, Shop } from "../../support/shop.ts"
 
 const target = "/var/lib/postgresql/data"
@@ -98,7 +99,7 @@ function runOld(shop: Shop, host: string, { data }: Form, ...Env: ReadonlyArray<
   const ContainerSpec = { Image: "postgres:16", Env: ["POSTGRES_PASSWORD=x", ...Env], Mounts }
   const containerId = "c".repeat(64)
   const settings = { Config: {}, HostConfig: {}, RestartPolicy: { Name: "always" } }
-  function tell(request): void {
+  function tell(request: EngineRequest): void {
     shop.cluster.apply({ type: "engine", host, request })
     shop.cluster.run("5s")
   }
