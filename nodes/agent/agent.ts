@@ -24,6 +24,7 @@ import { type Demand, OpenPulls } from "./open-pulls.ts"
 import { PageReader } from "./page-reader.ts"
 import { RollCallAnswer } from "./roll-call.ts"
 import { sendable } from "./sendable.ts"
+import { serviceSpecOf } from "./service-spec.ts"
 import { Session } from "./session.ts"
 import { StatusReporter } from "./status-reporter.ts"
 import type { Replica } from "./succession.ts"
@@ -97,6 +98,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
         command: (command) => this.#outputs.push({ type: "volume", command }),
         engine: (command) => this.#command(command, undefined),
         isActive: (taskId) => !isTerminal(this.#tasks.controllers.get(taskId)?.status.State ?? "remove"),
+        serviceOf: (taskId) => {
+          const assignment = this.#tasks.controllers.get(taskId)?.assignment
+          return assignment && serviceSpecOf(assignment)
+        },
         resume: (taskId) => this.#tasks.resume(taskId),
       })
     }

@@ -15,7 +15,7 @@ import { nodeArgument } from "../volumes/advice.ts"
 import { acceptsNode } from "../volumes/binding.ts"
 import { hostOf } from "../volumes/records.ts"
 import { isHalted, putFolderHome } from "./homes.ts"
-import { awaitedHolder, describeHolder } from "./network-advice.ts"
+import { awaitedHolder, describeHolder, describeStandalone } from "./network-advice.ts"
 import { folderHomeOf, foldersOf, guardedFolders, obstacleOn, stateOn } from "./rules.ts"
 import { standaloneAgainst } from "./standalone-servers.ts"
 
@@ -134,8 +134,7 @@ export function folderWaitReason(reader: Reader, task: Task, nodeIds: ReadonlyAr
   }
 
   const [rival] = nodeIds.flatMap((id) => standaloneAgainst(reader, task, id) ?? [])
-  if (rival)
-    return `${waitPrefix}${rival.data} on ${hostOf(reader, rival.NodeID)}: the database in the container ${rival.Container} runs on it; ${rival.Remedy}`
+  if (rival) return waitPrefix + describeStandalone(reader, rival)
 
   const homeId = folderHomeOf(reader, task)?.Node
   if (homeId === undefined) return undefined

@@ -11,6 +11,7 @@ import { isDesiredRunning } from "../tasks.ts"
 import { nodeArgument } from "../volumes/advice.ts"
 import { hostOf } from "../volumes/records.ts"
 import { type Holder, holderAgainst, holdersOf, isLost, shareBehind } from "./network-storage.ts"
+import type { StandaloneRival } from "./standalone-servers.ts"
 
 /** A database's server that may be running on network storage, as the API shows it. */
 export interface ShownHolder {
@@ -52,6 +53,14 @@ export function describeHolder(reader: Reader, holder: Holder): string | undefin
     return isDesiredRunning(holder) ? `${place}: the database ${server} runs on it` : undefined
   const commands = `'drydock volume use ${shellWord(Serves.Name)} NODE' or 'drydock node rm ${nodeArgument(reader, NodeID)}'`
   return `${place}: that node is down, but ${server} may still run there. Power that host off first, and then run ${commands}`
+}
+
+/** The same for a server outside the projects. */
+export function describeStandalone(reader: Reader, { data, NodeID, Container, Remedy }: StandaloneRival): string {
+  const place = `${data} on ${hostOf(reader, NodeID)}`
+  if (reader.get("nodes", NodeID)?.Status.State !== "down")
+    return `${place}: the database in the container ${Container} runs on it; ${Remedy}`
+  return `${place}: that node is down, but the container ${Container} may still run there. Power that host off first, and then run 'drydock node rm ${nodeArgument(reader, NodeID)}'`
 }
 
 export const secondServerAdvice = `two servers on one directory destroy it. Stop one, or give it its own folder. If both may run, give one the label ${shareLabel}=true`

@@ -9,7 +9,7 @@
  * 5. Only the user ends the wait for a node that is down, with `node rm` or `volume use`.
  *
  * A mount that is `per-node`, or a service with `drydock.share`, neither holds nor waits.
- * Servers that are no tasks are in standalone-servers.ts.
+ * Servers outside projects are in standalone-servers.ts.
  */
 
 import { compareFolders, type FolderFacts } from "../../core/model/data/folders.ts"

@@ -1,5 +1,5 @@
 /*
- * A server that is no task, such as the one that `docker compose` has started, may run on a share on any node.
+ * A server outside the projects, such as one of `docker compose` or of a stack, may run on a share on any node.
  *
  * 1. While a task of a database on network storage has no node, all nodes list such servers there, again and again.
  * 2. The task waits for their first answers as it does for those about its folders, so at most for five seconds.

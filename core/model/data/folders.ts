@@ -49,7 +49,7 @@ export interface FolderLook {
   readonly Facts?: FolderFacts
 }
 
-/** A database's server that is no task of the cluster, as its node lists it. */
+/** A database's server that is no task of a project, as its node lists it. */
 export interface StandaloneServer {
   readonly Container: string
   readonly Family: string

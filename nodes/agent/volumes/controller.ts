@@ -24,6 +24,7 @@ export interface VolumeControllerOptions {
   /** Returns the command's number. */
   readonly engine: (command: EngineCommand) => number
   readonly isActive: (taskId: string) => boolean
+  readonly serviceOf: JobContext["serviceOf"]
   readonly resume: (taskId: string) => void
 }
 
@@ -273,10 +274,11 @@ export class VolumeController {
 
   /** A job whose order was withdrawn may still hear from the engine, and must not act on that. */
   #contextOf(key: string): JobContext {
-    const { nodeId, command, engine, isActive, resume } = this.#options
+    const { nodeId, command, engine, isActive, serviceOf, resume } = this.#options
     return {
       nodeId,
       isActive,
+      serviceOf,
       resume,
       command,
       folderCount: () => this.#folderCount,

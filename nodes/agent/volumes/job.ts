@@ -1,5 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
 import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/data/volume-orders.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand } from "../../engine/engine.ts"
 import type { Inspected, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
@@ -12,6 +13,8 @@ export interface JobContext {
   engine(command: EngineCommand, done: (error: string | undefined) => void): void
   /** Whether a task may still have a running container here. */
   isActive(taskId: string): boolean
+  /** The service of a task of this node, as it was when the task was created. */
+  serviceOf(taskId: string): ServiceSpec | undefined
   /** Lets a task go on that has waited for a check of its volumes. */
   resume(taskId: string): void
   /** How many orders are about host folders. */

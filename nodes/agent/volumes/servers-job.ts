@@ -3,13 +3,16 @@ import { isWithin } from "../../../core/model/data/databases.ts"
 import { type StandaloneServer, standaloneServers_max } from "../../../core/model/data/folders.ts"
 import { placeBelow, serverOf } from "../../../core/model/data/servers.ts"
 import type { VolumeOrder } from "../../../core/model/data/volume-orders.ts"
+import { isOfProject } from "../../../core/model/labels/project-labels.ts"
 import { hasShareLabel } from "../../../core/model/labels/volume-labels.ts"
+import { oneOffLabel } from "../../../core/model/lifecycle.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import type { ListedContainer } from "../../engine/writers.ts"
+import { taskIdLabel } from "../container-request.ts"
 import { remedyFor } from "../gate/words.ts"
 import { Job, reportable } from "./job.ts"
 
-/** Tells the leader of the servers on a share that are no tasks (scheduler/folders/standalone-servers.ts). */
+/** Tells the leader of the servers on a share that belong to no project (scheduler/folders/standalone-servers.ts). */
 export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-servers" }>> {
   run(): void {
     this.context.command({ op: "list-servers", ...this.key, place: this.order.place })
@@ -20,10 +23,19 @@ export class ServersJob extends Job<Extract<VolumeOrder, { readonly type: "list-
     if (event.type !== "servers") return
     const { root, containers } = event.listing
     const servers = containers
-      .filter(({ isRunning, labels }) => isRunning && labels["com.docker.swarm.node.id"] !== this.context.nodeId)
+      .filter((container) => container.isRunning && this.#counts(container))
       .flatMap((container) => serverBelow(root, container) ?? [])
     this.setResult({ state: "plain", servers: servers.slice(0, standaloneServers_max) })
     this.dueAt = now + seconds(5)
+  }
+
+  /** The leader itself knows where the tasks of projects and of `compose run` serve. */
+  #counts({ labels }: ListedContainer): boolean {
+    if (labels["com.docker.swarm.node.id"] !== this.context.nodeId) return true
+    const service = this.context.serviceOf(labels[taskIdLabel] ?? "")
+    if (service === undefined) return false
+    const { Labels = {} } = service
+    return !isOfProject(Labels) && !(oneOffLabel in Labels) && !hasShareLabel(Labels)
   }
 }
 

@@ -127,6 +127,20 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect([servers(), most()]).toEqual([["worker1"], 1])
   })
 
+  it("says how to end the wait for a standalone server whose node is lost", async () => {
+    const { shop, other, servers } = await site(form, { placement: { constraints: ["node.hostname==worker1"] } })
+    await shop.does("service scale shop_db=0")
+    runOld(shop, other, form)
+    await shop.does("service scale -d shop_db=1")
+    expect(servers()).toEqual([other])
+    shop.lose(other)
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain(
+      `the container old may still run there. Power that host off first, and then run 'drydock node rm ${other}'`,
+    )
+    await shop.does(`node rm ${other}`)
+    expect(servers()).toEqual(["worker1"])
+  })
+
   it("restarts beside a standalone server of another directory", async () => {
     const { shop, other, servers } = await site(form)
     runOld(shop, other, form, `PGDATA=${target}/former`)
@@ -248,6 +262,31 @@ describe.each(Object.entries(forms))("a database on %s", (_, form: Form) => {
     expect(await shop.does("deploy --dry-run")).toContain("shop_db is a database on network storage")
     shop.lose(home)
     expect(servers()).toHaveLength(1)
+  })
+})
+
+describe("beside a service outside the projects, on another node of its share, a database", () => {
+  async function besideService(...flags: ReadonlyArray<string>) {
+    const found = await site(forms["a folder on NFS"], { placement: { constraints: ["node.hostname==worker1"] } })
+    const { shop, other } = found
+    await shop.does("service scale shop_db=0")
+    const settings = `--constraint node.hostname==${other} -e POSTGRES_PASSWORD=x --mount type=bind,src=/mnt/db,dst=${target}`
+    await shop.does(["service create --name olddb", ...flags, settings, "postgres:16"].join(" "))
+    await shop.does("service scale -d shop_db=1")
+    return found
+  }
+
+  it("waits until that is removed", async () => {
+    const { shop, other, servers, most } = await besideService()
+    expect(servers()).toEqual([other])
+    expect((await shop.run("why")).text.replace(/\s+/g, " ")).toContain("remove the service olddb")
+    await shop.does("service rm olddb")
+    expect([servers(), most()]).toEqual([["worker1"], 1])
+  })
+
+  it("starts if that has the label drydock.share", async () => {
+    const { servers } = await besideService("--label drydock.share=true")
+    expect(servers()).toHaveLength(2)
   })
 })
 

@@ -14,6 +14,7 @@ it.each([
     command: (command) => command.op === "inspect" && asked.push(command),
     engine: () => 0,
     isActive: () => true,
+    serviceOf: () => undefined,
     resume: () => {},
   })
   controller.assign(

@@ -15,6 +15,7 @@ function guarding(expected: object = { mark }) {
     command: (command) => commands.push({ ...command }),
     engine: () => 0,
     isActive: () => true,
+    serviceOf: () => undefined,
     resume: (taskId) => resumed.push(taskId),
   })
   /** Answers the inspection that is due, and returns its command. */

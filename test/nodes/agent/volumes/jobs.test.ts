@@ -20,6 +20,7 @@ function started(order: object, { active = new Set<string>(), pullError = undefi
       engine: (_, done) => done(pullError),
       isActive: (id) => active.has(id),
       resume: () => {},
+      serviceOf: () => undefined,
       folderCount: () => 0,
     },
     0,
