@@ -310,7 +310,7 @@ export const features = {
     since: "0.10.0",
     on: "the managers and the task's node",
     shownBy: "nothing",
-    what: "[sparing a database's first import](../reference/project-reference.md#health-checks)",
+    what: "[waiting for a database's first import](../reference/project-reference.md#health-checks)",
   },
   "full-packets": {
     since: "0.10.0",

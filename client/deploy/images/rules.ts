@@ -115,7 +115,7 @@ export const versionRules: ReadonlyArray<Rule<VersionFacts, "deployed" | "new">>
   {
     if: { copy: "none", isDatabase: true, isRegistrySilent: true },
     answer: "deployed",
-    words: ["it is a database, and its registry does not answer", "the deployed version"],
+    words: ["it is pulled and is a database, and its registry does not answer", "the deployed version"],
   },
   { if: { copy: "none" }, answer: "new", words: ["it is pulled", "the registry's version"] },
   {
