@@ -175,7 +175,9 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
 
     // With data, the same scripts are no reason to spare it.
     await eventually("it is healthy", async () => !(await tasks()).includes("first import"), slowly)
-    await swarm("service", "update", "--detach", "--no-resolve-image", "--health-cmd=false", "imported_db")
+    // As on Docker, an update is out of sequence if the leader has just written to the service, as it does for its folder.
+    const update = () => swarm("service", "update", "-d", "--no-resolve-image", "--health-cmd=false", "imported_db")
+    await eventually("it is updated", update, slowly)
     await eventually("it is stopped", async () => /Failed|Complete/.test(await tasks()), slowly)
   })
 })
