@@ -71,11 +71,11 @@ export class ContainerNames {
     const asksCluster = clusterServers.length > 0 && (!needsEngine || this.isEngineAway)
     if (first === undefined || this.#asksCluster.get(container) === asksCluster) return Effect.void
     this.#asksCluster.set(container, asksCluster)
-    if (asksCluster) return askClusterFirst(pid, first.server)
+    // It may have been created to ask where an earlier release answered.
+    const others = clusterServers.filter((asked) => !places.some(({ server }) => server === asked))
+    if (asksCluster) return askClusterFirst(pid, others, first.server)
     // It was connected to the cluster's networks after it was created.
     if (clusterServers.length === 0) return redirectNames(pid, first)
-    // It was created to ask where an earlier release answered.
-    const others = clusterServers.filter((asked) => !places.some(({ server }) => server === asked))
     return others.length > 0 ? redirectServers(pid, others, first.server) : restoreNames(pid)
   }
 

@@ -36,21 +36,29 @@ export const redirectNames = (
     ])
   })
 
-/** Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself. */
-export const askClusterFirst = (pid: number, server: string): Effect.Effect<void, HostNetworkError> =>
-  redirectResolver(pid, server, [])
+/**
+ * Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself.
+ * `former`: as for `redirectServers`.
+ */
+export const askClusterFirst = (
+  pid: number,
+  former: ReadonlyArray<string>,
+  server: string,
+): Effect.Effect<void, HostNetworkError> => redirectResolver(pid, server, [], former)
 
 function redirectResolver(
   pid: number,
   server: string,
   more: ReadonlyArray<string>,
+  former: ReadonlyArray<string> = [],
 ): Effect.Effect<void, HostNetworkError> {
+  const asked = former.length > 0 ? `{ ${[engineResolver, ...former].join(", ")} }` : engineResolver
   const both = "meta l4proto { tcp, udp } th dport 53"
   // Only what is redirected here may come to the container's loopback addresses.
   const guard = "chain guard { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }"
   const rules = tableRules([
     guard,
-    `chain ask { type nat hook output priority -101; ip daddr ${engineResolver} ${both} dnat to ${server}; }`,
+    `chain ask { type nat hook output priority -101; ip daddr ${asked} ${both} dnat to ${server}; }`,
     `chain leave { type nat hook postrouting priority 99; ip saddr 127.0.0.0/8 ip daddr ${server} masquerade; }`,
     ...more,
   ])
