@@ -52,7 +52,8 @@ export class DrivenNode {
     listWriters: (id: string, _: string, done: (now: number, answer: unknown) => boolean) =>
       this.asked.push({
         name: "writers",
-        answer: (listing) => done(this.now, listing && { listing }) && this.controllers.get(id)?.resume(),
+        answer: (listing) =>
+          done(this.now, listing ? { listing } : "the engine is down") && this.controllers.get(id)?.resume(),
       }),
     inspectFolder: (id: string, { name }: { name: string }, done: (found: unknown) => boolean) =>
       this.asked.push({ name, answer: (found) => done(found) && this.controllers.get(id)?.resume() }),
