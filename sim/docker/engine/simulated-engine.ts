@@ -239,13 +239,14 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     // A program that is played again may look for any of them.
     if (options.liveRestore) for (const container of restored?.containers ?? []) this.#containers.add(container)
     for (const container of restored?.containers ?? []) {
-      const isRunning = container.State.Status === "running" || container.State.Status === "restarting"
+      const { Status } = container.State
       const now = options.liveRestore ? container : afterCrash(container, at)
       this.#containers.add(now)
-      if (options.liveRestore && container.State.Status === "running") this.#runtime.resume(options.now, container)
+      if (options.liveRestore && Status === "running") this.#runtime.resume(options.now, container)
       // `docker stop` lasts only until the engine's next start, unless the policy is `unless-stopped`.
-      const returns = container.State.Status === "exited" && container.Settings?.RestartPolicy?.Name === "always"
-      if (!options.liveRestore && (isRunning || returns)) this.#runtime.recover(options.now, now)
+      const returns = Status === "exited" && container.Settings?.RestartPolicy?.Name === "always"
+      const isDue = Status === "restarting" || (!options.liveRestore && (Status === "running" || returns))
+      if (isDue) this.#runtime.recover(options.now, now)
     }
   }
 

@@ -306,6 +306,29 @@ describe("the simulated engine", () => {
     expect(state(stays)?.Status).toBe("exited")
   })
 
+  test("after a live restore, a container that was waiting for its restart starts", () => {
+    const before = new Bench({ now: 0, cached: ["busybox"] }).engine
+    const container = {
+      name: "by-hand",
+      spec: { ContainerSpec: { Image: "busybox", Command: ["sleep", "5"] } },
+      labels: {},
+    }
+    const settings = { Config: {}, HostConfig: {}, RestartPolicy: { Name: "always" } }
+    before.step(0, { type: "request", request: { op: "create", containerId: "c1", container, settings } })
+    before.step(0, { type: "request", request: { op: "start", containerId: "c1" } })
+    before.step(6_000, { type: "wake" })
+    expect(before.container("c1")?.State.Status).toBe("restarting")
+
+    const after = new SimulatedEngine({
+      random: new Random("later"),
+      now: 7_000,
+      restored: before.durable(),
+      liveRestore: true,
+    })
+    after.step(7_000, { type: "wake" })
+    expect(after.container("c1")?.State).toMatchObject({ Status: "running", RestartCount: 1 })
+  })
+
   test("every engine has Docker's local networks, with IDs of its own", () => {
     const networks = new Bench().engine.networks()
     expect(networks.map(({ Name, Driver }) => [Name, Driver])).toEqual([

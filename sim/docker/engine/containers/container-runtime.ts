@@ -108,7 +108,7 @@ export class ContainerRuntime {
     this.#begin(now, Id, run, State.Health !== "starting")
   }
 
-  /** After an engine crash, restarts a container if its restart policy requires it, regardless of dependencies. */
+  /** When the engine starts, restarts a container if its restart policy requires it, regardless of dependencies. */
   recover(now: Instant, container: SimulatedContainer): void {
     const { containers, timers } = this.#options
     if (container.Settings === undefined || !shouldRestart(container, container.State.ExitCode)) return
