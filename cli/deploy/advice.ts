@@ -18,12 +18,13 @@ import { describePausedSchedules } from "../../core/model/job-advice.ts"
 import { createPathLabel, optionalPath } from "../../core/model/labels/project-labels.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { volumeLabel } from "../../core/model/labels/volume-labels.ts"
-import { imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
+import { anchorTarget, imageVolume, mountsOf, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
+import { pinningAnchors } from "../../scheduler/data/awaited.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"
@@ -53,6 +54,7 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
     ...volumeRows(deployment),
     ...unnamedRows(deployment, news),
     ...hostRows(deployment, news),
+    ...splitFolderRows(deployment),
     ...serviceRows(deployment, news),
     ...restartRows(deployment),
     ...rowFor(
@@ -154,13 +156,13 @@ function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray
   })
 }
 
-function hostRows({ loaded }: BuiltDeployment, { among, where }: News): ReadonlyArray<Row> {
+function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }: News): ReadonlyArray<Row> {
   const isOutsideCheckout = (path: string): boolean =>
     !loaded.binds.some((bind) => bind.inPlaceAs && bind.source === path)
   const created = among((spec) => hostPaths(spec, "created")).filter(isOutsideCheckout)
   const needed = among((spec) => hostPaths(spec, "needed")).filter(isOutsideCheckout)
   const anchored = (areJobs: boolean) =>
-    where((spec) => hasTriggers(spec) === areJobs && usesOf(spec).some(({ kind }) => kind === "anchor"))
+    where((spec) => hasTriggers(spec) === areJobs && pinningAnchors(spec, specs.services, volumes).length > 0)
   return [
     ...rowFor(
       "host",
@@ -184,6 +186,21 @@ function hostRows({ loaded }: BuiltDeployment, { among, where }: News): Readonly
       "stays on the node of its first run, with that folder. To choose the node, mount a volume of a service there",
     ),
   ]
+}
+
+/** Under compose, replicas share the files of a host folder. Each deploy says that they do not, until the user chooses. */
+function splitFolderRows({ specs, volumes, namespace }: BuiltDeployment): ReadonlyArray<Row> {
+  return specs.services.flatMap((spec) => {
+    const pinning = pinningAnchors(spec, specs.services, volumes).map(({ target }) => target)
+    const homeless = mountPointsOf(spec).filter((target) => !pinning.includes(target))
+    return usesOf(spec).flatMap(({ kind, volume = "", target }) => {
+      if (kind !== "host" || !homeless.includes(anchorTarget(volume))) return []
+      const fact = `its replicas spread over the nodes, and each node has its own ${volume}`
+      const toShare = "To share the files, add the constraint node.hostname==NAME"
+      const toAccept = `If copies will do, or the nodes share the folder, set ${volumeLabel}.${target}=per-node in deploy.labels`
+      return rowFor("warning", [descope(namespace, spec.Name)], `${fact}. ${toShare}. ${toAccept}`)
+    })
+  })
 }
 
 function pathRows(

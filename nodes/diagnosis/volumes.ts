@@ -17,7 +17,7 @@ import { candidatesOf } from "../../scheduler/volumes/other-copies.ts"
 import { hostOf } from "../../scheduler/volumes/records.ts"
 import { reconnectWaitOf } from "../../scheduler/volumes/recovery.ts"
 import { type ShownVolume, showVolume } from "../../scheduler/volumes/view.ts"
-import { reasonOfSurplus, replicaAdvice } from "../../scheduler/volumes/waiting.ts"
+import { replicaAdvice, volumeOfOtherReplica } from "../../scheduler/volumes/waiting.ts"
 import type { Problem } from "../protocol/problem.ts"
 import { commandLine, type Remedy, repairedBy } from "./commands.ts"
 import {
@@ -147,10 +147,11 @@ export function examineVolumeWait(
     )
     return isBusy ? [] : own(`${Name} is ${task.Status.Err}`, "make the node with its data available")
   }
-  if (reasonOfSurplus(reader, task))
+  const taken = volumeOfOtherReplica(reader, task)
+  if (taken)
     return own(
       `${Name} has several replicas, but only one may write to its volume`,
-      `run one replica, ${replicaAdvice}`,
+      `run one replica, or ${replicaAdvice(reader, taken)}`,
     )
 
   const records = requiredVolumes(reader, task)

@@ -1,9 +1,11 @@
 // What a service of a project waits for if its node is lost.
 
+import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { anchorTarget, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, stackNameOf } from "../../core/model/stack.ts"
 import { connectedTo, tiesBetween } from "../../core/model/together.ts"
+import { claimsOfSpec } from "../volumes/claims.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
 /** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
@@ -33,13 +35,31 @@ export function awaitedData(
         return [...policies, ...recorded].some((policy) => policy !== "per-node") && volume
       }
       case "host":
-        return own.some((use) => use.target === anchorTarget(volume)) && volume
+        return pinningAnchors(spec, stack, volumes).some((use) => use.target === anchorTarget(volume)) && volume
       default:
         return false
     }
   }
   const bound = [...own, ...unmounted].filter(({ policy }) => policy !== "per-node")
   return [...new Set(bound.flatMap((use) => nameIfAwaited(use) || []))]
+}
+
+/**
+ * The anchors that keep a service on one node, because they have a home or will get one. Several replicas give an anchor
+ * no home, and spread over the nodes. Another service's scheduled job runs too late to prevent that.
+ */
+export function pinningAnchors(
+  spec: ServiceSpec,
+  stack: ReadonlyArray<ServiceSpec>,
+  volumes: ReadonlyArray<ShownVolume>,
+): ReadonlyArray<MountUse> {
+  const hasHome = (anchor: string | undefined): boolean =>
+    volumes.some(({ Name, Home, Policy }) => Name === anchor && Home !== undefined && Policy !== "per-node")
+  const getsHome = (anchor: string | undefined): boolean =>
+    [spec, ...stack.filter((other) => !hasTriggers(other))].some((user) =>
+      claimsOfSpec(user).some(({ name }) => name === anchor),
+    )
+  return usesOf(spec).filter(({ kind, volume }) => kind === "anchor" && (hasHome(volume) || getsHome(volume)))
 }
 
 /** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */

@@ -39,13 +39,15 @@ export const surplusWriters = (specs: Specs, { volumes }: DataFacts): ReadonlyAr
   specs
     .filter((spec) => modeOf(spec) === "replicated" && replicasOf(spec) > 1)
     .flatMap((spec) =>
-      volumes.flatMap(({ Name, Policy, Home, SingleWriters = [] }) => {
+      volumes.flatMap(({ Name, HostFolder, Policy, Home, SingleWriters = [] }) => {
         const use = usesOf(spec).find(({ mount, isWritable }) => mount.Source === Name && isWritable)
         if (!use || !Home || Policy === "per-node" || use.policy === "per-node") return []
         if (use.policy === undefined && !SingleWriters.includes(spec.Name)) return []
 
-        const advice = `add the constraint node.hostname==${Home}, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
-        const Message = `only one replica of ${spec.Name} can run, because volume ${Name} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`
+        // With the constraint, a service gets no anchor for its host folder.
+        const label = HostFolder ? "" : `, and "${volumeLabel}.${use.target}: per-node" to deploy.labels`
+        const advice = `add the constraint node.hostname==${Home}${label}`
+        const Message = `only one replica of ${spec.Name} can run, because ${HostFolder ?? `volume ${Name}`} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`
         return { Kind: "second writer", Services: [spec.Name], Volume: Name, Message }
       }),
     )

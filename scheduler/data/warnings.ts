@@ -62,7 +62,9 @@ function boundByHomes(reader: Reader, service: Service): ReadonlyArray<string> {
     if (isSpread(own))
       return [`${Name} runs only on the node with ${volume}, now ${home}. For a volume on each node, set ${optOut}`]
     if (own.claim.isShared)
-      return [`only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice}`]
+      return [
+        `only ${Name}.${own.slot} runs, because ${volume} is protected. For more replicas, ${replicaAdvice(reader, record)}`,
+      ]
     const hasLostLabel = known?.Label !== undefined && own.claim.label === undefined
     return hasLostLabel ? [`${volume} keeps the policy ${policy} without the label. To end it, set ${optOut}`] : []
   })

@@ -16,17 +16,30 @@ import { volumeGroupOf } from "./targets.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
 
-export const replicaAdvice = `put {{.Task.Slot}} into the volume's name, or set ${volumeLabel}=per-node`
+/** How to run more than one replica on a protected volume. A service that its file constrains to a node gets no anchor. */
+export function replicaAdvice(reader: Reader, record: VolumeRecord): string {
+  const [folder] = hostFoldersOf(reader, [record])
+  if (folder === undefined) return `put {{.Task.Slot}} into the volume's name, or set ${volumeLabel}=per-node`
+  const home = record.Home === undefined ? "NAME" : hostOf(reader, record.Home)
+  return `add the constraint node.hostname==${home} to the compose file, if the replicas can share the files in ${folder.path}`
+}
 
-/** A further replica of a protected writer would either run without the data, or write to it beside the first. */
-export function reasonOfSurplus(reader: Reader, task: Task): string | undefined {
+/**
+ * The protected volume that another replica of the task's service writes to. A further replica would either run without
+ * the data, or write to it beside the first.
+ */
+export function volumeOfOtherReplica(reader: Reader, task: Task): VolumeRecord | undefined {
   const shared = claimsOfTask(reader, task).filter(({ isShared }) => isShared)
-  for (const record of recordsOf(reader, shared)) {
+  return recordsOf(reader, shared).find((record) => {
     const own = bindingOf(reader, record).bound.find(({ service }) => service.ID === task.ServiceID)
-    if (own?.slot !== undefined && own.slot !== task.Slot)
-      return `waiting for volume ${record.ID}, which another task of the service writes to; ${replicaAdvice}`
-  }
-  return undefined
+    return own?.slot !== undefined && own.slot !== task.Slot
+  })
+}
+
+export function reasonOfSurplus(reader: Reader, task: Task): string | undefined {
+  const record = volumeOfOtherReplica(reader, task)
+  if (record === undefined) return undefined
+  return `waiting for volume ${record.ID}, which another task of the service writes to; ${replicaAdvice(reader, record)}`
 }
 
 /** Reasons for which the home need not be asked whether it has the volume, or cannot be. */
