@@ -1,4 +1,4 @@
-/** Tests that pass with a real engine and not with a simulated one, and why. docs/reference/containers.md lists the reasons. */
+/** Tests that pass with a real engine and not with a simulated one, and why. */
 export const differences: ReadonlyArray<readonly [tests: RegExp, reason: string]> = [
   [/should set security options/, "security options have no effect"],
   [/#testTimeout/, "a race in the test, which passes in some runs only"],
