@@ -44,7 +44,7 @@ export interface Progress {
 export const clusterOf = (lesson?: Lesson): { readonly managers: number; readonly workers: number } =>
   lesson?.machines ? { managers: 0, workers: lesson.machines } : { managers: 3, workers: 3 }
 
-/** Reads a lesson, as docs/guides/page.md describes it. Throws with the line that it does not understand. */
+/** Reads a lesson, as README.md describes it. Throws with the line that it does not understand. */
 export function readLesson(name: string, file: string): Lesson {
   const [head = "", ...parts] = file.replace(/^\uFEFF|\r/g, "").split(/^## /m)
   const machines = /^Machines: (\d+)$/m.exec(head)?.[1]

@@ -41,7 +41,7 @@ export const partsOf = (text: string): ReadonlyArray<ReadonlyArray<Block>> =>
       return parsed.script.blocks
     })
 
-/** Plays a script. Its first line is the title, and each block with a comment is a step: see docs/guides/page.md. Throws what is wrong with it. */
+/** Plays a script. Its first line is the title, and each block with a comment is a step: see README.md. Throws what is wrong with it. */
 export function playStory(text: string): Story {
   const title = /^\uFEFF?# (.*)/.exec(text)?.[1] ?? ""
   const steps = partsOf(text).flatMap((blocks) => stepsOf(blocks, title))
