@@ -22,10 +22,12 @@ import { anchorTarget, imageVolume, mountsOf, useOf, usesOf } from "../../core/m
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { kindOf } from "../../core/model/service-kind.ts"
 import { descope, scope } from "../../core/model/stack.ts"
+import { togetherLabel } from "../../core/model/together.ts"
 import { copyErrorLabel } from "../../core/model/volume.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
-import { pinningAnchors } from "../../scheduler/data/awaited.ts"
+import { pinningAnchors, pinningMounts } from "../../scheduler/data/awaited.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
+import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
 import { type Row, rowFor } from "../stack/plan/rows.ts"
 import { counted } from "../watch/words.ts"
@@ -54,7 +56,7 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
     ...volumeRows(deployment),
     ...unnamedRows(deployment, news),
     ...hostRows(deployment, news),
-    ...splitFolderRows(deployment),
+    ...splitFolderRows(deployment, plan),
     ...serviceRows(deployment, news),
     ...restartRows(deployment),
     ...rowFor(
@@ -189,18 +191,44 @@ function hostRows({ loaded, specs, volumes }: BuiltDeployment, { among, where }:
 }
 
 /** Under compose, replicas share the files of a host folder. Each deploy says that they do not, until the user chooses. */
-function splitFolderRows({ specs, volumes, namespace }: BuiltDeployment): ReadonlyArray<Row> {
-  return specs.services.flatMap((spec) => {
-    const pinning = pinningAnchors(spec, specs.services, volumes).map(({ target }) => target)
-    const homeless = mountPointsOf(spec).filter((target) => !pinning.includes(target))
-    return usesOf(spec).flatMap(({ kind, volume = "", target }) => {
-      if (kind !== "host" || !homeless.includes(anchorTarget(volume))) return []
+function splitFolderRows(deployment: BuiltDeployment, plan: Deployed): ReadonlyArray<Row> {
+  const { specs, namespace } = deployment
+  return specs.services.flatMap((spec) =>
+    usesOf(spec).flatMap(({ kind, volume = "", target }) => {
+      const hasAnchor = kind === "host" && mountPointsOf(spec).includes(anchorTarget(volume))
+      if (!hasAnchor || runsOnOneNode(spec, deployment, plan)) return []
+
       const fact = `its replicas spread over the nodes, and each node has its own ${volume}`
-      const toShare = "To share the files, add the constraint node.hostname==NAME"
+      const toShare = `To share the files, ${sharingAdvice(spec, volume, deployment)}`
       const toAccept = `If copies will do, or the nodes share the folder, set ${volumeLabel}.${target}=per-node in deploy.labels`
       return rowFor("warning", [descope(namespace, spec.Name)], `${fact}. ${toShare}. ${toAccept}`)
-    })
-  })
+    }),
+  )
+}
+
+/** Other users of a host folder do not follow several replicas, and would find an empty one. A job takes no constraint. */
+function sharingAdvice(spec: ServiceSpec, folder: string, { specs, namespace }: BuiltDeployment): string {
+  const keysOf = (some: ReadonlyArray<ServiceSpec>): string =>
+    some.map(({ Name }) => descope(namespace, Name)).join(", ")
+  const users = specs.services.filter((other) => usesOf(other).some(({ volume }) => volume === folder))
+  const services = users.filter((user) => !hasTriggers(user))
+  const jobs = users.filter(hasTriggers)
+
+  const constraint = `add the constraint node.hostname==NAME to ${keysOf(services)}`
+  if (jobs.length === 0) return constraint
+  return `${constraint}, and the label ${togetherLabel}files=true to ${keysOf([spec, ...jobs])}`
+}
+
+/** Whether its constraints, its group or its data keep all replicas of a service on one node. */
+function runsOnOneNode(
+  spec: ServiceSpec,
+  { nodes, specs, volumes }: BuiltDeployment,
+  { Groups = [] }: Deployed,
+): boolean {
+  const constraints = constraintsOf(spec.TaskTemplate)
+  if (nodes.filter((node) => nodeMatches(constraints, node)).length < 2) return true
+  if (Groups.some(({ Services, Split }) => Split === undefined && Services.includes(spec.Name))) return true
+  return pinningMounts(spec, specs.services, volumes).length > 0
 }
 
 function pathRows(

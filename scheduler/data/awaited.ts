@@ -1,11 +1,12 @@
 // What a service of a project waits for if its node is lost.
 
+import { replicasOf } from "../../core/model/defaults.ts"
 import { hasTriggers } from "../../core/model/labels/values/triggers.ts"
 import { anchorTarget, imageVolume, type MountUse, useOf, usesOf } from "../../core/model/mounts.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, stackNameOf } from "../../core/model/stack.ts"
 import { connectedTo, tiesBetween } from "../../core/model/together.ts"
-import { claimsOfSpec } from "../volumes/claims.ts"
+import { boundClaims } from "../volumes/claims.ts"
 import type { ShownVolume } from "../volumes/view.ts"
 
 /** The volumes by name, and other data by its path. `declared`: the volumes of the image. `stack`: all its services. */
@@ -45,22 +46,29 @@ export function awaitedData(
 }
 
 /**
- * The anchors that keep a service on one node, because they have a home or will get one. Several replicas give an anchor
- * no home, and spread over the nodes. Another service's scheduled job runs too late to prevent that.
+ * The mounts that keep all replicas of a service on one node, because their volume has a home or will get one. Several
+ * replicas give a volume no home, and spread over the nodes. Neither a scheduled job nor a service without replicas
+ * starts in time to prevent that.
  */
-export function pinningAnchors(
+export function pinningMounts(
   spec: ServiceSpec,
   stack: ReadonlyArray<ServiceSpec>,
   volumes: ReadonlyArray<ShownVolume>,
 ): ReadonlyArray<MountUse> {
-  const hasHome = (anchor: string | undefined): boolean =>
-    volumes.some(({ Name, Home, Policy }) => Name === anchor && Home !== undefined && Policy !== "per-node")
-  const getsHome = (anchor: string | undefined): boolean =>
-    [spec, ...stack.filter((other) => !hasTriggers(other))].some((user) =>
-      claimsOfSpec(user).some(({ name }) => name === anchor),
-    )
-  return usesOf(spec).filter(({ kind, volume }) => kind === "anchor" && (hasHome(volume) || getsHome(volume)))
+  const withHome = volumes
+    .filter(({ Home, Policy }) => Home !== undefined && Policy !== "per-node")
+    .map(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name))
+  const startsNow = (other: ServiceSpec): boolean => !hasTriggers(other) && replicasOf(other) > 0
+  const claimed = [spec, ...stack.filter(startsNow)].flatMap((user) => boundClaims(user)).map(({ name }) => name)
+
+  return usesOf(spec).filter(
+    ({ volume = "", policy }) => policy !== "per-node" && (withHome.includes(volume) || claimed.includes(volume)),
+  )
 }
+
+/** Those of them that stand for a host folder. */
+export const pinningAnchors: typeof pinningMounts = (spec, stack, volumes) =>
+  pinningMounts(spec, stack, volumes).filter(({ kind }) => kind === "anchor")
 
 /** A service's own data. One without any is of no use until its group is back, so it waits for those that have some. */
 export function neededBy(
