@@ -306,7 +306,10 @@ describe("the simulated engine", () => {
     expect(state(stays)?.Status).toBe("exited")
   })
 
-  test("after a live restore, a container that was waiting for its restart starts", () => {
+  test.each([
+    ["starts", "always", { Status: "running", RestartCount: 1 }],
+    ["has exited if its policy was removed meanwhile", "no", { Status: "exited" }],
+  ])("after a live restore, a container that was waiting for its restart %s", (_, Name, state) => {
     const before = new Bench({ now: 0, cached: ["busybox"] }).engine
     const container = {
       name: "by-hand",
@@ -317,6 +320,8 @@ describe("the simulated engine", () => {
     before.step(0, { type: "request", request: { op: "create", containerId: "c1", container, settings } })
     before.step(0, { type: "request", request: { op: "start", containerId: "c1" } })
     before.step(6_000, { type: "wake" })
+    const updated = { ...settings, RestartPolicy: { Name } }
+    before.step(6_000, { type: "request", request: { op: "update", containerId: "c1", container, settings: updated } })
     expect(before.container("c1")?.State.Status).toBe("restarting")
 
     const after = new SimulatedEngine({
@@ -326,7 +331,7 @@ describe("the simulated engine", () => {
       liveRestore: true,
     })
     after.step(7_000, { type: "wake" })
-    expect(after.container("c1")?.State).toMatchObject({ Status: "running", RestartCount: 1 })
+    expect(after.container("c1")?.State).toMatchObject(state)
   })
 
   test("every engine has Docker's local networks, with IDs of its own", () => {

@@ -111,9 +111,13 @@ export class ContainerRuntime {
   /** When the engine starts, restarts a container if its restart policy requires it, regardless of dependencies. */
   recover(now: Instant, container: SimulatedContainer): void {
     const { containers, timers } = this.#options
-    if (container.Settings === undefined || !shouldRestart(container, container.State.ExitCode)) return
-    containers.set(container, { Status: "restarting" })
-    timers.add(now, { kind: "restart", id: container.Id, run: 0 })
+    if (shouldRestart(container, container.State.ExitCode)) {
+      containers.set(container, { Status: "restarting" })
+      timers.add(now, { kind: "restart", id: container.Id, run: 0 })
+    } else if (container.State.Status === "restarting") {
+      // `docker update` has removed its policy while it waited.
+      containers.set(container, { Status: "exited" })
+    }
   }
 
   handle(now: Instant, due: RuntimeEvent): void {
