@@ -211,7 +211,12 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(found.get(ending)).toMatchObject({ state: "exited", exitCode: 4 })
     expect(found.get(made)).toMatchObject({ state: "created" })
     await docker("kill", running)
-    expect(await real.bench.event(running)).toEqual({ type: "exited", containerId: running, exitCode: 137 })
+    expect(await real.bench.event(running)).toEqual({
+      type: "exited",
+      containerId: running,
+      exitCode: 137,
+      wasKilled: true,
+    })
     expect(await real.bench.ask({ op: "start", containerId: made })).toMatchObject({ type: "done" })
   })
 
