@@ -226,8 +226,10 @@ async function assertMany(
     const next = await fc.check(property, { seed, path: String(numRuns), numRuns: 1, ignoreEqualValues: true })
     details = { ...next, numRuns: numRuns + 1 }
   }
+  const [found] = details.counterexample ?? []
+  const isShrinking = !details.interrupted && !details.runConfiguration.endOnFailure
+  const schedule = found && isShrinking ? await withoutNeedlessSteps(found, passes) : found
   search.end()
-  const [schedule] = details.counterexample ?? []
   const { failed } = search
   if (schedule !== undefined && failed !== undefined) {
     const heading = describeSearch(schedule, failed, details, mayShrink)
@@ -250,6 +252,19 @@ async function assertMany(
     )
   }
   return resultOf(spec, details.numRuns, reached, counts, effects)
+}
+
+/** fast-check removes only whole rounds of a storm, which moves the later ones. This leaves each step at its time. */
+async function withoutNeedlessSteps(
+  schedule: ElectionSchedule,
+  passes: (schedule: ElectionSchedule) => Promise<boolean>,
+): Promise<ElectionSchedule> {
+  let smallest = schedule
+  for (let i = schedule.steps.length - 1; i >= 0; i--) {
+    const smaller = { ...smallest, steps: smallest.steps.toSpliced(i, 1) }
+    if (!(await passes(smaller))) smallest = smaller
+  }
+  return smallest
 }
 
 function describeSearch(

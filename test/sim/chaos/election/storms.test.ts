@@ -210,3 +210,17 @@ it.each([
   expect(news.note("n1", "n2", second, 100)).toBe(isNews)
   expect(news.note("n1", "n2", second, 201)).toBe(true)
 })
+
+it("a storm is shrunk to the one step that its failure needs, although an earlier round gave that step its time", async () => {
+  const start: ElectionSpec["start"] = ({ id, disk }) => {
+    setTimeout(async () => {
+      if (disk.get("booted")) throw new Error("second boot")
+      await disk.set("booted", true)
+    }, 1_000)
+    return () => ({ leads: id === "n1" })
+  }
+  const search = assertElection(fc, { timeout_ms: 60_000, checks: ["recovery"], start }, { seed: 1 })
+  const { message, schedule } = await search.catch((error) => error)
+  expect(schedule.steps).toMatchObject([{ do: "duel", at_ms: 75_000 }])
+  expect(message).toMatch(/did not catch Error: second boot.*shrunk to 1 step/s)
+})
