@@ -1,2 +1,2 @@
 /** The release that this source is. `package.json` says the same, which a test checks. */
-export const drydockVersion = "0.12.0"
+export const drydockVersion = "0.13.0"
