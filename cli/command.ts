@@ -27,6 +27,8 @@ export interface Input<F extends FlagTable> {
 export interface Command<F extends FlagTable = FlagTable> {
   readonly usage: string
   readonly arity: Arity
+  /** Advice for letters that are flags of a similar command, but not of this one. */
+  readonly flagHints?: Readonly<Record<string, string>>
   readonly flags: F
   readonly examples?: ReadonlyArray<readonly [command: string, meaning: string]>
   readonly interspersed?: boolean

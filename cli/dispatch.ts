@@ -115,8 +115,9 @@ export function parseCommand(command: Command, path: ReadonlyArray<string>, word
   const table: FlagTable = { ...withoutTakenShorts(command.flags), ...command.flags }
   const parsed = parseArgs(words, table, command.interspersed ?? true, (name) => flagHint(name, Object.keys(table)))
   if (Result.isSuccess(parsed)) return parsed.success
+  const advice = command.flagHints?.[/^unknown shorthand flag: '(\w)'/.exec(parsed.failure)?.[1] ?? ""]
   throw new CliError(
-    `${parsed.failure}\n\nUsage:  ${usageOf(command, path)}\n\nRun '${path.join(" ")} --help' for more information`,
+    `${parsed.failure}${advice ? `\n\n${advice}` : ""}\n\nUsage:  ${usageOf(command, path)}\n\nRun '${path.join(" ")} --help' for more information`,
     misused(path),
   )
 }

@@ -26,7 +26,7 @@ export function loadForDeploy(input: LoadInput, peek: ReadFile = input.readFile)
   return Result.succeed({
     ...loaded.success,
     ignored: { ...ignored, unsupported: ignored.unsupported.filter((key) => !restricting.has(key)) },
-    forDeploy: { directory: input.workingDir, notes },
+    forDeploy: { directory: input.workingDir, notes, unset },
   })
 }
 

@@ -46,7 +46,12 @@ export interface LoadedStack {
   /** the project that it was made of, with the keys that `config` has no place for */
   readonly source?: ProjectSource
   /** set by `loadForDeploy`; without it, a stack is converted exactly as by Docker */
-  readonly forDeploy?: { readonly directory: string; readonly notes: ReadonlyArray<string> }
+  readonly forDeploy?: {
+    readonly directory: string
+    readonly notes: ReadonlyArray<string>
+    /** The variables that the files use, and that are not set. */
+    readonly unset: ReadonlySet<string>
+  }
 }
 
 export interface ProjectSource {

@@ -1,25 +1,21 @@
-import {
-  descope,
-  namespaceLabel,
-  type ReadFile,
-  renderErrors,
-  type SourceFile,
-  type StackConfig,
-  type StackSpecs,
-  scope,
-} from "../compose/index.ts"
+import { descope, namespaceLabel, type ReadFile, renderErrors, type SourceFile, scope } from "../compose/index.ts"
 import type { Runner } from "../compose/keys/key.ts"
+import { type External, externalsOf } from "../core/model/externals.ts"
 import { modeOf, replicasOf } from "../core/model/index.ts"
-import { externalsOf, readWhole, StackError } from "../sim/cluster/stack.ts"
+import { guessedNodes } from "../sim/assumptions/capacity.ts"
+import { satisfyConstraints, withKnowableConstraints } from "../sim/assumptions/constraints.ts"
+import { describeExternals } from "../sim/assumptions/externals.ts"
+import { nodesOf } from "../sim/assumptions/nodes.ts"
+import { namedByEnvironment } from "../sim/assumptions/variables.ts"
+import { readWhole, StackError } from "../sim/cluster/stack.ts"
 import { rootCertificate } from "./action.ts"
 import { unknownNames } from "./file/check-names.ts"
 import type { RehearsalSettings, RehearsalTest } from "./file/settings.ts"
 import { rules } from "./findings/all.ts"
 import { wholeStack } from "./findings/rule.ts"
-import { guessedNodes } from "./guessed-cluster.ts"
 import { checkLimit, checkTest } from "./limits.ts"
 import type { RehearseOptions } from "./play.ts"
-import { labelsOf, nodesOf, satisfyConstraints, withKnowableConstraints } from "./shape.ts"
+import { labelsOf } from "./shape.ts"
 import { runningStack } from "./snapshot/running.ts"
 import { othersIn, ownServices, placesIn, type Snapshot, type SwarmLists } from "./snapshot/snapshot.ts"
 import { readSources, type Sources } from "./sources.ts"
@@ -27,8 +23,6 @@ import { guessCalls } from "./stack/calls.ts"
 import { type Checkout, loadCheckout } from "./stack/load.ts"
 import type { RehearsedStack } from "./stack/profile.ts"
 import { type AskedTarget, type Choice, chooseTarget } from "./stack/target.ts"
-import { namedByEnvironment } from "./stack/variables.ts"
-import { listed } from "./words.ts"
 
 export interface OpenOptions {
   readonly env?: Readonly<Record<string, string>>
@@ -215,7 +209,10 @@ export function openRehearsal(from: string | Sources, options: OpenOptions = {})
       ...(guessed?.assumed ?? []),
       ...assumed,
       ...withKnowableConstraints(checkout.specs).assumed,
-      ...externalsAssumed(specs, config, like),
+      ...describeExternals(
+        externalsOf(specs).filter((external) => !hasExternal(like, external)),
+        config,
+      ),
       ...checkout.assumed,
       ...(running && !options.lists
         ? ["values of variables, configs and secrets have not changed (a snapshot does not have them)"]
@@ -236,26 +233,10 @@ const withFullNames = (test: RehearsalTest, names: ReadonlyMap<string, string>):
   ),
 })
 
-/** External objects that the stack needs, and that the user has not described. */
-function externalsAssumed(
-  specs: StackSpecs,
-  { volumes }: StackConfig,
-  like: Snapshot | undefined,
-): ReadonlyArray<string> {
-  const { network, secret, config } = externalsOf(specs)
-  const known = new Set(like?.networks.map(({ Name }) => Name))
-  const volume = [...volumes].flatMap(([key, { external, name = key }]) => (external ? [name] : []))
-  const missing = {
-    network: network.filter((name) => !known.has(name)),
-    secret: secret.filter((name) => !like?.secrets.includes(name)),
-    config: config.filter((name) => !like?.configs.includes(name)),
-    volume,
-  }
-  return Object.entries(missing).flatMap(([kind, names]) =>
-    names.length === 0
-      ? []
-      : [`${kind}${names.length > 1 ? "s" : ""} ${listed(names, "and")} exist${names.length > 1 ? "" : "s"}`],
-  )
+/** Whether the swarm that is copied has an external object. */
+function hasExternal(like: Snapshot | undefined, { kind, name }: External): boolean {
+  const names = kind === "network" ? like?.networks.map(({ Name }) => Name) : like?.[`${kind}s`]
+  return names?.includes(name) ?? false
 }
 
 /** What runs on a swarm, without a file that could be changed. */

@@ -11,9 +11,11 @@ import { releasesOf } from "../nodes/manager/stacks/records.ts"
 import type { Refusal } from "../nodes/protocol/release.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
 import { hasLatestVersion } from "../scheduler/current-task.ts"
+import { createExternals } from "../sim/assumptions/externals.ts"
+import { prepareNodes, worldOf } from "../sim/assumptions/nodes.ts"
 import { RequestError } from "../sim/cluster/errors.ts"
 import { Simulation } from "../sim/cluster/simulation.ts"
-import { deploySpecs, makeExternals, StackError } from "../sim/cluster/stack.ts"
+import { deploySpecs, StackError } from "../sim/cluster/stack.ts"
 import { defaultStart } from "../sim/cluster/world.ts"
 import type { ImageBehaviour } from "../sim/docker/engine/images/image-behaviour.ts"
 import { LiveSession } from "../sim/session/live-session.ts"
@@ -21,7 +23,7 @@ import type { Action } from "./action.ts"
 import { Monitor } from "./monitor.ts"
 import { ActionError, perform, type Stage } from "./perform.ts"
 import type { TrafficChange } from "./requests.ts"
-import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
+import type { RehearsedNode } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
 import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts"
 
@@ -116,8 +118,8 @@ export class Rehearsal implements Stage {
     prepareNodes(nodes, ask)
     try {
       if (others) deploySpecs(withStandIns(others, images), ask)
-      makeExternals(running, ask)
-      if (running !== stack) makeExternals(stack, ask)
+      createExternals(running, ask)
+      if (running !== stack) createExternals(stack, ask)
       deploySpecs(this.#simulated(running), ask)
     } catch (error) {
       throw error instanceof RequestError

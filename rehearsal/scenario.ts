@@ -1,7 +1,9 @@
 import type { StackSpecs } from "../compose/index.ts"
 import { type Millis, seconds } from "../core/instant.ts"
+import { satisfyConstraints } from "../sim/assumptions/constraints.ts"
+import { nodesOf } from "../sim/assumptions/nodes.ts"
 import type { Action, Release } from "./action.ts"
-import { clusterName, nodesOf, type RehearsedNode, satisfyConstraints } from "./shape.ts"
+import { clusterName, type RehearsedNode } from "./shape.ts"
 import { needsRoom, type ServiceProfile, startsFirst } from "./stack/profile.ts"
 
 /** Something that sooner or later happens to a cluster. */

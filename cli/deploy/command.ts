@@ -10,6 +10,7 @@ export const command = define({
   usage: "[OPTIONS] [SERVICE...]",
   arity: atLeast(0),
   flags: deployFlags,
+  flagHints: { c: "To name the project's file, use -f. For a stack file, use 'drydock stack deploy -c'" },
   examples: [
     ["drydock deploy", "Build the project in this folder, and run it on the cluster"],
     ["drydock deploy web", "Build and deploy one service, and leave the others as they are"],

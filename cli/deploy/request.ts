@@ -78,11 +78,12 @@ export async function readForDeploy(
   reader: ProjectReader,
   choice: ProjectChoice,
   { services = [], prune = false, noTrunc }: Pick<DeployOptions, "services" | "prune"> & Pick<PrintOptions, "noTrunc">,
+  load: typeof loadWith = loadWith,
 ): Promise<ProjectToDeploy> {
   // A mistake in the arguments comes before any in the files.
   checkPrune({ services, prune })
   const read = await readProject(reader, choice, { forSwarm: true, isBrief: true }, (input) =>
-    Result.map(loadWith(services, input), (loaded) => ({
+    Result.map(load(services, input), (loaded) => ({
       ...loaded,
       input,
       warnings: noTrunc ? loaded.warnings : foldUnsetVariables(loaded.warnings),

@@ -128,7 +128,14 @@ export const command = declare({
         if (file !== "") write(file, hide(format(document, cli.cwd)))
       shown.out(flags.json ? `${JSON.stringify(json, null, 2)}\n` : flags.markdown ? asMarkdown(document) : words)
       if (played.interrupt) throw played.interrupt
-      if (hasFailed(document, least)) throw new CliError("")
+      if (!hasFailed(document, least)) return
+      const next = severities[severities.indexOf("hardening") - 1] ?? least
+      const isOnlyHardening = flags["fail-on"] === "" && !hasFailed(document, next)
+      throw new CliError(
+        isOnlyHardening
+          ? `All problems are about hardening. To exit with 0 in spite of them, pass --fail-on ${next}`
+          : "",
+      )
     })
   },
 })

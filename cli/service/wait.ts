@@ -2,18 +2,20 @@ import * as api from "../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../client/errors.ts"
 import { poll, reportLoss, withQuickReads } from "../../client/poll.ts"
 import { CauseFeed } from "../../client/release/causes.ts"
+import { WaitCauses } from "../../client/release/wait-causes.ts"
 import type { Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { sentence } from "../../nodes/protocol/history.ts"
 import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
 import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
-import { plainDisplay, terminalDisplay } from "./progress/display.ts"
+import { type Display, plainDisplay, terminalDisplay } from "./progress/display.ts"
 
 /** Shows a service's progress until it has converged. SIGINT stops waiting; the cluster continues. */
 export async function waitOnService(cli: Cli, name: string, quiet = false): Promise<void> {
   const convergence = new Convergence(name)
-  const display = cli.isTerminal ? terminalDisplay(cli.columns) : plainDisplay
+  const newDisplay = (): Display => (cli.isTerminal ? terminalDisplay(cli.columns) : plainDisplay)
+  let display = newDisplay()
   const isOver = (step: ProgressUpdate): boolean => {
     if (!quiet) for (const line of step.lines) cli.out(drawn(display.show(line)))
     if (step.outcome?.error !== undefined) throw new CliError(step.outcome.error)
@@ -38,6 +40,7 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
     isInterrupted = true
   })
   const { engine } = withQuickReads(cli)
+  const waitCauses = new WaitCauses({ engine, now: () => cli.now() }, name)
   const look = async (): Promise<Service | "interrupted" | undefined> => {
     if (isInterrupted) return "interrupted"
     const service = await api.inspectService(engine, name, { query: { insertDefaults: false } })
@@ -52,7 +55,13 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
     })
     await report(service, tasks)
     const nodes = await api.listNodes(engine)
-    return isOver(convergence.seeTasks(service, tasks, nodes, cli.now())) ? service : undefined
+    if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return service
+
+    const obstacles = quiet ? "" : await waitCauses.read()
+    cli.err(obstacles)
+    // The lines of progress start again below them.
+    if (obstacles !== "") display = newDisplay()
+    return undefined
   }
 
   const end = await poll(cli, look, { onLost: reportLoss(cli) }).finally(forget)

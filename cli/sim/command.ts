@@ -3,17 +3,20 @@ import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import { ignoresLabels, offerLabels } from "../../core/model/labels/values/offer.ts"
 import type { Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
+import { guessedNodes } from "../../sim/assumptions/capacity.ts"
+import { worldOf } from "../../sim/assumptions/nodes.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { command as declare, noArgs } from "../command.ts"
+import { command as declare } from "../command.ts"
 import { engineVersionOption, nodeOptions, nodeSetup } from "./node-setup.ts"
+import { nodesForFile } from "./own-nodes.ts"
 
 /** The stack that `npm start` shows. */
 const demoStack = { file: fileURLToPath(new URL("../../../examples/voting-app.yml", import.meta.url)), name: "shop" }
 
 export const command = declare({
-  usage: "[OPTIONS]",
-  arity: noArgs,
+  usage: "[OPTIONS] [FILE]",
+  arity: { min: 0, max: 1 },
   flags: {
     managers: uint("Number of managers, 0 to 7; 0 creates machines without a swarm (default 3)"),
     workers: uint("Number of workers (default 3)"),
@@ -27,7 +30,7 @@ export const command = declare({
     "engine-version": engineVersionOption,
     like: text("Copy a swarm: a docker context, an address, or a file of 'drydock snapshot'"),
     stack: text("Compose file to deploy; its external objects are created first"),
-    name: text("Name of the stack to deploy", { initial: "shop" }),
+    name: text("Name of the stack to deploy; a FILE is named after itself or its folder", { initial: "shop" }),
     demo: bool("Deploy an example application"),
     lenient: bool("Keep tasks running that would fail on a real cluster, such as postgres without a password"),
     record: text("Record the session to a new file, including secrets, for 'drydock watch --replay'"),
@@ -35,6 +38,7 @@ export const command = declare({
   },
   examples: [
     ["drydock sim", "Start three managers and three workers, on ports from 2375"],
+    ["drydock sim docker-stack.yml", "Run a stack or compose file, and assume what it expects of its cluster"],
     ["drydock sim --as swarm", "Behave as Docker Swarm does, where Drydock differs"],
     ["drydock sim --demo", "Also deploy an example application"],
     [
@@ -51,9 +55,10 @@ export const command = declare({
       "Start a larger cluster that runs ten times as fast",
     ],
   ],
-  async run(cli, { flags, changed }) {
+  async run(cli, { flags, changed, args: [path] }) {
     const orchestrator = flags.as
     if (orchestrator !== "drydock" && orchestrator !== "swarm") throw new CliError("--as must be drydock or swarm", 125)
+    if (path !== undefined && flags.stack !== "") throw new CliError("pass either FILE or --stack", 125)
     const like = flags.like === "" ? undefined : await snapshotOf(cli, flags.like)
     if (like && !changed.has("as") && runsDocker(like))
       cli.err(
@@ -62,7 +67,21 @@ export const command = declare({
     const copied = like?.nodes.filter(({ role }) => role === "manager").length
     const managers = copied ?? flags.managers ?? 3
     if (managers > 7) throw new CliError("--managers must be at most 7", 125)
-    const workers = like ? like.nodes.length - managers : (flags.workers ?? 3)
+    if (managers === 0 && path !== undefined) throw new CliError("a file requires at least one manager", 125)
+    const file =
+      path === undefined
+        ? undefined
+        : await (await import("./own-file.ts")).openOwnFile(cli, {
+            path,
+            // `npm start -- FILE` adds --demo, and runs in the clone.
+            cwd: (flags.demo && cli.env.INIT_CWD) || cli.cwd,
+            name: changed.has("name") ? flags.name : undefined,
+            stackOption: orchestrator === "swarm" ? "--as swarm" : like && "--like",
+          })
+    const guessed = file && !like ? guessedNodes(file.specs) : undefined
+    const workers = like
+      ? like.nodes.length - managers
+      : (flags.workers ?? (guessed ? worldOf(guessed.nodes).workers : 3))
     if (workers > 1000) throw new CliError("--workers must be at most 1000", 125)
     if (managers + workers === 0) throw new CliError("at least one machine is required", 125)
     if (managers === 0 && (flags.demo || flags.stack !== "")) {
@@ -80,7 +99,8 @@ export const command = declare({
     const setup = nodeSetup([...versions, ...flags.node], managers, workers)
     if (Result.isFailure(setup)) throw new CliError(setup.failure, 125)
     const { runSimulation } = await import("./run.ts")
-    const defaultStack = flags.demo ? demoStack : undefined
+    const isDemo = flags.demo && flags.stack === "" && file === undefined
+    const given = { managers, workers, ...setup.success, named: flags.node.map(({ name }) => name) }
     await runSimulation(cli, {
       managers,
       workers,
@@ -94,11 +114,13 @@ export const command = declare({
       // An explicit port must lead to this cluster, not to an older one.
       mayTakeNextPort: !changed.has("port"),
       seed: flags.seed === "" ? newSeed(cli.now()) : flags.seed,
-      stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : defaultStack,
+      stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : isDemo ? demoStack : undefined,
+      file,
+      assumedNodes: file && guessed && nodesForFile(file.specs, guessed, given),
       record: flags.record === "" ? undefined : flags.record,
       screen: cli.isTerminal && !flags["no-screen"],
       // With fewer managers, the crash of the leader that the demo invites would lose the quorum.
-      isDemo: flags.demo && flags.stack === "" && managers >= 3,
+      isDemo: isDemo && managers >= 3,
     })
   },
 })

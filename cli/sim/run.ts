@@ -5,17 +5,26 @@ import * as Fiber from "effect/Fiber"
 import type { ServeError } from "effect/http/HttpServerError"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
+import { linesOf } from "../../client/tasks/output.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
 import type { Orchestrator } from "../../core/model/differences.ts"
+import { isToRun, type Task } from "../../core/model/index.ts"
 import { buildAhead } from "../../core/platform/clone.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
-import { prepareNodes, worldOf } from "../../rehearsal/shape.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { othersIn, type Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
-import { convertFor } from "../../sim/cluster/deploy-file.ts"
+import type { AssumedNodes } from "../../sim/assumptions/constraints.ts"
+import { createExternals } from "../../sim/assumptions/externals.ts"
+import { assumeImages } from "../../sim/assumptions/images.ts"
+import { prepareNodes, worldOf } from "../../sim/assumptions/nodes.ts"
+import { assumptionLines } from "../../sim/assumptions/words.ts"
+import { convertFor, explainingConstraints } from "../../sim/cluster/deploy-file.ts"
 import { RequestError, TimeoutError } from "../../sim/cluster/errors.ts"
-import { type ClusterRequest, deploySpecs, makeExternals, readStack, StackError } from "../../sim/cluster/stack.ts"
+import { describePlaceholders, isTestPage, placeholdersOf } from "../../sim/cluster/placeholders.ts"
+import { type ClusterRequest, deploySpecs, readStack, StackError } from "../../sim/cluster/stack.ts"
+import { describeMovedPort } from "../../sim/interactive/moved-ports.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { servePublishedPorts } from "../../sim/interactive/published-ports.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
@@ -24,6 +33,7 @@ import { LiveSession } from "../../sim/session/live-session.ts"
 import type { Cli } from "../cli.ts"
 import { withSafeData } from "./demo.ts"
 import type { NodeSetup } from "./node-setup.ts"
+import type { OwnFile } from "./own-file.ts"
 import { recordingFile } from "./recording-file.ts"
 import { show } from "./show.ts"
 
@@ -42,6 +52,10 @@ export interface SimulationOptions extends NodeSetup {
   readonly like: Snapshot | undefined
   /** Deployed before anybody looks. */
   readonly stack: { readonly file: string; readonly name: string } | undefined
+  /** The user's own file, which is deployed with all that it expects. */
+  readonly file?: OwnFile | undefined
+  /** The nodes for that file, with their sizes and labels. */
+  readonly assumedNodes?: AssumedNodes | undefined
   /** The file that all that comes in is written to. */
   readonly record: string | undefined
   /** A live screen, rather than lines. */
@@ -72,12 +86,16 @@ export async function runSimulation(cli: Cli, options: SimulationOptions): Promi
 
 const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOptions) {
   const { managers, workers, seed, speed, like, orchestrator } = options
-  const copy = like && worldOf(like.nodes)
+  const own = options.file
+  const nodes = like?.nodes ?? options.assumedNodes?.nodes
+  const { images, assumed: pulled = [] } = own ? assumeImages(own.specs, own.madeUp) : {}
   const stack = options.stack && readStackFile(options.stack, cli)
   if (stack?.ignored) cli.err(`${stack.ignored}\n`)
   // With thousands of tasks, the first picture takes many seconds.
   if (options.screen)
-    cli.err(`Starting ${managers + workers} simulated hosts${stack || like ? ", and deploying to them" : ""} ...\n`)
+    cli.err(
+      `Starting ${managers + workers} simulated hosts${stack || like || own ? ", and deploying to them" : ""} ...\n`,
+    )
   const opening = cli.now()
   const file = options.record === undefined ? undefined : yield* recordingFile(options.record)
   if (options.record) {
@@ -92,7 +110,8 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     sizes: options.sizes,
     strict: options.strict,
     ...(orchestrator !== "drydock" && { orchestrator }),
-    ...copy,
+    ...(nodes && worldOf(nodes)),
+    ...(images?.length && { images }),
     ...(file && { record: file.write }),
     program: drydockVersion,
   })
@@ -109,25 +128,46 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   const preparing = Effect.sync(() => {
     const ask: ClusterRequest = (request) => session.request(request)
     labelNodes(options.labels, ask)
-    if (like) {
-      prepareNodes(like.nodes, ask)
-      deploy(othersIn(like, stack?.specs), cli, ask)
-    }
+    if (nodes) prepareNodes(nodes, ask)
+    if (like) deploy(othersIn(like, (stack ?? own)?.specs), cli, ask)
     if (stack === undefined) return
     const { namespace } = stack.specs
     const specs = orRefuse(namespace, () => convertFor(ask, stack.loaded, namespace))
     for (const note of specs.notes ?? []) cli.err(`Note: ${note}\n`)
-    deploy(options.isDemo ? withSafeData(specs, workers) : specs, cli, ask)
+    explainingConstraints(stack.loaded, () => deploy(options.isDemo ? withSafeData(specs, workers) : specs, cli, ask))
   })
   yield* file ? Effect.catchDefect(preparing, (defect) => Effect.andThen(file.ifBroken, Effect.die(defect))) : preparing
+
+  const notes: Array<string> = []
+  const note = (text: string): void => {
+    notes.push(text)
+    if (!options.screen) cli.err(linesOf([text]))
+  }
+  if (own) {
+    // The deploy moves the clock itself, so no other request may do that meanwhile.
+    const assumed = yield* paced.exclusively(
+      Effect.promise(() => own.deploy(session).catch(refusalOf(own.specs.namespace))),
+    )
+    const ofCluster = [...(options.assumedNodes?.assumed ?? []), ...pulled]
+    notes.push(own.title, ...assumptionLines([ofCluster, ...assumed]), ...own.unread())
+    // These stay in the terminal after the screen has closed.
+    cli.err(linesOf(notes))
+    yield* Effect.forkScoped(notePlaceholders(session, note))
+  }
+  const withNotes = (status: ClusterStatus): ClusterStatus =>
+    status.simulation && notes.length > 0
+      ? { ...status, simulation: { ...status.simulation, notes: [...notes] } }
+      : status
+
   // A snapshot may list a worker first.
   const first = cluster.world.managers[0] ?? cluster.world.hosts[0]
   const host = (first && servers.hostOf(first)) ?? ""
   const pump = yield* Effect.forkScoped(paced.pump)
-  yield* servePublishedPorts(paced, (port, reason) => {
+  const onUnavailable = (port: number, reason: string): void => {
     // The screen lists it among its problems.
     if (!options.screen) cli.err(`published port ${port} cannot be opened on this machine: ${reason}\n`)
-  })
+  }
+  yield* servePublishedPorts(paced, onUnavailable, { onMoved: (port, local) => note(describeMovedPort(port, local)) })
   if (file)
     yield* Effect.forkScoped(
       Effect.forever(
@@ -145,7 +185,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     orchestrator,
     managers,
     workers,
-    status: () => (options.screen ? servers.statusWithUsage() : servers.status()),
+    status: () => (options.screen ? withNotes(servers.statusWithUsage()) : servers.status()),
   })
   // The pump only ends when an event has thrown. The command then exits with that error.
   const running = Effect.raceFirst(shown, Fiber.join(pump))
@@ -172,7 +212,7 @@ function labelNodes(labels: NodeSetup["labels"], ask: ClusterRequest): void {
 /** Deploys a stack. External objects that its file expects are created first. */
 export function deploy(specs: StackSpecs, cli: Cli, ask: ClusterRequest): void {
   orRefuse(specs.namespace, () => {
-    const made = makeExternals(specs, ask)
+    const made = createExternals(specs, ask).map(({ kind, name }) => `${kind} ${name}`)
     if (made.length > 0) cli.err(`created external objects: ${made.join(", ")}\n`)
     deploySpecs(specs, ask)
   })
@@ -182,10 +222,29 @@ function orRefuse<A>(stack: string, act: () => A): A {
   try {
     return act()
   } catch (error) {
+    return refusalOf(stack)(error)
+  }
+}
+
+/** Throws an error again, as the command's own if the cluster has refused the stack. */
+const refusalOf =
+  (stack: string) =>
+  (error: unknown): never => {
     const isRefusal = error instanceof StackError || error instanceof RequestError || error instanceof TimeoutError
     throw isRefusal ? new CliError(`cannot deploy ${stack}: ${error.message}`) : error
   }
-}
+
+/** Tasks that have not started after this much simulated time are not waited for. */
+const starting_ms_max = seconds(30)
+
+/** Names the placeholders in the cluster, once its tasks have started. */
+const notePlaceholders = Effect.fnUntraced(function* (session: LiveSession, note: (text: string) => void) {
+  const end = session.now + starting_ms_max
+  const isStarting = ({ DesiredState, Status }: Task): boolean => isToRun(DesiredState) && Status.State !== "running"
+  while (session.now < end && [...(session.world.bestStore()?.all("tasks") ?? [])].some(isStarting))
+    yield* Effect.sleep(250)
+  describePlaceholders(placeholdersOf(session.world, () => true).filter((one) => !isTestPage(one))).forEach(note)
+})
 
 function readStackFile({ file, name }: { readonly file: string; readonly name: string }, cli: Cli) {
   try {

@@ -7,6 +7,7 @@ import { checkStackName } from "../../client/release/namespace.ts"
 import { submitStack } from "../../client/release/submit.ts"
 import { waitForRelease } from "../../client/release/wait.ts"
 import { linesOf } from "../../client/tasks/output.ts"
+import { withConstraintHint } from "../../compose/constraint-hint.ts"
 import { droppedText } from "../../compose/convert/project/target.ts"
 import { ignoredText } from "../../compose/properties.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
@@ -41,6 +42,7 @@ export const command = define({
     rotate: bool("Replace changed secrets and configs by new versions"),
     "with-registry-auth": bool("Send registry authentication details to Swarm agents"),
   },
+  flagHints: { f: "To name the stack's file, use -c. For a compose project, use 'drydock deploy -f'" },
   examples: [
     ["drydock stack deploy -c docker-stack.yml app", "Create or update a stack and wait until it has converged"],
     [
@@ -76,6 +78,9 @@ export const command = define({
         onSteps: (steps) => showSteps(cli, steps),
         registryAuth: flags["with-registry-auth"],
         ...(flags["dry-run"] && { preview: "effects" }),
+      }).catch((error: unknown) => {
+        if (error instanceof CliError) error.message = withConstraintHint(error.message, loaded)
+        throw error
       })
 
       const creations = deployed.Steps.filter(({ Kind, Action }) => Kind === "service" && Action === "create")

@@ -21,6 +21,8 @@ export interface Progress {
   showVerdict(service: WatchedService, verdict: DeployVerdict): void
   showCauses(causes: ReadonlyArray<ShownEvent>): void
   showNote(text: string): void
+  /** Prints lines about what holds the release up, on stderr. */
+  showWaitCauses(report: string): void
 }
 
 /** Why a service does not get further. */
@@ -32,7 +34,7 @@ const isCount = ({ id }: Line): boolean => id === "overall progress" || id === "
 /** In the words of `docker stack deploy`. */
 export class StackProgress implements Progress {
   readonly #cli: Cli
-  readonly #display: Display | undefined
+  #display: Display | undefined
   readonly #shown = new Map<string, string>()
   readonly #convergences = new Map<string, Convergence>()
 
@@ -78,6 +80,12 @@ export class StackProgress implements Progress {
 
   showNote(text: string): void {
     this.#cli.out(this.#display ? drawn(this.#display.show({ id: "", text })) : `${shownLine(text)}\n`)
+  }
+
+  showWaitCauses(report: string): void {
+    this.#cli.err(report)
+    // The lines of progress start again below the report.
+    this.#display &&= terminalDisplay(this.#cli.columns)
   }
 }
 
@@ -132,6 +140,10 @@ export class ProjectProgress implements Progress {
 
   showNote(text: string): void {
     this.#lines.cli.out(linesOf([text]))
+  }
+
+  showWaitCauses(report: string): void {
+    this.#lines.cli.err(report)
   }
 
   #set({ name }: WatchedService, text: string, state: LineState): void {

@@ -27,6 +27,8 @@ export function releasePrinter(cli: Output, { stack, progress, hintsFor }: Optio
         return progress?.showVerdict(event.service, event.verdict)
       case "causes":
         return progress?.showCauses(event.causes)
+      case "wait-causes":
+        return progress?.showWaitCauses(event.report)
       case "pull-retried":
         return progress?.showNote(
           `The cluster keeps trying to pull the image of ${event.name}, in case it is still being pushed`,

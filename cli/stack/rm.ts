@@ -3,6 +3,7 @@ import { at } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound } from "../../client/errors.ts"
 import { limitAfter, outlastingElections, poll } from "../../client/poll.ts"
 import { checkStackName, stackFilter } from "../../client/release/namespace.ts"
+import { RemovalWait } from "../../client/tasks/removal-wait.ts"
 import { unfinishedTasks } from "../../client/tasks/task-states.ts"
 import type { Config, Secret, Service } from "../../client/types.ts"
 import { isOfProject } from "../../core/model/labels/project-labels.ts"
@@ -22,13 +23,8 @@ export const command = define({
   },
 })
 
-/** `lostNodes`: the IDs of nodes whose tasks are not waited for. */
-export async function removeStack(
-  first: Cli,
-  stack: string,
-  detach: boolean,
-  lostNodes: ReadonlyArray<string> = [],
-): Promise<void> {
+/** Removes a stack's objects. Unless detached, it waits for the tasks on all nodes that are not down. */
+export async function removeStack(first: Cli, stack: string, detach: boolean): Promise<void> {
   const objects = await stackObjects(first, stack)
   const cli = outlastingElections(first)
   if (objects.length === 0) {
@@ -41,7 +37,7 @@ export async function removeStack(
     for (const object of some) failed = !(await remove(cli, object, retry)) || failed
   }
   await removeAll(objects.filter(isService), false)
-  if (!detach) await waitOnTasks(cli, stack, objects, lostNodes)
+  if (!detach) await waitOnTasks(cli, stack, objects)
   await removeAll(
     detach ? objects.filter((object) => !isService(object)) : [...objects.filter(isNetwork), ...objects.filter(isFile)],
     !detach,
@@ -58,6 +54,7 @@ interface StackObject {
   readonly id: string
   readonly name: string
   readonly isOfProject?: boolean
+  readonly service?: Service
 }
 
 /** Everything with the stack's label, in the order in which it is removed. */
@@ -76,7 +73,9 @@ async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<Stac
       isOfProject: isOfProject(one.Spec.Labels ?? {}),
     })
   return [
-    ...services.map(object("service")).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    ...services
+      .map((service) => ({ ...object("service")(service), service }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1)),
     ...secrets.map(object("secret")),
     ...configs.map(object("config")),
     ...networks.map((network): StackObject => ({ kind: "network", id: network.Id, name: network.Name })),
@@ -108,12 +107,11 @@ async function remove(cli: Cli, { kind, id, name }: StackObject, retry = false):
 }
 
 /** Throws if the stack is deployed again meanwhile: its networks, secrets and configs are needed then. */
-async function waitOnTasks(
-  cli: Cli,
-  stack: string,
-  removed: ReadonlyArray<StackObject>,
-  lostNodes: ReadonlyArray<string>,
-): Promise<void> {
+async function waitOnTasks(cli: Cli, stack: string, removed: ReadonlyArray<StackObject>): Promise<void> {
+  const wait = new RemovalWait(
+    cli,
+    removed.flatMap(({ service }) => service ?? []),
+  )
   const haveStopped = async (): Promise<true | undefined> => {
     const remaining = await unfinishedTasks(cli, stack)
     const services = await api.listServices(cli.engine, { filters: [stackFilter(stack)] })
@@ -123,7 +121,7 @@ async function waitOnTasks(
     }
     // The tasks of a service that could not be removed will not stop.
     const stopping = remaining.filter(({ ServiceID }) => !services.some(({ ID }) => ID === ServiceID))
-    return stopping.every(({ NodeID = "" }) => lostNodes.includes(NodeID)) || undefined
+    return (await wait.isOver(stopping)) || undefined
   }
   // The requests themselves wait for a manager.
   await poll(cli, haveStopped, { silence_ms: 0 })

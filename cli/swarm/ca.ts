@@ -2,7 +2,9 @@ import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { poll, reportLoss } from "../../client/poll.ts"
 import type { Node, Swarm, TlsInfo } from "../../client/types.ts"
+import { nodeName } from "../../core/model/node.ts"
 import { createHash } from "../../core/platform/crypto.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import { bool, one } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
@@ -86,6 +88,7 @@ async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
     )
     return false
   }
+  const named = new Set<string>()
   const look = async (): Promise<boolean | undefined> => {
     if (isInterrupted) return inBackground()
     const { TLSInfo = {}, RootRotationInProgress = false } = await getSwarm(cli)
@@ -102,6 +105,13 @@ async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
 `
     if (!quiet && now !== lastText) cli.out(lastText !== "" && cli.isTerminal ? drawn(`\u001b[3A\u001b[J${now}`) : now)
     lastText = now
+    const down = nodes.filter(({ Status }) => Status.State === "down").filter((node) => !named.has(node.ID))
+    for (const node of down.filter((one) => !hasCertificate(one, TLSInfo))) {
+      named.add(node.ID)
+      cli.err(`Waiting: ${shownLine(nodeName(node))} is down. The rotation ends when that node is back, or removed\n`)
+      // The progress starts again below this.
+      if (cli.isTerminal) lastText = ""
+    }
     return (settled && roots === nodes.length) || undefined
   }
   return poll(cli, look, { onLost: reportLoss(cli) }).finally(forget)

@@ -7,7 +7,7 @@ import { localPortsOf } from "../container-nodes/relay-client.ts"
 import { ifAnswered } from "../errors.ts"
 import type { ReleaseCaller } from "../release/deadline.ts"
 import { stackFilter } from "../release/namespace.ts"
-import { closedPortsOf } from "../release/simulation-notes.ts"
+import { unopenedPortsOf } from "../release/simulation-notes.ts"
 import type { Node, Service, Task } from "../types.ts"
 import type { Address, Deployer } from "./events.ts"
 
@@ -89,8 +89,12 @@ async function locatorFor(caller: Asker, stack: string): Promise<Locator> {
     Protocol === "tcp" ? PublishedPort : 0
   const local = await localPortsOf(caller.host)
   if (local) return (_, port) => (local[tcpPort(port)] ? `127.0.0.1:${local[tcpPort(port)]}` : undefined)
-  const closed = (await ifAnswered(closedPortsOf(caller, stack))) ?? []
-  return (host, port) => (closed.includes(tcpPort(port)) ? undefined : addressOf(host, port))
+  const unopened = await ifAnswered(unopenedPortsOf(caller, stack))
+  return (host, port) => {
+    if (!unopened?.has(tcpPort(port))) return addressOf(host, port)
+    const substitute = unopened.get(tcpPort(port))
+    return substitute === undefined ? undefined : `127.0.0.1:${substitute}`
+  }
 }
 
 const addressOf: Locator = (host, { PublishedPort }) => `${host.includes(":") ? `[${host}]` : host}:${PublishedPort}`

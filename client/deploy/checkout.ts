@@ -32,6 +32,9 @@ export function kindOf(path: string): PathKind {
 const misleading =
   /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|PREFIX|IMPLICIT_WORK_TREE|CEILING_DIRECTORIES|OBJECT_DIRECTORY|QUARANTINE_PATH|\w+_PATHSPECS)$/
 
+/** Git's options that turn `core.fsmonitor` off. That setting names a program, and an unpacked repository brings its own settings. */
+const withoutMonitor = ["-c", "core.fsmonitor="]
+
 function gitEnvironment(): NodeJS.ProcessEnv {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !misleading.test(name)))
   return { ...env, LC_ALL: "C" }
@@ -39,7 +42,7 @@ function gitEnvironment(): NodeJS.ProcessEnv {
 
 /** The entries of git's output. Undefined without git, or outside a repository. Throws PathError. */
 function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string> | undefined {
-  const { status, stdout, stderr, error } = spawnSync("git", ["--literal-pathspecs", ...args], {
+  const { status, stdout, stderr, error } = spawnSync("git", [...withoutMonitor, "--literal-pathspecs", ...args], {
     cwd,
     env: gitEnvironment(),
     encoding: "utf8",
@@ -62,7 +65,7 @@ export function commitOf(cwd: string): Promise<string | undefined> {
   const args = "--no-optional-locks status --porcelain=v2 --branch --no-ahead-behind --untracked-files=no -- ."
   return new Promise((resolve) => {
     // Without git, a trusted repository or a first commit, the output names none.
-    execFile("git", args.split(" "), { cwd, env: gitEnvironment() }, (_failure, status) => {
+    execFile("git", [...withoutMonitor, ...args.split(" ")], { cwd, env: gitEnvironment() }, (_failure, status) => {
       const commit = /^# branch\.oid ([0-9a-f]+)$/m.exec(status)?.[1]
       resolve(commit && /^[12u] /m.test(status) ? `${commit}-dirty` : commit)
     })

@@ -3,6 +3,7 @@ import { placeOf } from "../../compose/convert/context.ts"
 import { nodeAt } from "../../compose/document.ts"
 import { mapServices } from "../../compose/engine/project.ts"
 import type { ComposeError, SourceLocation } from "../../compose/errors.ts"
+import type { ReadFile } from "../../compose/load.ts"
 import { type LoadedProject, loadProject, type ProjectInput } from "../../compose/spec/load.ts"
 import type { Mount } from "../../compose/spec/types.ts"
 import type { Checkout } from "../../core/model/in-place.ts"
@@ -25,6 +26,8 @@ export interface DeployableProject extends LoadedProject {
   readonly binds: ReadonlyArray<Bind>
   /** Where it runs in place. */
   readonly checkout?: Checkout
+  /** Reads the files of its secrets and configs. Default: as they are on the disk. */
+  readonly readFile?: ReadFile
 }
 
 export type KeyPath = ReadonlyArray<string | number>

@@ -148,7 +148,7 @@ async function prepare(
   const options = {
     ...facts,
     ...planned,
-    readFile,
+    readFile: given.readFile ?? readFile,
     target,
     ...(!nodesEmulate && { platforms: images.platforms }),
     labels: { ...umaskLabels(facts.umasks), ...ownerLabels(loaded.directory, deployed) },

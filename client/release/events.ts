@@ -49,6 +49,8 @@ export type ReleaseEvent =
   | { readonly type: "undoing"; readonly undoing: Undoing }
   /** New failures in the cluster's history. */
   | { readonly type: "causes"; readonly causes: ReadonlyArray<ShownEvent> }
+  /** `report`: lines with new problems that keep the command waiting. */
+  | { readonly type: "wait-causes"; readonly report: string }
   | { readonly type: "pull-retried"; readonly name: string }
   /** `report`: lines with its problems, their evidence and what to do. */
   | { readonly type: "service-failed"; readonly name: string; readonly verdict: DeployVerdict; readonly report: string }

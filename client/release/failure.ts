@@ -1,12 +1,12 @@
-import { shownLine, shownText } from "../../core/shown-text.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import { sentence, type Why } from "../../nodes/protocol/history.ts"
-import { detailsOf, type Problem, quotedLines, remediesOf } from "../../nodes/protocol/problem.ts"
+import { detailsOf, type Problem } from "../../nodes/protocol/problem.ts"
 import { blamedTask } from "../../scheduler/condition/condition.ts"
 import * as api from "../api/index.ts"
 import { ifAnswered } from "../errors.ts"
-import { quoteLog, readQuotes } from "../problems/last-lines.ts"
 import type { ReleaseCaller } from "./deadline.ts"
 import type { Followed } from "./follow.ts"
+import { bodyOf, indented, logOf } from "./problem-report.ts"
 
 /** Explains why a service failed: its problems, each with its evidence, its last log lines and what to do. */
 export async function explain(caller: ReleaseCaller, followed: Followed): Promise<string> {
@@ -73,21 +73,4 @@ async function diagnoseHere(caller: ReleaseCaller, { id, name }: Followed): Prom
 function slowTask(why: Why | undefined): string | undefined {
   const state = why?.Statements.find(({ Depth, At }) => Depth === 1 && At === undefined)
   return state && sentence(state)
-}
-
-const indented = (lines: ReadonlyArray<string>): string => lines.map((line) => `  ${shownLine(line)}\n`).join("")
-
-async function bodyOf(caller: ReleaseCaller, problem: Problem): Promise<string> {
-  const news = problem.Witnesses ? quotedLines(await readQuotes(caller.engine, problem)) : []
-  return (
-    indented([...news, ...problem.Evidence]) +
-    (await logOf(caller, problem.CrashedTask)) +
-    indented(remediesOf(problem))
-  )
-}
-
-async function logOf(caller: ReleaseCaller, taskId: string | undefined): Promise<string> {
-  if (taskId === undefined) return ""
-  const lines = (await quoteLog(caller.engine, taskId))?.Lines ?? ["(no logs)"]
-  return (lines.length === 0 ? ["(no output)"] : lines).map((line) => `  | ${shownText(line)}\n`).join("")
 }

@@ -14,6 +14,7 @@ import type { OnReleaseEvent } from "./events.ts"
 import { type DeployVerdict, exitCodes } from "./exit-codes.ts"
 import { FallbackJudge } from "./fallback-judge.ts"
 import { StackView, type ViewedService } from "./stack-view.ts"
+import { WaitCauses } from "./wait-causes.ts"
 
 /** How a wait has ended for one service. */
 interface Outcome {
@@ -59,6 +60,7 @@ class StackWatch {
   readonly #emit: OnReleaseEvent
   readonly #view: StackView
   readonly #waiter: number
+  readonly #waitCauses: WaitCauses
   #fallback: FallbackJudge | undefined
 
   constructor(caller: ReleaseCaller, deployed: Deployed, options: FollowOptions) {
@@ -67,6 +69,7 @@ class StackWatch {
     this.#options = options
     this.#emit = options.onEvent ?? (() => {})
     this.#view = new StackView(caller, options.stack)
+    this.#waitCauses = new WaitCauses(caller, options.stack)
     this.#waiter = 1 + (Math.floor(caller.now()) % 1e8)
     this.services = deployed.Services.map(({ ID: id, Name: name }) => ({
       id,
@@ -113,6 +116,13 @@ class StackWatch {
     }
     for (const watched of this.services)
       if (watched.verdict) this.#emit({ type: "service-verdict", service: watched, verdict: watched.verdict })
+    if (!this.isOver) await this.#reportCauses()
+  }
+
+  async #reportCauses(): Promise<void> {
+    const awaited = this.services.flatMap(({ name, verdict }) => (verdict && exitCodes[verdict] === 0 ? [] : name))
+    const report = await this.#waitCauses.read(({ Services }) => Services.some((name) => awaited.includes(name)))
+    if (report !== "") this.#emit({ type: "wait-causes", report })
   }
 
   async #reportProgress(watched: Watched, { service, tasks }: ViewedService, { now }: Look): Promise<void> {

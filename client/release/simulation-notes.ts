@@ -7,6 +7,10 @@ import type { ReleaseCaller } from "./deadline.ts"
 const askSimulation = async (caller: ReleaseCaller, stack: string): Promise<Why> =>
   (await isSimulated(caller)) ? api.explainState(caller.engine, stack) : { Statements: [] }
 
+/** Whether a statement is about a placeholder, or about a port that is open under another number. */
+const isNote = ({ IsPlaceholder, MovedPort }: WhyStatement): boolean =>
+  IsPlaceholder === true || MovedPort !== undefined
+
 /** What a simulated cluster assumes of the stacks or services with these names. Nothing on a real one. */
 export async function readPlaceholders(
   caller: Pick<ReleaseCaller, "engine">,
@@ -14,19 +18,25 @@ export async function readPlaceholders(
 ): Promise<ReadonlyArray<WhyStatement>> {
   if (names.length === 0 || !(await isSimulated(caller))) return []
   const answers = await Promise.all([...new Set(names)].map((name) => api.explainState(caller.engine, name)))
-  return answers.flatMap(({ Statements }) => Statements.filter(({ IsPlaceholder }) => IsPlaceholder))
+  return answers.flatMap(({ Statements }) => Statements.filter(isNote))
 }
 
 /** Says which parts of a stack a simulated cluster could not judge, and which ports it could not open. */
 export async function showSimulationNotes(caller: ReleaseCaller, stack: string): Promise<void> {
   const { Statements, Problems = [] } = await askSimulation(caller, stack)
-  caller.err(linesOf(Statements.filter(({ IsPlaceholder }) => IsPlaceholder).map(({ What }) => What)))
+  caller.err(linesOf(Statements.filter(isNote).map(({ What }) => What)))
   for (const { ClosedPort, Cause, Advice } of Problems)
     if (ClosedPort !== undefined) caller.err(linesOf([`Warning: ${Cause}`, `  fix: ${Advice}`]))
 }
 
-/** The stack's published TCP ports that do not lead to it, because a simulation could not open them. */
-export async function closedPortsOf(caller: ReleaseCaller, stack: string): Promise<ReadonlyArray<number>> {
-  const { Problems = [] } = await askSimulation(caller, stack)
-  return Problems.flatMap(({ ClosedPort }) => ClosedPort ?? [])
+/** The stack's published TCP ports that a simulation could not open, each with the port that it has opened instead, if any. */
+export async function unopenedPortsOf(
+  caller: ReleaseCaller,
+  stack: string,
+): Promise<ReadonlyMap<number, number | undefined>> {
+  const { Statements, Problems = [] } = await askSimulation(caller, stack)
+  const ports = new Map<number, number | undefined>()
+  for (const { ClosedPort } of Problems) if (ClosedPort !== undefined) ports.set(ClosedPort, undefined)
+  for (const { MovedPort } of Statements) if (MovedPort) ports.set(MovedPort.Published, MovedPort.Local)
+  return ports
 }

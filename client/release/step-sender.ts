@@ -14,6 +14,7 @@ import { CliError, isImmutable, isOutOfSequence } from "../errors.ts"
 import { poll } from "../poll.ts"
 import { specWarnings } from "../registry/distribution.ts"
 import { linesOf } from "../tasks/output.ts"
+import { RemovalWait } from "../tasks/removal-wait.ts"
 import { unfinishedTasks } from "../tasks/task-states.ts"
 import type { Service } from "../types.ts"
 import type { Deadline, ReleaseCaller } from "./deadline.ts"
@@ -150,8 +151,12 @@ export class StepSender {
     await this.#caller.engine.delete(at("services", id))
     this.#hasChanged = true
     if (deadline === undefined) return
-    const haveStopped = async () =>
-      (await unfinishedTasks(this.#caller, stack)).every(({ ServiceID }) => ServiceID !== id) || undefined
+    const wait = new RemovalWait(this.#caller, [])
+    const haveStopped = async (): Promise<true | undefined> => {
+      const tasks = (await unfinishedTasks(this.#caller, stack)).filter(({ ServiceID }) => ServiceID === id)
+      await wait.explain(tasks)
+      return tasks.length === 0 || undefined
+    }
     if (!(await poll(this.#caller, haveStopped, { limit: deadline })))
       throw new CliError("it was removed, and its tasks have not stopped yet")
   }

@@ -5,6 +5,7 @@ import { poll } from "../poll.ts"
 import type { Deadline } from "./deadline.ts"
 import type { OnReleaseEvent, Undoing } from "./events.ts"
 import { type DeployVerdict, failsOnlyChecks, notTheCause } from "./exit-codes.ts"
+import { WaitCauses } from "./wait-causes.ts"
 
 export interface Undone {
   readonly verdict: DeployVerdict
@@ -23,11 +24,15 @@ export async function watchUndo(
   const unfinished = "the managers go on rolling it back"
   const interrupted: Undone = { verdict: "interrupted", ending: unfinished }
 
+  const causes = new WaitCauses(caller, stack)
   const look = async (): Promise<Undone | undefined> => {
     if (deadline.isInterrupted) return interrupted
     const history = await api.listReleases(caller.engine, stack, { query: { undone: release } })
     onEvent?.({ type: "undoing", undoing: progressOf(history, release) })
-    return endOf(history, release)
+    const end = endOf(history, release)
+    const report = end ? "" : await causes.read()
+    if (report !== "") onEvent?.({ type: "wait-causes", report })
+    return end
   }
 
   try {

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { absolutePath } from "../../core/client-path.ts"
 import type { OptionalTexts } from "../decoder.ts"
-import { type Cursor, fail } from "../decoder.ts"
+import { type Cursor, fail, fieldOf } from "../decoder.ts"
 import type { Lookup } from "../interpolate/lookup.ts"
 
 type Variable = readonly [name: string, value: string]
@@ -68,7 +68,11 @@ export const resolveEnvironment = (
     const own = value === null || value === "" ? lookup(name) : undefined
     resolved.set(name, own ?? value)
   }
-  for (const file of envFiles ?? []) for (const variable of readEnvFile(cursor, file)) take(variable)
+  const written = fieldOf(cursor.node, "env_file")
+  for (const [index, file] of (envFiles ?? []).entries()) {
+    const node = (written?.kind === "sequence" ? written.items[index] : written) ?? cursor.node
+    for (const variable of readEnvFile({ ...cursor, node }, file)) take(variable)
+  }
   for (const variable of given ?? []) take(variable)
   return resolved.size === 0 ? undefined : resolved
 }

@@ -21,8 +21,7 @@ export function closedPortProblems({ reader, closedPorts }: ClusterFacts): Reado
 
 /** `error`: that of the attempt to listen. */
 export function explainClosedPort(error: string): { readonly state: string; readonly advice: string } {
-  if (!error.includes("EADDRINUSE"))
-    return { state: "cannot be opened", advice: "publish another port. Those below 1024 usually need root" }
+  if (!error.includes("EADDRINUSE")) return { state: "cannot be opened", advice: "publish another port" }
   return {
     state: "is in use by another program",
     advice: "stop that program, or publish another port. The simulation opens the port once it is free",

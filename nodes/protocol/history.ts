@@ -61,6 +61,8 @@ export interface WhyStatement extends Statement {
   readonly Problem?: string
   /** It names something that a simulated cluster cannot judge. */
   readonly IsPlaceholder?: boolean
+  /** A published port that a simulation has opened under another number on the user's machine. */
+  readonly MovedPort?: { readonly Published: number; readonly Local: number }
 }
 
 /** The response to GET /drydock/why/NAME. */

@@ -62,6 +62,8 @@ export interface SimulationView extends HostOutages {
   readonly event?: number
   /** Replayed from a recording: nothing can be done in it. */
   readonly recorded?: true
+  /** What the simulation has assumed or changed for its user. Only its own screen gets these. */
+  readonly notes?: ReadonlyArray<string>
   /** Hosts that run and belong to no swarm, where there are any. */
   readonly outside?: ReadonlyArray<string>
 }

@@ -1,8 +1,9 @@
 // The simulation has connected to each port from inside its caller: see ../wiring.ts.
+
+import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { type UsedPort, usedPortsOf } from "../stack/used-ports.ts"
-import { madeUpPorts } from "../stack/variables.ts"
 import { listed } from "../words.ts"
 import { linksOf, usedBy } from "./links.ts"
 import { namesOf, pathOf, type Rule, replacement, type Subject, type Symptom } from "./rule.ts"

@@ -3,6 +3,7 @@
 import { messageOf, ServiceError } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { descope, type Project } from "../../compose/index.ts"
+import { repositoryOf } from "../../core/image-name.ts"
 import { seconds } from "../../core/instant.ts"
 import type { ImageBehaviour } from "../../sim/docker/engine/images/image-behaviour.ts"
 import { isWhole, type Moment, measure, type ScenarioOutcome, unharmed } from "../outcome.ts"
@@ -105,7 +106,7 @@ function simulate(project: Project, stack: DescribedStack, images: ReadonlyArray
   return simulatedProject(project, profiles, new Map(containers))
 }
 
-/** The service that has stopped `up`. An error of the engine only names one of its containers. */
+/** The service that has stopped `up`. An error of the engine only names one of its containers, or its image. */
 function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): string {
   if (error instanceof ServiceError && profiles.some(({ name }) => name === error.service)) return error.service
 
@@ -116,7 +117,10 @@ function culprit(error: unknown, profiles: ReadonlyArray<ServiceProfile>): strin
       .split(/-\d+\b/)
       .slice(0, -1)
       .some((part) => part.endsWith(`-${name}`))
-  return (profiles.toSorted((a, b) => b.name.length - a.name.length).find(isNamed) ?? profiles[0])?.name ?? ""
+  const words = failure.split(/[\s,"]+/).map((word) => repositoryOf(word.replace(/:$/, "")))
+  const hasImage = ({ container }: ServiceProfile): boolean => words.includes(repositoryOf(container.Image ?? ""))
+  const longestFirst = profiles.toSorted((a, b) => b.name.length - a.name.length)
+  return (longestFirst.find(isNamed) ?? profiles.find(hasImage) ?? profiles[0])?.name ?? ""
 }
 
 /** `up` stops at its first error. The services that it never started are not to blame. */

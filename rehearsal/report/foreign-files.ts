@@ -4,9 +4,10 @@
  */
 
 import type { Caller } from "../../client/caller.ts"
+import { realPathOf as real, repositoryAround } from "../../client/files/checkout-boundary.ts"
 import type { SourceFile } from "../../compose/index.ts"
 import { withSlashes } from "../../core/client-path.ts"
-import { existsSync, realpathSync } from "../../core/platform/files.ts"
+import { existsSync } from "../../core/platform/files.ts"
 import { basename, dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
 import type { OpenedRehearsal } from "../open.ts"
 import type { Report } from "../rehearse.ts"
@@ -25,7 +26,7 @@ export class OwnFiles {
     this.paths = paths
     this.#cwd = cwd
     this.#named = named.map((path) => join(real(dirname(path)), basename(path)))
-    this.#roots = named.map((path) => real(repositoryOf(dirname(path))))
+    this.#roots = named.map((path) => real(repositoryAround(dirname(path))))
   }
 
   /** Whether its lines may be shown: it is named itself, or a YAML file in the repository. Links count as what they lead to. */
@@ -95,20 +96,4 @@ export function unquoted(message: string, own: OwnFiles, read: ReadonlyArray<str
       return [`${file}${file && `${place}: `}${before}${path}${after}: ${hint}`]
     })
     .join("\n")
-}
-
-/** The nearest folder above that is a Git repository; without any the folder itself. */
-function repositoryOf(folder: string): string {
-  for (let above = folder; ; above = dirname(above)) {
-    if (existsSync(join(above, ".git"))) return above
-    if (dirname(above) === above) return folder
-  }
-}
-
-const real = (path: string): string => {
-  try {
-    return realpathSync(path)
-  } catch {
-    return path
-  }
 }

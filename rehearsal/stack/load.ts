@@ -22,12 +22,13 @@ import {
 import type { Runner } from "../../compose/keys/key.ts"
 import { loadForDeploy, readDotEnv } from "../../compose/load-for-deploy.ts"
 import { parse } from "../../compose/parse.ts"
-import { withSlashes } from "../../core/client-path.ts"
 import { readAs } from "../../core/go/json/types.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
-import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
+import { dirname, join, resolve } from "../../core/platform/path.ts"
 import { apiVersion } from "../../nodes/api/http/protocol-version.ts"
 import { parseConstraints } from "../../scheduler/placement/constraint.ts"
+import { StandInFiles, shownPath } from "../../sim/assumptions/files.ts"
+import { madeUpVariables, unsetVariables } from "../../sim/assumptions/variables.ts"
 import { StackError } from "../../sim/cluster/stack.ts"
 import { checkLimit } from "../limits.ts"
 import { builtImage } from "../snapshot/without-shipments.ts"
@@ -35,15 +36,11 @@ import { listed } from "../words.ts"
 import { locatorOf } from "./locate.ts"
 import { type Loaded, type ServiceSource, sourcesOf } from "./source.ts"
 import { type Choice, overrideHint, specHint, withCause } from "./target.ts"
-import { madeUpVariables, unsetVariables } from "./variables.ts"
 
 type Environment = Readonly<Record<string, string>>
 
 /** The namespace of rehearsed stacks. */
 const namespace = "stack"
-
-/** Valid as an environment file, and as a secret, which must not be empty. */
-const placeholder = new TextEncoder().encode("#\n")
 
 export interface Checkout extends Loaded {
   /** Why it was read by this runner. */
@@ -102,14 +99,7 @@ function loadAs(
   { isDrydock = false, isDeploy = false } = {},
 ): Result.Result<Omit<Checkout, "why">, string> {
   const workingDir = resolve(dirname(files[0]?.path ?? "-"))
-  const missing = new Set<string>()
-  const readFile: ReadFile = (path) => {
-    const found = read(path)
-    if (Result.isSuccess(found) ? found.success.length > 0 : !found.failure.endsWith("no such file or directory"))
-      return found
-    missing.add(path)
-    return Result.succeed(placeholder)
-  }
+  const { missing, readFile, readSource } = new StandInFiles(read)
   return Result.gen(function* () {
     const known = runner === "stack" ? given : withDotEnv(given, join(workingDir, ".env"), read)
     const madeUp = madeUpVariables(documents, known)
@@ -121,8 +111,7 @@ function loadAs(
       paths: files.map(({ path }) => resolve(path)),
       directory: workingDir,
       env,
-      // Nothing can stand in for a missing `include` or `extends`.
-      readFile: (path) => (/\.ya?ml$/.test(path) ? read(path) : readFile(path)),
+      readFile: readSource,
       name: env.COMPOSE_PROJECT_NAME ?? "",
       profiles: env.COMPOSE_PROFILES?.split(",") ?? [],
       forSwarm: runner === "spec",
@@ -201,9 +190,7 @@ const withImages = (loaded: LoadedProject): LoadedProject => ({
 
 function fileName({ config, workingDir }: Loaded, path: string): string {
   const isIn = (kind: "secrets" | "configs"): boolean => [...config[kind].values()].some(({ file }) => file === path)
-  const shown = withSlashes(path).startsWith(`${withSlashes(workingDir)}/`)
-    ? `./${withSlashes(relative(workingDir, path))}`
-    : path
+  const shown = shownPath(workingDir, path)
   if (isIn("secrets")) return `secret file ${shown}`
   return `${isIn("configs") ? "config" : "environment"} file ${shown}`
 }

@@ -15,9 +15,9 @@ import { cleanPath } from "../../core/go/path.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { readdirSync } from "../../core/platform/files.ts"
+import { type Template, templatesIn } from "../../sim/assumptions/variables.ts"
 import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
-import { type Template, templatesIn } from "./variables.ts"
 
 export interface ServiceSource {
   readonly addresses: ReadonlyArray<Address>

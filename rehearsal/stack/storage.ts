@@ -3,8 +3,8 @@ import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
 import { useOf } from "../../core/model/mounts.ts"
 import { storeOf } from "../../scheduler/data/holdings.ts"
+import { unsetFolder } from "../../sim/assumptions/variables.ts"
 import { knownOf, savesNothing, settingsOf } from "./known-images.ts"
-import { unsetFolder } from "./variables.ts"
 
 /** A mount that a service can write to. */
 export interface WritableMount {

@@ -49,7 +49,6 @@ export function chooseTarget(
       .find((key) => roots.some((root) => hasKey(root, key)))
       ?.replace(/^\w+\./, "")
       .replace("=", ": ")
-  // The name only decides what the content leaves open.
   const hasProjectName = /(^|\/)(docker-)?compose\.ya?ml$/.test(files[0]?.path ?? "")
   const swarmKey = firstOf(swarmKeys)
   if (swarmKey)
@@ -59,6 +58,10 @@ export function chooseTarget(
     }
   const hostKey = firstOf(hostKeys)
   const sharedKey = firstOf(sharedKeys)
+  // Many stack files keep a `restart` from the project that they once were.
+  const hasStackName = /(^|[^a-z])(stack|swarm)(?![a-z])[^/\\]*$/i.test(files[0]?.path ?? "")
+  if (hostKey && hasStackName && !firstOf(["networks.driver=bridge"]))
+    return { runners: ["stack", "compose"], why: "its file name is that of a stack" }
   if (hostKey && !sharedKey)
     return { runners: ["compose", "stack"], why: `it has ${hostKey}, which is meant for docker compose` }
   if (sharedKey && !hostKey)

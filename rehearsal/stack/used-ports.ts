@@ -1,8 +1,9 @@
 // The ports of its own container that a service's file expects to be open.
+
+import { madeUpPorts } from "../../sim/assumptions/variables.ts"
 import { checkOf, programsIn, variableOf } from "./known-images.ts"
 import type { ServiceProfile } from "./profile.ts"
 import { isTraefik, labelsOf } from "./traefik.ts"
-import { madeUpPorts } from "./variables.ts"
 
 /** The port of its health check, unless that is probably a separate one for management. */
 function checkedPort({ container, known }: ServiceProfile): number | undefined {

@@ -30,7 +30,7 @@ import {
 import { checkRequest } from "./check-request.ts"
 import { type ContainerView, listContainers } from "./containers.ts"
 import { containerRuns } from "./convergence/tasks.ts"
-import { type DeployOptions, deployStack, withProjectAdvice } from "./deploy-file.ts"
+import { type DeployOptions, deployStack, withAdvice } from "./deploy-file.ts"
 import type { Host } from "./host.ts"
 import type { Input, InputCallbacks, NetworkFaults } from "./input.ts"
 import { type LogLine, type RaftView, readLogs, readRaft } from "./observations.ts"
@@ -121,9 +121,10 @@ export class Cluster extends Simulation {
       "prune",
       "rotate",
       "dryRun",
+      "assume",
     ])
     if (Array.isArray(options.env)) throw new TypeError('env is an object such as { TAG: "1" }, not a list')
-    return withProjectAdvice(file, stack, () =>
+    return withAdvice(file, stack, options, () =>
       deployStack(file, stackName(stack), (request) => this.request(request), options),
     )
   }
@@ -528,7 +529,7 @@ export class Cluster extends Simulation {
 
   /** What the simulation cannot judge in the running services, and assumes to work: unknown images, host folders, skipped settings. */
   placeholders(): ReadonlyArray<Placeholder> {
-    return placeholdersOf(this.world, () => true)
+    return placeholdersOf(this.world, () => true).map(({ service, reason }) => ({ service, reason }))
   }
 
   protected override *convergeSteps(method: string, options: ConvergeOptions): Generator<Millis, Millis> {

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { dependsOnTarget, stackTarget } from "../../client/stack-target.ts"
 import { previewLines } from "../../client/wanted-stack.ts"
+import { withConstraintHint } from "../../compose/constraint-hint.ts"
 import {
   decodeEnvFile,
   dotEnvOver,
@@ -16,6 +17,9 @@ import {
 } from "../../compose/index.ts"
 import { resolve } from "../../core/platform/path.ts"
 import { lossWarnings } from "../../scheduler/data/taken-data.ts"
+import { AssumedCheckout } from "../assumptions/checkout.ts"
+import { checkAssume, supplyCluster, withAssumeHint } from "../assumptions/supply.ts"
+import { assumptionLines } from "../assumptions/words.ts"
 import {
   type ClusterRequest,
   convertLoaded,
@@ -44,13 +48,22 @@ export interface DeployOptions extends ReadOptions {
   readonly rotate?: boolean
   /** Changes nothing. The result also has the lines of `drydock stack diff`. */
   readonly dryRun?: boolean
+  /**
+   * Supplies what the file expects and nobody has given: external objects, variables, files and node labels. The result
+   * names them in lines that start with "Assumed:". Hosts stay as they are.
+   */
+  readonly assume?: boolean
 }
 
-/** Builds and uploads are asynchronous, so a file that needs them is refused with the line to write instead. */
-export function withProjectAdvice<A>(file: StackFiles, stack: string, deploy: () => A): A {
+/**
+ * Adds advice to the error of a test's deploy: the option `assume` if something is missing, and `deployProject` if the
+ * file has builds, which are asynchronous.
+ */
+export function withAdvice<A>(file: StackFiles, stack: string, { assume }: DeployOptions, deploy: () => A): A {
   try {
     return deploy()
   } catch (error) {
+    if (error instanceof StackError && !assume) error.message = withAssumeHint(error.message)
     if (error instanceof Error && "path" in file && /\bbuild:/.test(sourcesOf(file).sources[0]?.text ?? "")) {
       const options = `{ path: ${JSON.stringify(file.path)}, name: ${JSON.stringify(stack)} }`
       error.message += `\n\nTo build and deploy it as 'drydock deploy' does:\n  import { deployProject } from "drydock/sim/project"\n  await deployProject(cluster, ${options})`
@@ -66,7 +79,7 @@ export function deployStack(
   ask: ClusterRequest,
   options: DeployOptions = {},
 ): ReadonlyArray<string> {
-  const { compat = "swarm", prune = false, rotate = false, dryRun = false } = options
+  const { compat = "swarm", prune = false, rotate = false, dryRun = false, assume = false } = options
   if (compat !== "swarm" && compat !== "spec") throw new TypeError('compat is "swarm" or "spec"')
   for (const [name, value] of Object.entries({ prune, rotate, dryRun }))
     if (typeof value !== "boolean") throw new TypeError(`${name} is true or false`)
@@ -74,10 +87,18 @@ export function deployStack(
     if (options[name] !== undefined && (compat !== "spec" || !Array.isArray(options[name])))
       throw new TypeError(`${name} is a list, and needs compat: "spec"`)
 
-  const loaded = compat === "spec" ? loadProjectFile(file, options) : loadStackFile(file, options)
-  const specs = convertFor(ask, loaded, stack, options)
-  const deployed = deploySpecs(specs, ask, { prune, rotate, ...(dryRun && { preview: "steps" }) })
+  checkAssume(assume, dryRun)
+
+  const { loaded, checkout } = (compat === "spec" ? loadProjectFile : loadStackFiles)(file, options)
+  const reading = checkout ? { readFile: checkout.readFile } : options
+  // Labels decide which nodes must honour a restriction, so they come before the conversion for this cluster.
+  const supplied = checkout ? supplyCluster(convertLoaded(loaded, stack, reading), loaded.config, ask) : []
+  const specs = convertFor(ask, loaded, stack, reading)
+  const deployed = explainingConstraints(loaded, () =>
+    deploySpecs(specs, ask, { prune, rotate, ...(dryRun && { preview: "steps" }) }),
+  )
   return [
+    ...assumptionLines([...supplied, ...(checkout?.assumed ?? [])]),
     ...(ignoredText(loaded.ignored) + droppedText(specs.dropped ?? [])).split("\n").filter((line) => line !== ""),
     ...(specs.notes ?? []),
     ...deployed.Unapplied,
@@ -85,6 +106,16 @@ export function deployStack(
     ...lossWarnings(deployed),
     ...(dryRun ? deployed.Steps.flatMap(previewLines) : []),
   ]
+}
+
+/** Runs a deploy. If it is refused for a constraint, the error also names the unset variables in constraints. */
+export function explainingConstraints<A>(loaded: LoadedStack, deploy: () => A): A {
+  try {
+    return deploy()
+  } catch (error) {
+    if (error instanceof Error) error.message = withConstraintHint(error.message, loaded)
+    throw error
+  }
 }
 
 /** Converts a stack for a cluster. Throws StackError for a restriction that the cluster cannot honour. */
@@ -104,7 +135,21 @@ function targetOf(stack: string, ask: ClusterRequest): StackTarget {
   return stackTarget(ask({ op: "node.list", filters: {} }), deployed)
 }
 
-function loadProjectFile(file: StackFiles, options: DeployOptions): LoadedStack {
+/** A stack that was loaded. With `assume`, also the checkout that has its stand-ins. */
+interface LoadedFiles {
+  readonly loaded: LoadedStack
+  readonly checkout?: AssumedCheckout
+}
+
+function loadStackFiles(file: StackFiles, options: DeployOptions): LoadedFiles {
+  if (!options.assume) return { loaded: loadStackFile(file, options) }
+  const { env = {}, readFile = readWhole } = options
+  const { sources, directory } = sourcesOf(file)
+  const checkout = new AssumedCheckout({ files: sources, directory, env, readFile })
+  return { loaded: orThrow(checkout.loadStack()), checkout }
+}
+
+function loadProjectFile(file: StackFiles, options: DeployOptions): LoadedFiles {
   const { sources, directory } = sourcesOf(file)
   const { readFile = readWhole } = options
   const fail = (message: string): never => {
@@ -119,5 +164,11 @@ function loadProjectFile(file: StackFiles, options: DeployOptions): LoadedStack 
   const profiles = options.profiles ?? (env.COMPOSE_PROFILES ?? "").split(",").map((name) => name.trim())
   const paths = listOfFiles(file).map((one) => ("text" in one ? "-" : resolve(one.path)))
   const input = { files: sources, paths, directory, env, readFile, profiles, name: env.COMPOSE_PROJECT_NAME ?? "" }
-  return stackOf(orThrow(loadProject({ ...input, allResources: true, forSwarm: true })))
+  const whole = { ...input, allResources: true, forSwarm: true }
+  if (!options.assume) return { loaded: stackOf(orThrow(loadProject(whole))) }
+  const checkout = new AssumedCheckout(whole)
+  return {
+    loaded: stackOf(orThrow(checkout.loadProject((supplied) => loadProject({ ...whole, ...supplied })))),
+    checkout,
+  }
 }

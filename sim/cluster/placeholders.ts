@@ -15,8 +15,38 @@ export interface Placeholder {
   readonly reason: string
 }
 
+/** A placeholder, with what a note about several of them says of it. */
+export interface FoundPlaceholder extends Placeholder {
+  /** The image whose program is not simulated, if that is the reason. */
+  readonly image?: string
+  /** The folder of the host whose contents are unknown, if that is the reason. */
+  readonly folder?: string
+}
+
 export const describePlaceholder = ({ service, reason }: Placeholder): string =>
   `The simulation assumes that ${service} works: ${reason}`
+
+/**
+ * Describes the placeholders of several services: one note for all programs that are not simulated and all host
+ * folders, and one line for each gap in a program that does run.
+ */
+export function describePlaceholders(all: ReadonlyArray<FoundPlaceholder>): ReadonlyArray<string> {
+  const programs = all.filter(({ image }) => image !== undefined)
+  const others = all.filter(({ service }) => !programs.some((program) => program.service === service))
+  const folders = others.filter(({ folder }) => folder !== undefined)
+  const list = (some: ReadonlyArray<FoundPlaceholder>): string =>
+    [...new Set(some.map(({ service, image, folder }) => `${service} (${image ?? folder})`))].join(", ")
+  const note = [
+    ...(programs.length > 0 ? [`Placeholders run for programs that are not simulated: ${list(programs)}.`] : []),
+    ...(folders.length > 0
+      ? [`Host folders are assumed to exist, and their contents are unknown: ${list(folders)}.`]
+      : []),
+  ]
+  return [
+    ...(note.length > 0 ? [note.join(" ")] : []),
+    ...others.filter(({ folder }) => !folder).map(describePlaceholder),
+  ]
+}
 
 const testPage = "answers every request with a test page"
 
@@ -24,7 +54,7 @@ const testPage = "answers every request with a test page"
 export const isTestPage = ({ reason }: Placeholder): boolean => reason.endsWith(testPage)
 
 /** Whether it replaces the task's own program, and so never exits. */
-export const standsForProgram = ({ reason }: Placeholder): boolean =>
+export const standsForProgram = ({ reason }: Pick<Placeholder, "reason">): boolean =>
   /^the program of |runs until it is stopped$/.test(reason)
 
 export const serviceNameOf = ({ Request }: SimulatedContainer): string =>
@@ -53,12 +83,12 @@ export function* sampleTasks(world: World): Generator<readonly [SimulatedEngine,
 export function placeholdersOf(
   world: World,
   isWanted: (container: SimulatedContainer) => boolean,
-): ReadonlyArray<Placeholder> {
-  const found = new Map<string, Placeholder>()
+): ReadonlyArray<FoundPlaceholder> {
+  const found = new Map<string, FoundPlaceholder>()
   for (const [engine, container] of sampleTasks(world)) {
     if (!isWanted(container)) continue
     const service = serviceNameOf(container)
-    for (const reason of reasonsOf(engine, container)) found.set(`${service} ${reason}`, { service, reason })
+    for (const one of reasonsOf(engine, container)) found.set(`${service} ${one.reason}`, { service, ...one })
   }
   return [...found.keys()].sort().flatMap((key) => found.get(key) ?? [])
 }
@@ -84,29 +114,41 @@ function uncheckedOptions(container: SimulatedContainer): ReadonlyArray<string> 
   ]
 }
 
-function* reasonsOf(engine: SimulatedEngine, container: SimulatedContainer): Generator<string> {
+function* reasonsOf(
+  engine: SimulatedEngine,
+  container: SimulatedContainer,
+): Generator<Omit<FoundPlaceholder, "service">> {
   const { Id, Argv, Request } = container
   const folders = Request.spec.ContainerSpec?.Mounts?.filter(isHostFolder) ?? []
-  for (const { Source } of folders) yield `${Source} is assumed to exist on the host, and its contents are unknown`
+  for (const { Source: folder = "" } of folders)
+    yield { reason: `${folder} is assumed to exist on the host, and its contents are unknown`, folder }
 
-  const image = baseOf(container)
-  const isIdle = Argv.length === 0 && !serverCommand(container)
-  if (isIdle && !builtIn.test(originOf(image))) {
-    const name = familiarName(image.replace(/@.*/, ""))
-    const isWebServer = /^(nginx|httpd)$/.test(repositoryOf(image))
-    yield isWebServer ? `${name} ${testPage}` : `the program of ${name} is not simulated`
-  }
+  const base = baseOf(container)
+  const image = familiarName(base.replace(/@.*/, ""))
+  const ownProgram = { reason: `the program of ${image} is not simulated`, image }
+  // A server that is given files or options gets a process, even if only its name and its port are known.
+  const kernel = engine.kernel(Id)
+  const isOnlyListening = kernel !== undefined && kernel.serverPorts.size > 0 && kernel.standsFor === undefined
+  const isIdle = Argv.length === 0 && (!serverCommand(container) || isOnlyListening)
+  if (isIdle && !builtIn.test(originOf(base)))
+    yield /^(nginx|httpd)$/.test(repositoryOf(base)) ? { reason: `${image} ${testPage}` } : ownProgram
 
   const unchecked = uncheckedOptions(container).join(", ")
-  if (unchecked) yield `whether ${originOf(image)} starts with ${unchecked} is not simulated`
+  if (unchecked) yield { reason: `whether ${originOf(base)} starts with ${unchecked} is not simulated` }
 
   // During its start period, a task can fail its checks for longer than a deploy waits.
   const check = engine.healthLog(Id).at(-1)
   const gap = check?.ExitCode ? gapOfCheck(check.Output) : undefined
-  if (gap) yield `the simulation cannot judge its health check: ${withoutSecrets(gap, Request)}`
+  if (gap) yield { reason: `the simulation cannot judge its health check: ${withoutSecrets(gap, Request)}` }
 
   // Programs report what they skip. A database goes on after an error only if the SQL may be valid on a real server.
   const output = [...engine.logs(Id, {}).map(({ data }) => textOf(data)), check?.Output ?? ""]
-  for (const line of output.flatMap((text) => text.split("\n")))
-    if (line !== gap && (isNotice(line) || line.includes(".sql: ERROR"))) yield withoutSecrets(line, Request)
+  for (const line of output.flatMap((text) => text.split("\n"))) {
+    if (line === gap || !(isNotice(line) || line.includes(".sql: ERROR"))) continue
+    const reason = withoutSecrets(line, Request)
+    if (!standsForProgram({ reason })) yield { reason }
+    // The command is only arguments for an entrypoint that the simulation does not know.
+    else if (Argv[0]?.startsWith("-")) yield ownProgram
+    else yield { reason, image }
+  }
 }

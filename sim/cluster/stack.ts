@@ -107,39 +107,6 @@ export function deploySpecs(
   throw first.Error && !isNewService ? new RequestError({ ...first.Error, message }) : new StackError(message)
 }
 
-/** The names of what a stack expects to be there already: the networks, secrets and configs that its file calls external. */
-export function externalsOf(
-  specs: StackSpecs,
-): Readonly<Record<"network" | "secret" | "config", ReadonlyArray<string>>> {
-  const files = specs.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec ?? {})
-  const others = (names: ReadonlyArray<string>, own: ReadonlyArray<{ readonly Name: string }>) =>
-    [...new Set(names)].filter((name) => !own.some(({ Name }) => Name === name))
-  const secrets = files.flatMap(({ Secrets = [] }) => Secrets.map(({ SecretName }) => SecretName))
-  const configs = files.flatMap(({ Configs = [] }) => Configs.map(({ ConfigName }) => ConfigName))
-  return {
-    network: specs.externalNetworks,
-    secret: others(secrets, specs.secrets),
-    config: others(configs, specs.configs),
-  }
-}
-
-/** Makes what a stack calls external. Says what it made. What a secret or a config holds nobody knows here: its own name. */
-export function makeExternals(specs: StackSpecs, ask: ClusterRequest): ReadonlyArray<string> {
-  const made: string[] = []
-  const externals = externalsOf(specs)
-  for (const kind of ["network", "secret", "config"] as const) {
-    const there = ask({ op: `${kind}.list` as const, filters: {} })
-    const known = new Set(there.map((one) => ("Spec" in one ? one.Spec.Name : one.Name)))
-    for (const name of externals[kind]) {
-      if (known.has(name)) continue
-      if (kind === "network") ask({ op: "network.create", spec: { Name: name, Driver: "overlay", Attachable: true } })
-      else ask({ op: `${kind}.create`, spec: { Name: name, Data: Buffer.from(name).toString("base64") } })
-      made.push(`${kind} ${name}`)
-    }
-  }
-  return made
-}
-
 /** Removes what carries the stack's label: services, secrets, configs, networks, in this order. */
 export function removeStack(stack: string, ask: ClusterRequest): boolean {
   const filters = { label: [`${namespaceLabel}=${stack}`] }

@@ -19,7 +19,7 @@ import { misconfiguration } from "../docker/engine/containers/program.ts"
 import type { SimulatedEngine } from "../docker/engine/simulated-engine.ts"
 import { factsOf } from "../docker/images/look-up.ts"
 import { containerOf } from "./convergence/tasks.ts"
-import { describePlaceholder, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
+import { describePlaceholders, isTestPage, placeholdersOf, sampleTasks, serviceNameOf } from "./placeholders.ts"
 import type { World } from "./world.ts"
 
 /** A chaos test builds hundreds of clusters with the same stack. */
@@ -48,8 +48,8 @@ export function warnOfLeftData(reader: Reader, record: VolumeRecord): void {
 /** Names the placeholders of strict tasks. If the test has not chosen, it also says what `strict` would make fail. */
 export function warnOfGuesses(world: World, strict: boolean | undefined): void {
   if (strict === false) return
-  for (const placeholder of placeholdersOf(world, ({ IsStrict }) => IsStrict === true))
-    if (!isTestPage(placeholder)) warnOnce(describePlaceholder(placeholder))
+  const placeholders = placeholdersOf(world, ({ IsStrict }) => IsStrict === true).filter((one) => !isTestPage(one))
+  for (const note of describePlaceholders(placeholders)) warnOnce(note)
   if (strict) return
 
   for (const [engine, container] of sampleTasks(world)) {

@@ -75,6 +75,8 @@ export class World {
   readonly rules: HostEnvironment["rules"]
   /** Published ports that cannot be opened on the user's machine, each with its error. They have no effect on the run. */
   readonly closedPorts = new Map<number, string>()
+  /** The published ports that need root on the user's machine, each with the port that is open in its place. */
+  readonly movedPorts = new Map<number, number>()
   /** Set while published ports are opened on the user's machine. Resolves with the error that opening this one would give. */
   tryPort: ((port: number) => Promise<string | undefined>) | undefined
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()

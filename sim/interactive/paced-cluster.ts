@@ -60,6 +60,15 @@ export class PacedCluster extends ClusterRequests {
     })
   }
 
+  /** Runs something that moves the virtual clock itself. Until it ends, the clock does not follow the wall clock. */
+  exclusively<A>(act: Effect.Effect<A>): Effect.Effect<A> {
+    const hold = (isHeld: boolean) =>
+      Effect.sync(() => {
+        this.#paused = isHeld
+      })
+    return Effect.ensuring(Effect.andThen(hold(true), act), hold(false))
+  }
+
   /** Stops the virtual clock. Requests wait until it resumes. */
   readonly pause: Effect.Effect<void> = Effect.suspend(() =>
     Effect.map(this.#turnUnlessBehind, () => {

@@ -1,14 +1,24 @@
-import { createServer, type Socket } from "node:net"
+import { createServer, type Server, type Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { isUp } from "../docker/engine/containers/container.ts"
+import { substituteFor } from "./moved-ports.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { connectPaced } from "./paced-ports.ts"
 
 /** How often the published ports are compared with those that are open; containers that start open theirs at once. */
 const look_ms = 250
+
+export interface PortOptions {
+  /** Called when a port needs root, and another one has been opened in its place. */
+  readonly onMoved?: (port: number, local: number) => void
+  /** Starts a server on a port of this machine. */
+  readonly listen?: (server: Server, port: number) => void
+}
+
+const listenOnLoopback = (server: Server, port: number): void => void server.listen(port, "127.0.0.1")
 
 /**
  * Opens the published ports of a simulated cluster on this machine's loopback, so that `curl localhost:8080` and a browser reach its containers. A
@@ -17,20 +27,25 @@ const look_ms = 250
 export const servePublishedPorts = (
   paced: PacedCluster,
   onUnavailable: (port: number, reason: string) => void,
+  { onMoved = () => {}, listen = listenOnLoopback }: PortOptions = {},
 ): Effect.Effect<void, never, Scope.Scope> =>
   Effect.gen(function* () {
     const { world } = paced.cluster
-    const { closedPorts } = world
+    const { closedPorts, movedPorts } = world
     const open = new Map<number, () => void>()
     const close = (port: number): void => {
       open.get(port)?.()
       open.delete(port)
+      movedPorts.delete(port)
     }
     yield* Effect.addFinalizer(() => Effect.sync(() => [...open.keys()].forEach(close)))
-    world.tryPort = async (port) => (open.has(port) ? closedPorts.get(port) : tryListening(port))
+    world.tryPort = async (port) =>
+      open.has(port) && !movedPorts.has(port) ? closedPorts.get(port) : tryListening(port)
     const look = () => {
       const published = publishedPorts(paced)
       for (const port of open.keys()) if (!published.has(port)) close(port)
+      // A port that is published takes its number back from a substitute.
+      for (const [port, local] of movedPorts) if (published.has(local)) close(port)
       for (const port of closedPorts.keys()) if (!published.has(port)) closedPorts.delete(port)
       for (const port of published) {
         if (open.has(port)) continue
@@ -39,13 +54,25 @@ export const servePublishedPorts = (
           sockets.add(socket.on("close", () => sockets.delete(socket)))
           relay(paced, port, socket)
         })
-        server.on("error", ({ message }) => {
+        let substitutes: Array<number> | undefined
+        server.on("error", ({ message, code }: NodeJS.ErrnoException) => {
+          // 0 asks for any free port.
+          if (code === "EACCES") substitutes ??= [substituteFor(port), 0].filter((other) => !published.has(other))
+          const next = substitutes?.shift()
+          if (next !== undefined) return listen(server, next)
           if (!closedPorts.has(port)) onUnavailable(port, message)
           closedPorts.set(port, message)
           // The next look tries again.
           close(port)
         })
-        server.listen(port, "127.0.0.1", () => closedPorts.delete(port))
+        server.on("listening", () => {
+          closedPorts.delete(port)
+          const address = server.address()
+          if (substitutes === undefined || typeof address !== "object" || address === null) return
+          movedPorts.set(port, address.port)
+          onMoved(port, address.port)
+        })
+        listen(server, port)
         open.set(port, () => {
           server.close()
           for (const socket of sockets) socket.destroy()

@@ -1,6 +1,8 @@
+import { stackNameOf } from "../../core/model/stack.ts"
 import type { Why, WhyStatement } from "../../nodes/protocol/history.ts"
-import { describePlaceholder, placeholdersOf, serviceNameOf } from "../cluster/placeholders.ts"
+import { describePlaceholder, describePlaceholders, placeholdersOf, serviceNameOf } from "../cluster/placeholders.ts"
 import type { World } from "../cluster/world.ts"
+import { movedPortStatements } from "./moved-ports.ts"
 
 /** Adds what only the simulation knows to a manager's explanation of a stack, a service or one of its replicas. */
 export function withPlaceholders(world: World, name: string, why: Why): Why {
@@ -9,13 +11,13 @@ export function withPlaceholders(world: World, name: string, why: Why): Why {
     const isNamed = [labels["com.docker.stack.namespace"], labels["com.docker.swarm.service.id"]].includes(name)
     return container.IsStrict === true && (isNamed || `${name}.`.startsWith(`${serviceNameOf(container)}.`))
   })
-  const added = placeholders.map(
-    (placeholder): WhyStatement => ({
-      What: describePlaceholder(placeholder),
-      Level: "info",
-      Depth: 0,
-      IsPlaceholder: true,
-    }),
-  )
-  return { ...why, Statements: [...why.Statements, ...added] }
+  const services = [...(world.bestStore()?.all("services") ?? [])]
+  const ofStack = services.filter(({ Spec }) => stackNameOf(Spec) === name)
+  // A single service gets every reason.
+  const texts = ofStack.length > 0 ? describePlaceholders(placeholders) : placeholders.map(describePlaceholder)
+  const added = texts.map((What): WhyStatement => ({ What, Level: "info", Depth: 0, IsPlaceholder: true }))
+
+  const named = [...ofStack, ...services.filter(({ ID, Spec }) => ID === name || Spec.Name === name)]
+  const ports = named.flatMap(({ Endpoint }) => Endpoint?.Ports ?? []).map(({ PublishedPort }) => PublishedPort)
+  return { ...why, Statements: [...why.Statements, ...added, ...movedPortStatements(world.movedPorts, ports)] }
 }

@@ -3,7 +3,7 @@ import { type Action, targetOf } from "../../rehearsal/action.ts"
 import { settingsSchema } from "../../rehearsal/file/schema.ts"
 import { type Footprint, guestsOf, isUntouched } from "../../rehearsal/footprint.ts"
 import { Rehearsal } from "../../rehearsal/rehearsal.ts"
-import { nodesOf } from "../../rehearsal/shape.ts"
+import { nodesOf } from "../../sim/assumptions/nodes.ts"
 
 interface SettingsSchema {
   readonly properties: {

@@ -3,6 +3,7 @@ import { unless } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
 import { outlastingElections, poll } from "../../../client/poll.ts"
 import { linesOf } from "../../../client/tasks/output.ts"
+import { RemovalWait } from "../../../client/tasks/removal-wait.ts"
 import { unfinishedTasks } from "../../../client/tasks/task-states.ts"
 import type { Task } from "../../../client/types.ts"
 import { oneOffLabel } from "../../../core/model/lifecycle.ts"
@@ -54,11 +55,13 @@ export async function takeDownDeployed(
     cli.out(`Removing service ${Spec.Name}\n`)
     await unless([404], waiter.engine.delete(at("services", ID)))
   }
-  const lost = (await api.listNodes(waiter.engine)).flatMap(({ ID, Status }) => (Status.State === "down" ? ID : []))
-  if (keys.length === 0 && services.length > 0) await removeStack(waiter, deployed.stack, false, lost)
-  const isStopping = ({ ServiceID, NodeID = "" }: Task): boolean =>
-    services.some(({ ID }) => ID === ServiceID) && !lost.includes(NodeID)
-  await poll(cli, async () => !(await unfinishedTasks(waiter, deployed.stack)).some(isStopping) || undefined)
+  if (keys.length === 0 && services.length > 0) await removeStack(waiter, deployed.stack, false)
+  else {
+    const wait = new RemovalWait(waiter, services)
+    const isStopping = ({ ServiceID }: Task): boolean => services.some(({ ID }) => ID === ServiceID)
+    const stopping = async () => (await unfinishedTasks(waiter, deployed.stack)).filter(isStopping)
+    await poll(cli, async () => (await wait.isOver(await stopping())) || undefined)
+  }
 
   // A shipped folder may have got its first write while the tasks stopped.
   const kept = new Map(deletesFolders ? [] : [...folders, ...(await foldersAmong(waiter, deployed, found))])

@@ -4,6 +4,7 @@ import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError, ifAnswered, interrupted, isTemporary } from "../../../client/errors.ts"
 import { outlastingElections, poll, reportLoss } from "../../../client/poll.ts"
+import { WaitCauses } from "../../../client/release/wait-causes.ts"
 import { linesOf, printStream } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { isOnNode, isTerminal, stateRank } from "../../../core/model/task-state.ts"
@@ -67,6 +68,7 @@ async function awaitTask(
 ): Promise<Task> {
   const { Name } = job.Spec
   let said: string | undefined
+  const causes = new WaitCauses(cli, job.ID)
   const look = async (): Promise<Task | undefined> => {
     signal.throwIfAborted()
     const isOver = (await currentRun(cli, job)) !== run
@@ -77,6 +79,7 @@ async function awaitTask(
     if (isOver) throw new CliError(`the cluster no longer has this run of ${Name}. See 'drydock why ${Name}'`)
     if (task?.Status.Err && task.Status.Err !== said) cli.err(linesOf([`${Name} waits: ${task.Status.Err}`]))
     said = task?.Status.Err
+    cli.err(await causes.read(({ Kind }) => Kind === "node"))
     return undefined
   }
   return poll(cli, look, { isLost: isTemporary, onLost: reportLoss(cli) })

@@ -4,6 +4,7 @@ import * as api from "../../../client/api/index.ts"
 import { notAService } from "../../../client/compose/bring-up.ts"
 import { CliError, isOutOfSequence, isUncertain } from "../../../client/errors.ts"
 import { limitAfter, outlastingElections, poll, reportLoss, withQuickReads } from "../../../client/poll.ts"
+import { WaitCauses } from "../../../client/release/wait-causes.ts"
 import { linesOf } from "../../../client/tasks/output.ts"
 import type { Service, Task } from "../../../client/types.ts"
 import { warnOfReset } from "../../../client/volumes.ts"
@@ -242,6 +243,7 @@ async function startService(
   const said = new Set<string>()
   const limit = limitAfter(cli, (timeout_s || startTimeout_s) * 1000)
   const reader = withQuickReads(cli)
+  const causes = new WaitCauses(reader, service.ID)
   const look = async (): Promise<true | undefined> => {
     const tasks = await tasksOf(reader, service)
     const present = await api.inspectService(reader.engine, service.ID)
@@ -265,7 +267,9 @@ async function startService(
       const reason = failed?.Status.Err ?? awaited[0]?.Status.Err ?? UpdateStatus?.Message ?? "timed out"
       throw new NotStarted(Name, reason)
     }
-    return awaited.length === 0 || undefined
+    if (awaited.length === 0) return true
+    cli.err(await causes.read(({ Kind }) => Kind !== "volume" || said.size === 0))
+    return undefined
   }
   if (!(await poll(cli, look, { limit, onLost: reportLoss(cli) }))) throw new NotStarted(Name, "timed out")
   if (isStopped(service.Spec)) await warnOfReset(cli, service.Spec)

@@ -9,6 +9,7 @@ import { detailLines } from "./details.ts"
 import { type Item, selectionOf } from "./items.ts"
 import { bodyRows, boxed } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
+import { noteLines } from "./notes.ts"
 import { nodeColumns, overviewServiceColumns } from "./overview-columns.ts"
 import type { State } from "./state.ts"
 
@@ -33,7 +34,7 @@ export function overview(state: State, items: ReadonlyArray<Item>): Picture {
   const model = modelOf(state.status, state.unicode)
   const { glyphs } = model
   const { columns } = state.size
-  const guide = demoLines(state)
+  const guide = [...demoLines(state), ...noteLines(state)]
   const height = bodyRows(state) - guide.length
   const isRoomy = columns >= roomy.columns && height >= roomy.rows
   const border = isRoomy ? 2 : 0

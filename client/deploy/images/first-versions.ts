@@ -61,7 +61,11 @@ async function versionOfData(
     candidates.map(({ ID, Status }) => (Status.State === "down" ? undefined : hasFiles(caller, ID, use))),
   )
   const holders = candidates.filter((_, index) => answers[index])
-  const silent = candidates.filter((_, index) => answers[index] === undefined).map(nodeName)
+  // Unless the cluster knows of data, the database starts on a node that is up.
+  const startsAfresh = record === undefined && candidates.some(({ Status }) => Status.State !== "down")
+  const silent = candidates
+    .filter(({ Status }, index) => answers[index] === undefined && !(startsAfresh && Status.State === "down"))
+    .map(nodeName)
   if (holders.length === 0) return silent.length > 0 ? { source: `${listed(silent)} did not answer` } : undefined
 
   // Tasks pull by digest, which leaves the node's tag behind.

@@ -1,10 +1,12 @@
 import { dependsOnCheckError, isCheck } from "../../../core/model/check.ts"
+import { type External, externalsOf } from "../../../core/model/externals.ts"
 import { pauseOf } from "../../../core/model/job-runs.ts"
 import { dependenciesOf } from "../../../core/model/labels/values/dependencies.ts"
 import { isRetired, triggersOf } from "../../../core/model/labels/values/triggers.ts"
 import { shareLabel } from "../../../core/model/labels/volume-labels.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import { descope, stackNameOf } from "../../../core/model/stack.ts"
+import { shellWord } from "../../../core/shell-word.ts"
 import { type Policy, policies } from "../../../core/store/policy.ts"
 import type { Work } from "../../../core/work.ts"
 import type { DataConflict } from "../../../scheduler/data/finding.ts"
@@ -49,6 +51,7 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   const files = yield* planFiles(wanted, state, options, remarks)
   const ordered = { ...wanted, Services: creationOrder(files.services) }
   const services = yield* planServices(ordered, state, { ...options, ids: files.ids }, remarks)
+  listMissingExternals(wanted, state, remarks)
   remarks.Refusals.push(...(yield* portRefusals(services, staying, state.isAtomic)))
 
   const removals = [...pruned].map(({ ID, Spec }): Step => ({ Action: "remove", Kind: "service", Name: Spec.Name, ID }))
@@ -56,6 +59,26 @@ export function* planStack(wanted: WantedStack, state: ClusterState, options: Pl
   const Steps = [...removals, ...networks, ...files.steps, ...services, ...retirements]
   // Old versions wait for a deploy that changes something else, so that a repeated deploy stays empty.
   return { Steps: Steps.some(changesStack) ? [...Steps, ...files.obsolete] : Steps, ...remarks, Findings }
+}
+
+/** Adds every external object that is missing, with its command, to Docker's refusals. Those stop at a service's first. */
+function listMissingExternals(wanted: WantedStack, state: ClusterState, remarks: Remarks): void {
+  const { Services: services, ExternalNetworks: externalNetworks, Secrets: secrets, Configs: configs } = wanted
+  const exists = ({ kind, name }: External): boolean =>
+    kind === "network"
+      ? state.networks.some(({ Name, Id }) => Name === name || Id === name)
+      : state.files[kind].some(({ Spec }) => Spec.Name === name)
+  const missing = externalsOf({ services, externalNetworks, secrets, configs }).filter((external) => !exists(external))
+  // The refusal of each network has its command already.
+  if (missing.every(({ kind }) => kind === "network")) return
+
+  const commands = missing.map(({ kind, name }) =>
+    kind === "network"
+      ? `network create --driver overlay ${shellWord(name)}`
+      : `${kind} create ${shellWord(name)} FILE`,
+  )
+  const lines = ["Create what is missing, and deploy again:", ...commands.map((command) => `  drydock ${command}`)]
+  remarks.Refusals.push({ Message: lines.join("\n") })
 }
 
 /** Refuses to run a renamed service beside its former self, and warns of other second writers of a volume. */

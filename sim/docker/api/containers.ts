@@ -183,6 +183,10 @@ const closedPortWarnings = Effect.fnUntraced(function* ({ tryPort }: Gateway, { 
     if (!tryPort || !PublishedPort || Protocol === "udp") continue
     const error = yield* tryPort(PublishedPort)
     if (error === undefined) continue
+    if (error.includes("EACCES")) {
+      warnings.add(`port ${PublishedPort} needs root on this machine, so 'drydock sim' opens another one, and names it`)
+      continue
+    }
     const { state, advice } = explainClosedPort(error)
     warnings.add(`port ${PublishedPort} ${state} on this machine: ${advice}`)
   }

@@ -68,7 +68,11 @@ export function catalogueImage(reference: string, behaviour: ImageBehaviour): Si
   const made = imageOf(JSON.stringify({ ...file, os: "linux" }), all.length > 1 ? [lowest, size - lowest] : [size])
   if (typeof made === "string") throw new Error(made)
   const digest = sha256(manifestOf(made, ({ DiffID }) => all.find((layer) => layer.DiffID === DiffID)?.length ?? 0))
-  const image = { ...made, References: [reference], Digests: [`${repository}@${digest}`] }
+  // An image that is pulled by its digest has that one, and no tag.
+  const names = reference.includes("@")
+    ? { References: [], Digests: [reference] }
+    : { References: [reference], Digests: [`${repository}@${digest}`] }
+  const image = { ...made, ...names }
 
   if (images.size >= known_max) images.clear()
   images.set(key, image)

@@ -1,6 +1,7 @@
-import type { StackSpecs } from "../compose/index.ts"
-import { modeOf, replicasOf, type ServiceSpec } from "../core/model/index.ts"
-import { nodesOf, type RehearsedNode } from "./shape.ts"
+import type { StackSpecs } from "../../compose/index.ts"
+import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
+import type { AssumedNodes } from "./constraints.ts"
+import { nodesOf } from "./nodes.ts"
 
 const managers = 3
 /** A stack that needs more than the last of these probably has a typo. */
@@ -17,10 +18,7 @@ const constraintsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
   (TaskTemplate.Placement?.Constraints ?? []).map((text) => text.replaceAll(" ", ""))
 
 /** Three managers and three workers, or as many and as large as the stack needs to start: it was written for a cluster on which it does. */
-export function guessedNodes({ services }: StackSpecs): {
-  readonly nodes: ReadonlyArray<RehearsedNode>
-  readonly assumed: ReadonlyArray<string>
-} {
+export function guessedNodes({ services }: StackSpecs): AssumedNodes {
   for (const [i, size] of sizes.entries()) {
     const workers = workerCounts.find((count) => fits(services, count, size))
     if (workers === undefined) continue

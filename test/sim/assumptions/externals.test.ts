@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest"
-import { deploySpecs, makeExternals, readStack, StackError } from "../../sim/cluster/stack.ts"
-import { Cluster } from "../../sim/index.ts"
+import { createExternals } from "../../../sim/assumptions/externals.ts"
+import { deploySpecs, readStack, StackError } from "../../../sim/cluster/stack.ts"
+import { Cluster } from "../../../sim/index.ts"
 
 const text = `
 services:
@@ -25,7 +26,7 @@ describe("what a stack calls external", () => {
   it("is made once, and then the stack runs", () => {
     const cluster = new Cluster({ seed: "externals", managers: 1, workers: 0 })
     const ask = cluster.request.bind(cluster)
-    expect(makeExternals(specs, ask)).toEqual(["network proxy", "secret mine", "secret real_pw", "config conf"])
+    expect(createExternals(specs, ask).map(({ kind, name }) => `${kind} ${name}`)).toEqual(["network proxy", "secret mine", "secret real_pw", "config conf"])
     deploySpecs(specs, ask)
     cluster.converge()
     expect(cluster.running("shop_web")).toHaveLength(1)

@@ -1,4 +1,6 @@
-import { type Document, mappingOf, type Node, nodeAt } from "../../compose/document.ts"
+// Values for the variables that a file uses, and that nobody has set.
+
+import { type Document, isNull, mappingOf, type Node, nodeAt } from "../../compose/document.ts"
 import { descope, type StackSpecs, variablesOf } from "../../compose/index.ts"
 
 type Environment = Readonly<Record<string, string>>
@@ -84,8 +86,10 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
   [/\.image=.*@§$/, () => `sha256:${"0".repeat(64)}`],
   [/\.image=.*@sha256:§$/, () => "0".repeat(64)],
   [/\.volumes(\.source|\.target)?=([^:]*:)?§|\.(file|env_file|device)=§/, (name) => `${unsetFolder}${name}`],
-  [/./, (name) => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")],
+  [/./, (name) => madeUpWord(name)],
 ]
+
+const madeUpWord = (name: string): string => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")
 
 /** What stands in the same lists as a variable. */
 function listedWith(name: string, node: Node): ReadonlyArray<unknown> {
@@ -168,4 +172,48 @@ export function madeUpVariables(
     return [name, declaredFor(name, own, documents) ?? value?.(name, i) ?? ""]
   })
   return { env: Object.fromEntries(madeUp), paths }
+}
+
+/** The names of variables and settings that make up a login. A server needs all parts of one, or none. */
+const login = /(PASS(WORD|WD|PHRASE)?|PWD|PW|SECRET|TOKEN|KEY|USER(NAME)?|_DB|DATABASE|DB_?NAME)$|PASSWORD_(?!FILE)/i
+
+/** The variables that a file passes on by their names alone, as in `environment: [POSTGRES_PASSWORD]`. */
+function passedOnIn(root: Node): ReadonlyArray<string> {
+  return [...mappingOf(nodeAt(root, ["services"])).values()].flatMap(({ node }) => {
+    const environment = nodeAt(node, ["environment"])
+    const listed = environment?.kind === "sequence" ? environment.items.flatMap(textOf) : []
+    const keys = [...mappingOf(environment)].flatMap(([key, field]) => (isNull(field.node) ? key : []))
+    return [...listed, ...keys].filter((name) => /^\w+$/.test(name))
+  })
+}
+
+const textOf = (node: Node | undefined): ReadonlyArray<string> =>
+  node?.kind === "scalar" && typeof node.value === "string" ? [node.value] : []
+
+/** The variables that secrets and configs take their content from. */
+const contentVariablesIn = (root: Node): ReadonlyArray<string> =>
+  ["secrets", "configs"]
+    .flatMap((section) => [...mappingOf(nodeAt(root, [section])).values()])
+    .flatMap(({ node }) => textOf(nodeAt(node, ["environment"])))
+
+/**
+ * The values of `madeUpVariables`, and those that programs need to start: logins, ports in commands, and tags that
+ * exist. A rehearsal needs none of these, because it runs no programs. A variable that is set, even to nothing, gets none.
+ */
+export function runnableVariables(documents: ReadonlyArray<Document>, env: Environment): Environment {
+  const found = new Map(Object.entries(madeUpVariables(documents, env).env))
+  const add = (name: string, value = madeUpWord(name)): void => void found.set(name, found.get(name) ?? value)
+  for (const { root } of documents) {
+    for (const name of [...passedOnIn(root).filter((name) => login.test(name)), ...contentVariablesIn(root)]) add(name)
+    for (const { path, text, node } of templatesIn(root, ""))
+      for (const name of variablesOf(node).keys()) {
+        if (name === "" || !useWithoutDefault(name).test(text)) continue
+        const around = `${path}=${text.replace(useWithoutDefault(name), "§")}`
+        const [, setting = ""] = /(\w+)[= ]["']?§/.exec(around) ?? []
+        if (/\.image=.*:§(-[\w.-]+)?$/.test(around) && found.get(name) === madeUpWord(name)) found.set(name, "latest")
+        else if (/PORT$/i.test(name) && /\.(command|entrypoint|test)=/.test(around)) add(name, `${madeUpPorts - 1}`)
+        else if (login.test(name) || login.test(setting)) add(name)
+      }
+  }
+  return Object.fromEntries([...found].filter(([name]) => !Object.hasOwn(env, name)))
 }

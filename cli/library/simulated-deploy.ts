@@ -1,0 +1,149 @@
+// `drydock deploy` in the process of a simulated cluster, for `deployProject` and `drydock sim FILE`.
+
+import * as Effect from "effect/Effect"
+import * as HttpEffect from "effect/http/HttpEffect"
+import * as Result from "effect/Result"
+import { engineOf } from "../../client/connection/in-process.ts"
+import { withProjectPaths } from "../../client/deploy/absolute-paths.ts"
+import { deploy } from "../../client/deploy/deploy.ts"
+import { draftDeploy } from "../../client/deploy/draft.ts"
+import type { DeployEvent } from "../../client/deploy/events.ts"
+import type { DeployContext, ProjectToDeploy } from "../../client/deploy/options.ts"
+import type { Answers } from "../../client/deploy/paths.ts"
+import { answersIn } from "../../client/deploy/plan-paths.ts"
+import { loadWith } from "../../client/deploy/selection.ts"
+import { CliError } from "../../client/errors.ts"
+import type { CheckoutBoundary } from "../../client/files/checkout-boundary.ts"
+import { renderErrors, type StackSpecs } from "../../compose/index.ts"
+import { join } from "../../core/platform/path.ts"
+import { makeApp } from "../../nodes/api/app.ts"
+import { builtImage } from "../../rehearsal/snapshot/without-shipments.ts"
+import { AssumedCheckout } from "../../sim/assumptions/checkout.ts"
+import { assumeMounts } from "../../sim/assumptions/mounts.ts"
+import type { Assumptions } from "../../sim/assumptions/words.ts"
+import type { Simulation } from "../../sim/cluster/simulation.ts"
+import { BlockingRequests } from "../../sim/interactive/blocking-requests.ts"
+import { HostGateways } from "../../sim/interactive/host-gateways.ts"
+import { logicalDirectory } from "../compose/command.ts"
+import { choiceOf } from "../compose/project.ts"
+import { command } from "../deploy/command.ts"
+import { DeployPrinter } from "../deploy/printer.ts"
+import { type DeployFlags, deployOptionsOf, printOptionsOf, readForDeploy } from "../deploy/request.ts"
+import { parseCommand } from "../dispatch.ts"
+import { writesText } from "../written.ts"
+
+export const commandPath = ["drydock", "deploy"]
+
+/** The command line and surroundings of one deploy. */
+export interface DeployRequest {
+  readonly directory: string
+  /** The compose files. None: those that the command finds in the folder. */
+  readonly files: ReadonlyArray<string>
+  readonly name: string | undefined
+  readonly env: Readonly<Record<string, string>>
+  readonly args: ReadonlyArray<string>
+  readonly now: () => number
+  readonly print: (text: string | Uint8Array) => void
+  /** For a stranger's project: what is beyond it counts as missing. */
+  readonly boundary?: CheckoutBoundary
+  /** Also gets every event of the deploy. */
+  readonly onEvent?: (event: DeployEvent) => void
+}
+
+/** A project with stand-ins for what its checkout lacks. */
+export interface AssumedProject {
+  readonly project: ProjectToDeploy
+  /** The values of `--path` that it needs. */
+  readonly answers: Answers
+  /** What a first deploy makes of it, which shows what it expects of its cluster. */
+  readonly specs: StackSpecs
+  readonly madeUp: Readonly<Record<string, string>>
+  readonly assumed: Assumptions
+}
+
+/** A project is valid, but no cluster can run it. */
+export class ProjectRefused extends CliError {}
+
+/** Reads a project, and deploys it. Its constructor and methods throw the command's CliError. */
+export class SimulatedDeploy {
+  readonly flags: DeployFlags & { readonly help?: boolean }
+  readonly #request: DeployRequest
+  readonly #parsed: ReturnType<typeof parseCommand>
+  readonly #printer: DeployPrinter
+  readonly #caller: Pick<DeployContext, "cwd" | "env" | "now">
+
+  constructor(request: DeployRequest) {
+    const { directory, env, args, now, print } = request
+    this.#request = request
+    this.#parsed = parseCommand(command, commandPath, args)
+    this.flags = this.#parsed.flags as DeployFlags
+    this.#printer = new DeployPrinter({ out: print, err: writesText(print), now }, printOptionsOf(this.flags))
+    this.#caller = {
+      cwd: logicalDirectory({ cwd: directory, env }),
+      // Neither the user's logins nor buildx, which would build on a real engine.
+      env: { ...env, DOCKER_CONFIG: "/nonexistent", DOCKER_BUILDKIT: "0" },
+      now,
+    }
+  }
+
+  /** Reads the project as it is, or with another loader. */
+  read(load?: typeof loadWith): Promise<ProjectToDeploy> {
+    const { directory, files, name, boundary } = this.#request
+    const { flags } = this
+    const choice = {
+      ...choiceOf(flags),
+      files: [...files, ...flags.file],
+      ...(name && !this.#parsed.changed.has("project-name") && { name }),
+    }
+    const skipsDotEnv = boundary?.excludes(join(directory, ".env"))
+    const env = { ...this.#caller.env, ...(skipsDotEnv && { COMPOSE_DISABLE_ENV_FILE: "1" }) }
+    const reader = { ...this.#caller, env, err: this.#printer.output.err, stdin: async () => Buffer.alloc(0) }
+    const options = { ...printOptionsOf(flags), services: this.#parsed.args, prune: flags.prune }
+    return readForDeploy(reader, choice, options, load)
+  }
+
+  /** Reads the project with stand-ins for its variables and files. */
+  async readAssuming(): Promise<AssumedProject> {
+    const { boundary } = this.#request
+    let checkout: AssumedCheckout | undefined
+    const read = await this.read((services, input) => {
+      checkout = new AssumedCheckout({ ...input, readFile: boundary?.readFile ?? input.readFile })
+      return checkout.loadProject((supplied) => loadWith(services, { ...input, ...supplied }))
+    })
+    if (checkout === undefined) throw new Error("the project was read without its loader")
+    const { readFile, madeUp } = checkout
+
+    // Absolute paths and the devices of volumes can be the project's too, and the boundary must see them.
+    const loaded = boundary ? withProjectPaths(read, [], []) : read
+    const given = answersIn(deployOptionsOf(this.flags, []), loaded.directory)
+    const { project, answers, assumed } = assumeMounts(loaded, given, (path) => boundary?.excludes(path) ?? false)
+    const draft = draftDeploy(project, { namespace: project.project.name, readFile, standInFor: builtImage })
+    const { specs } = Result.getOrThrowWith(draft, (errors) => new ProjectRefused(renderErrors(errors, "deploy")))
+    return { project: { ...project, readFile }, answers, specs, madeUp, assumed: [...checkout.assumed, assumed] }
+  }
+
+  /** Deploys the project. Virtual time passes while the command waits. */
+  async deploy(cluster: Simulation, project: ProjectToDeploy, answers: Answers = new Map()): Promise<void> {
+    const host = cluster.world.mostUpToDateManager()
+    if (host === undefined) throw new Error("no manager is up to deploy to")
+    const requests = new BlockingRequests(cluster)
+    const gateway = new HostGateways(cluster.world, requests).gateway(host)
+    const app = Effect.runSync(makeApp({ gateway, simulation: undefined, hosts: [] }))
+    const context: DeployContext = {
+      ...this.#caller,
+      // Without a PATH, git is not asked for the commit. `git status` would run the filters that a repository names.
+      ...(this.#request.boundary && { env: { ...this.#caller.env, PATH: "", Path: "" } }),
+      engine: engineOf(HttpEffect.toWebHandler(app)),
+      host: "",
+      sleep: async (span) => requests.wait(span),
+    }
+
+    const options = deployOptionsOf(this.flags, this.#parsed.args)
+    const { listener } = this.#printer
+    const onEvent = (event: DeployEvent): void => {
+      this.#request.onEvent?.(event)
+      listener.onEvent?.(event)
+    }
+    await deploy(context, project, { ...options, paths: [...answers, ...(options.paths ?? [])], ...listener, onEvent })
+  }
+}

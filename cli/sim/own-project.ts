@@ -1,0 +1,110 @@
+// Deploys the compose project of `drydock sim FILE`, with placeholders for the images that cannot be built.
+
+import * as Result from "effect/Result"
+import { buildKitFeature, isRemote } from "../../client/compose/images/bake.ts"
+import { BuildFailure } from "../../client/deploy/images/build.ts"
+import type { ProjectToDeploy } from "../../client/deploy/options.ts"
+import type { CheckoutBoundary } from "../../client/files/checkout-boundary.ts"
+import { imageOf, mapServices } from "../../compose/engine/project.ts"
+import type { SourceFile, StackSpecs } from "../../compose/index.ts"
+import type { Build, Service } from "../../compose/spec/types.ts"
+import { join, resolve } from "../../core/platform/path.ts"
+import { builtImage } from "../../rehearsal/snapshot/without-shipments.ts"
+import { supplyCluster } from "../../sim/assumptions/supply.ts"
+import type { Assumptions } from "../../sim/assumptions/words.ts"
+import type { Simulation } from "../../sim/cluster/simulation.ts"
+import type { Cli } from "../cli.ts"
+import { SimulatedDeploy } from "../library/simulated-deploy.ts"
+
+/** The compose files that the user has named, and their surroundings. */
+export interface FileSource {
+  readonly files: ReadonlyArray<SourceFile>
+  /** The absolute paths of the same. */
+  readonly paths: ReadonlyArray<string>
+  readonly directory: string
+  readonly env: Readonly<Record<string, string>>
+  readonly boundary: CheckoutBoundary
+  readonly name: string | undefined
+}
+
+/** A stack or project that is loaded, and waits for its cluster. */
+export interface Deployable {
+  /** Its services, which show what nodes and images it expects. */
+  readonly specs: StackSpecs
+  /** The made-up values of its variables. */
+  readonly madeUp: Readonly<Record<string, string>>
+  /** Deploys it without waiting for its tasks, and returns what was assumed. */
+  deploy(cluster: Simulation): Promise<Assumptions>
+}
+
+export async function openProject(cli: Cli, source: FileSource): Promise<Deployable> {
+  const { directory, paths, env, name, boundary } = source
+  let building: string | undefined
+  let output = ""
+  const run = new SimulatedDeploy({
+    ...{ directory, files: paths, name, env, boundary, now: cli.now },
+    args: ["--detach", "--quiet"],
+    print: (text) => {
+      output += Buffer.from(text).toString()
+    },
+    onEvent: (event) => {
+      if (event.type === "build-turn") building = event.service
+    },
+  })
+  const { project, answers, specs, madeUp, assumed } = await run.readAssuming()
+
+  async function deploy(cluster: Simulation): Promise<Assumptions> {
+    const supplied = supplyCluster(specs, project.project, (request) => cluster.request(request))
+    // By service, why its image cannot be built.
+    const unbuilt = new Map<string, string>()
+    for (const [key, { build }] of project.whole.services) {
+      const obstacle = build && obstacleTo(build, boundary)
+      if (obstacle) unbuilt.set(key, obstacle)
+    }
+
+    for (;;) {
+      building = undefined
+      output = ""
+      try {
+        await run.deploy(cluster, withPlaceholders(project, [...unbuilt.keys()]), answers)
+        break
+      } catch (error) {
+        if (!(error instanceof BuildFailure) || building === undefined || unbuilt.has(building)) throw error
+        unbuilt.set(building, error.cause.message.split("\n")[0] ?? "")
+      }
+    }
+    cli.err(warningsIn(output))
+    const builds = [...unbuilt].flatMap(([key, why]) =>
+      project.project.services.has(key) ? `${key} can be built (here: ${why})` : [],
+    )
+    return [...supplied, ...assumed, builds]
+  }
+  return { specs, madeUp, deploy }
+}
+
+/** Why the simulation does not even try a build. */
+function obstacleTo(build: Build, boundary: CheckoutBoundary): string | undefined {
+  const { context = ".", dockerfile = "Dockerfile", dockerfile_inline: inline } = build
+  if (isRemote(context)) return "its context would be downloaded"
+  const recipe = resolve(context, dockerfile)
+  const read = [context, recipe, `${recipe}.dockerignore`, join(context, ".dockerignore")]
+  if (read.some((path) => boundary.excludes(path))) return "it needs files that were not read"
+
+  const text = inline ?? new TextDecoder().decode(Result.getOrUndefined(boundary.readFile(recipe)))
+  return buildKitFeature(build, text) && "it needs BuildKit"
+}
+
+/** The project with a placeholder's image for these services, and for all that use the same image. */
+function withPlaceholders(loaded: ProjectToDeploy, keys: ReadonlyArray<string>): ProjectToDeploy {
+  const images = new Map(keys.map((key) => [imageOf(loaded.whole, key), builtImage(key)]))
+  const replace = (service: Service, key: string): Service => {
+    const image = images.get(imageOf(loaded.whole, key))
+    if (image === undefined) return service
+    const { build: _, pull_policy: __, ...rest } = service
+    return { ...rest, image }
+  }
+  return { ...loaded, project: mapServices(loaded.project, replace), whole: mapServices(loaded.whole, replace) }
+}
+
+/** The warnings among what a deploy has printed. The screen shows the rest. */
+const warningsIn = (output: string): string => output.match(/^Warning: .*\n/gm)?.join("") ?? ""

@@ -1,0 +1,183 @@
+// Loads a file that is to run, with stand-ins for the variables and files that its checkout lacks.
+
+import * as Result from "effect/Result"
+import type { Document } from "../../compose/document.ts"
+import {
+  type ComposeError,
+  decodeText,
+  type LoadedProject,
+  type LoadedStack,
+  type ReadFile,
+  type SourceFile,
+} from "../../compose/index.ts"
+import { loadForDeploy, readDotEnv } from "../../compose/load-for-deploy.ts"
+import { parse } from "../../compose/parse.ts"
+import { withProjectHint } from "../../compose/project-hint.ts"
+import { joined } from "../../core/counted.ts"
+import { dirname, resolve } from "../../core/platform/path.ts"
+import { factsOf } from "../docker/images/look-up.ts"
+import { isYaml, StandInFiles, shownPath, standInConfig } from "./files.ts"
+import { runnableVariables, unsetVariables } from "./variables.ts"
+import { type Assumptions, statement } from "./words.ts"
+
+type Environment = Readonly<Record<string, string>>
+
+/** What the loaders of stacks and projects have in common. */
+export interface CheckoutInput {
+  readonly files: ReadonlyArray<SourceFile>
+  readonly directory: string
+  readonly env: Environment
+  readonly readFile: ReadFile
+}
+
+type Errors = ReadonlyArray<ComposeError>
+type Supplied = Pick<CheckoutInput, "env" | "readFile">
+type Loader<A> = (supplied: Supplied) => Result.Result<A, Errors>
+
+/** The parts of a loaded stack or project that show what its missing files must hold. */
+interface Declared {
+  readonly services: ReadonlyMap<string, DeclaredService>
+  readonly configs: ReadonlyMap<string, { readonly file?: string }>
+}
+
+interface DeclaredService {
+  readonly image?: string
+  readonly environment?: ReadonlyMap<string, string | null>
+  readonly env_file?: ReadonlyArray<string | { readonly path?: string }>
+  readonly configs?: ReadonlyArray<{ readonly source?: string; readonly target?: string }>
+}
+
+/** A checkout in which every variable and file exists. It never changes one that does. */
+export class AssumedCheckout {
+  /** Reads a secret, config or environment file, or its stand-in. */
+  readonly readFile: ReadFile
+  readonly #input: CheckoutInput
+  readonly #files: StandInFiles
+  /** The compose files so far, also those that others include, by path. */
+  readonly #documents = new Map<string, Document>()
+  /** The variables that only a `.env` sets. */
+  readonly #dotEnv = new Map<string, string>()
+  /** The variables that an included project sets for itself. A value from here would override them. */
+  readonly #included = new Map<string, string>()
+  #madeUp: Environment = {}
+  /** By path, the settings that a missing environment file is assumed to have. */
+  readonly #settings = new Map<string, ReadonlySet<string>>()
+
+  constructor(input: CheckoutInput) {
+    this.#input = input
+    this.#files = new StandInFiles(input.readFile)
+    this.readFile = this.#files.readFile
+    for (const file of input.files) this.#addSource(file)
+  }
+
+  /** Loads the files as a stack. Its unset variables come first from `.env`, which `docker stack deploy` does not read. */
+  loadStack(): Result.Result<LoadedStack, Errors> {
+    const { files, directory: workingDir, env, readFile: peek } = this.#input
+    const values = this.#readDotEnv(workingDir)
+    for (const name of unsetVariables([...this.#documents.values()], env).all)
+      if (values.has(name)) this.#dotEnv.set(name, values.get(name) ?? "")
+
+    const load = ({ env }: Supplied): Result.Result<LoadedStack, Errors> => {
+      const input = { files, workingDir, env, readFile: this.readFile }
+      return Result.mapError(loadForDeploy(input, peek), (errors) => withProjectHint(errors, input))
+    }
+    return this.#load(load, ({ config }) => config)
+  }
+
+  /** Loads the files with a loader of projects, which gets the variables and the way to read files. */
+  loadProject<A extends LoadedProject>(load: Loader<A>): Result.Result<A, Errors> {
+    return this.#load(load, ({ project, whole }) => ({
+      configs: project.configs,
+      services: new Map(
+        [...project.services].map(([key, service]) => [
+          key,
+          { ...service, env_file: whole.services.get(key)?.env_file ?? [] },
+        ]),
+      ),
+    }))
+  }
+
+  /** The made-up values, by the name of their variable. */
+  get madeUp(): Environment {
+    return this.#madeUp
+  }
+
+  /** What has been assumed so far, in words. Secrets and configs count once they have been read. */
+  get assumed(): Assumptions {
+    const shown = (path: string): string => shownPath(this.#input.directory, path)
+    const variables = (names: Iterable<string>): ReadonlyArray<string> => [...names].map((name) => `$${name}`)
+    const env = { ...this.#input.env, ...Object.fromEntries([...this.#included, ...this.#dotEnv]), ...this.#madeUp }
+    const { empty } = unsetVariables([...this.#documents.values()], env)
+    return [
+      [
+        ...statement(variables(this.#dotEnv.keys()), "is exported from .env", "are exported from .env"),
+        ...statement(variables(Object.keys(this.#madeUp)), "has a made-up value", "have made-up values"),
+        ...statement(variables(empty), "may be empty"),
+      ],
+      [
+        ...statement([...this.#files.missing].map(shown), "exists", "exist"),
+        ...[...this.#settings].map(([path, names]) => `${shown(path)} sets ${joined([...names], "and")}`),
+      ],
+    ]
+  }
+
+  /** Calls a loader until it needs no further stand-in. */
+  #load<A>(load: Loader<A>, declaredIn: (loaded: A) => Declared): Result.Result<A, Errors> {
+    const given = { ...Object.fromEntries(this.#dotEnv), ...this.#input.env }
+    for (;;) {
+      const before = this.#state()
+      this.#madeUp = runnableVariables([...this.#documents.values()], {
+        ...Object.fromEntries(this.#included),
+        ...given,
+      })
+      const loaded = load({ env: { ...given, ...this.#madeUp }, readFile: this.#readSource })
+      if (Result.isSuccess(loaded)) this.#fillFiles(declaredIn(loaded.success))
+      if (this.#state() === before) return loaded
+    }
+  }
+
+  #state(): string {
+    return JSON.stringify([[...this.#documents.keys()], [...this.#files.contents]])
+  }
+
+  #addSource(file: SourceFile): void {
+    const document = Result.getOrUndefined(parse(file))
+    if (document) this.#documents.set(resolve(file.path), document)
+  }
+
+  #readDotEnv(workingDir: string): ReadonlyMap<string, string> {
+    return readDotEnv({ ...this.#input, workingDir }, this.#input.readFile)
+  }
+
+  /** Reads for a loader, and remembers the compose files that it includes or extends. */
+  readonly #readSource: ReadFile = (path) => {
+    const read = this.#files.readSource(path)
+    if (!isYaml(path) || Result.isFailure(read) || this.#documents.has(path)) return read
+    this.#addSource({ path, text: Result.getOrElse(decodeText(read.success), () => "") })
+    for (const [name, value] of this.#readDotEnv(dirname(path))) this.#included.set(name, value)
+    return read
+  }
+
+  /** Gives missing configs a content that their servers accept, and a database's missing environment file its password. */
+  #fillFiles({ services, configs }: Declared): void {
+    const { contents, missing } = this.#files
+    for (const { image = "", environment = new Map(), env_file = [], configs: mounted = [] } of services.values()) {
+      for (const { source = "", target } of mounted) {
+        const path = configs.get(source)?.file
+        if (path && !contents.has(path)) contents.set(path, standInConfig(target))
+      }
+
+      const { needs } = factsOf(image)
+      if (!needs?.name.endsWith("PASSWORD") || [...environment.keys()].some((name) => needs.pattern.test(name)))
+        continue
+      const paths = env_file.map((file) =>
+        resolve(this.#input.directory, typeof file === "string" ? file : (file.path ?? "")),
+      )
+      const path = paths.find((one) => missing.has(one) && Result.isFailure(this.#input.readFile(one)))
+      if (path === undefined) continue
+      const names = new Set(this.#settings.get(path)).add(needs.name)
+      this.#settings.set(path, names)
+      contents.set(path, [...names].map((name) => `${name}=unset-password\n`).join(""))
+    }
+  }
+}
