@@ -46,7 +46,7 @@ export class ServiceKeys {
     const waits = isInEffect && !(isRestriction && this.candidates.ignoresContainerKeys)
     if (waits) this.note(`keeps ${key} because it has it now, although ${reason}`)
     else if (isRestriction) this.refuse(key, reason)
-    else this.drop(key, reason)
+    else this.#remarks.dropped.push({ service: this.name, key, reason, needs })
     return waits
   }
 

@@ -27,6 +27,8 @@ export interface DroppedKey {
   readonly reason: string
   /** The key restricts the service. With a target, that is an error instead. */
   readonly isRestriction?: true
+  /** What a node must have for the key to take effect, if a node can have that. */
+  readonly needs?: ReadonlyArray<Need>
 }
 
 /** One line for each key and reason, with the services that have it; "" if there are none. */
