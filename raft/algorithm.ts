@@ -51,7 +51,7 @@ export function receive(state: State, from: MemberId, message: Message): void {
     stop(state)
     return
   }
-  // A leader that removed itself asks another one to take over.
+  // A removed member may still send timeout-now: that is how a leader that removed itself hands over.
   if (message.type !== "timeout-now" && wasRemoved(state, from)) {
     state.outbox.send(from, { type: "removed", term: state.term })
     return
@@ -127,7 +127,7 @@ function enterTerm(state: State, message: Message): boolean {
   const { type } = message
   const protects = type === "pre-vote" || (type === "vote" && !message.transfer)
   if (protects && inLease(state)) return false
-  // The term of a pre-vote has not begun.
+  // A pre-vote names a term that has not begun, so that term is not adopted.
   const prospective = type === "pre-vote" || (type === "pre-vote-reply" && message.granted)
   if (!prospective) becomeFollower(state, message.term, none)
   return true
@@ -160,7 +160,7 @@ function handlePropose(state: State, from: MemberId, message: Propose): void {
 
 // 2. Timers: followers campaign, leaders send heartbeats (§5.2)
 
-/** Handles timers: heartbeats, election timeouts, and saves to be repeated. */
+/** Handles timers: heartbeats, election timeouts, and retries of failed saves. */
 export function wake(state: State): void {
   const { now, role, saveRetryAt } = state
   const canSave = saveRetryAt === undefined && !diskHangs(state) && !isSavingVote(state)
@@ -168,7 +168,8 @@ export function wake(state: State): void {
   if (role === "leader") {
     if (now >= state.heartbeatAt) leaderWake(state)
   } else if (now >= state.electionAt && isPromotable(state)) {
-    // Without a working disk a member cannot even vote for itself. And the next election must not overtake its last vote.
+    // Without a working disk, a member cannot even vote for itself. Nor may it start an election before its last vote
+    // is saved.
     if (canSave) startElection(state)
     else resetElectionTimer(state)
   }
@@ -213,7 +214,7 @@ const heardAt = (progress: Progress): number => progress.heardAt
 
 // 3. Leader election (§5.2, §5.4.1)
 
-/** The election timeout ended: starts an election, after a pre-vote if that is on (dissertation, §9.6). */
+/** Starts an election after the election timeout, with a pre-vote first if that is enabled (dissertation, §9.6). */
 function startElection(state: State): void {
   if (!state.behaviour.preVote) {
     campaign(state, false)
@@ -243,7 +244,7 @@ export function campaign(state: State, transfer: boolean): void {
   }
 }
 
-/** Whether the member ignores vote requests because it leads or hears a leader (dissertation, §4.2.3). */
+/** Whether the member ignores vote requests because it leads or recently heard from a leader (dissertation, §4.2.3). */
 function inLease(state: State): boolean {
   const { behaviour, role, leader, now, leaderHeardAt, timing } = state
   if (!behaviour.checkQuorum) return false
@@ -255,13 +256,13 @@ function inLease(state: State): boolean {
 export const isSavingVote = ({ vote, leader, outbox }: State): boolean =>
   vote !== none && leader === none && outbox.isSavingVote
 
-/** Changes no state: no vote, timer or term. */
+/** Answers a pre-vote request. This changes neither the member's vote, nor its timer, nor its term. */
 function handlePreVote(state: State, from: MemberId, request: PreVote): void {
   const granted = request.term > state.term && state.log.isUpToDate(request.lastIndex, request.lastTerm)
-  // Its vote may still decide the present election.
+  // The vote that is being saved may still decide the current election.
   if (granted && isSavingVote(state)) return
   const term = granted ? request.term : state.term
-  // Its own term must be on disk before it is sent.
+  // A refusal carries the member's own term, which must be on disk before it is sent.
   if (granted) state.outbox.send(from, { type: "pre-vote-reply", term, granted })
   else state.outbox.sendAfterSave(from, { type: "pre-vote-reply", term, granted })
 }
@@ -271,7 +272,10 @@ function handlePreVoteReply(state: State, from: MemberId, reply: PreVoteReply): 
   countPreVote(state, from, reply.granted)
 }
 
-/** At most one vote per term, and only for a log that has everything this one has (§5.2, §5.4.1). */
+/**
+ * Answers a vote request. A member grants at most one vote per term, and only to a candidate whose log is at least as
+ * up to date as its own (§5.2, §5.4.1).
+ */
 function handleVote(state: State, from: MemberId, request: Vote): void {
   const canVote = state.vote === from || (state.vote === none && state.leader === none)
   const granted = canVote && state.log.isUpToDate(request.lastIndex, request.lastTerm)
@@ -283,7 +287,10 @@ function handleVote(state: State, from: MemberId, request: Vote): void {
   state.outbox.sendAfterSave(from, { type: "vote-reply", term: state.term, granted })
 }
 
-/** A vote is valid for its whole term, so it also counts if it arrives during the pre-vote for the next one. */
+/**
+ * Counts a vote, and becomes leader once a quorum has granted theirs. A vote is valid for its whole term, so it also
+ * counts if it arrives during the pre-vote for the next one.
+ */
 function handleVoteReply(state: State, from: MemberId, reply: VoteReply): void {
   const votes = electionVotes(state)
   if (votes === undefined || !state.configuration.isVoter(from) || votes.has(from)) return
@@ -293,11 +300,14 @@ function handleVoteReply(state: State, from: MemberId, reply: VoteReply): void {
   if (result !== "won") return
   becomeLeader(state)
   state.metrics.electionsWon++
-  // Entries of earlier terms commit only along with one of this term (§5.4.2), so there must be one at once (§8).
+  // Entries of earlier terms commit only along with one of this term (§5.4.2), so append one at once (§8).
   appendEntry(state, noData)
 }
 
-/** The member's vote has become durable. The election needs the disks of other voters too, which may be as slow. */
+/**
+ * Extends the election timeout, if needed, once the member's vote is durable. The other voters must save their votes
+ * too, and their disks may be as slow.
+ */
 export function awaitVoters(state: State): void {
   const voters_ms = 2 * state.save_ms
   if (state.now + voters_ms <= state.electionAt) return
@@ -313,7 +323,7 @@ function countPreVote(state: State, from: MemberId, granted: boolean): void {
   if (result === "won") campaign(state, false)
 }
 
-/** Old and new voters, each once. */
+/** Lists the voters of the old and the new configuration, each once. */
 function* voters({ configuration }: State): Iterable<MemberId> {
   for (const id of configuration.members) if (configuration.isVoter(id)) yield id
 }
@@ -322,7 +332,7 @@ const noData = new Uint8Array(0)
 
 // 4. Followers take the leader's log (§5.3)
 
-/** A message came from the leader of the present term: follow it and reset the election timer. */
+/** Follows the leader of the current term, from which a message has arrived, and resets the election timer. */
 function heardFromLeader(state: State, leader: MemberId): void {
   if (state.leader !== none && state.leader !== leader) {
     throw new InvariantViolation("two leaders in one term", { ...statusOf(state), other: leader })
@@ -336,7 +346,7 @@ function handleAppend(state: State, from: MemberId, append: Append): void {
   const { log } = state
   const { prevIndex, prevTerm, entries, commit } = append
   if (prevIndex < log.commit) {
-    // Late or repeated. Committed entries equal those of every leader.
+    // The append is late or repeated. Committed entries are the same on every leader, so acknowledge those.
     accept(state, from, log.commit)
   } else if (log.matches(prevIndex, prevTerm)) {
     log.merge(entries)
@@ -350,7 +360,10 @@ function handleAppend(state: State, from: MemberId, append: Append): void {
   }
 }
 
-/** A leader whose own save failed could not commit its last entries. It needs no disk to learn that its successor has. */
+/**
+ * Takes only the commit index from an append, which needs no disk. A former leader whose save failed learns in this way
+ * that its successor has committed its last entries.
+ */
 function learnCommit({ log }: State, { prevIndex, prevTerm, commit }: Append): void {
   if (log.matches(prevIndex, prevTerm)) log.commitTo(Math.min(commit, prevIndex))
 }
@@ -362,7 +375,10 @@ function handleHeartbeat(state: State, from: MemberId, heartbeat: Heartbeat): vo
   state.reads.retryForwarded(state)
 }
 
-/** The hint skips entries of later terms than the leader's at that index, which the leader cannot have there. */
+/**
+ * Rejects an append, with a hint where the logs may agree. The hint skips entries whose term is later than the append's
+ * `prevTerm`, because the leader cannot have those.
+ */
 function reject(state: State, to: MemberId, append: Append): void {
   const { term, log, outbox } = state
   const hintIndex = log.findConflictByTerm(append.prevIndex, append.prevTerm)
@@ -373,7 +389,7 @@ function reject(state: State, to: MemberId, append: Append): void {
 
 // 5. The leader counts replies, and commits (§5.3, §5.4)
 
-/** The leader's own disk has written more entries, which may commit them. */
+/** Records the entries that the leader's own disk has written, which may commit them. */
 export function advanceOwnMatch(state: State): void {
   const own = state.progress.get(state.id)
   if (own === undefined || state.log.durable <= own.match) return
@@ -401,7 +417,7 @@ function handleAppendReply(state: State, from: MemberId, reply: AppendReply): vo
   }
   const advanced = progress.maybeUpdate(reply.index)
   const { sending } = progress
-  // It has the snapshot or does not need it. If the log was compacted meanwhile, it needs the next one.
+  // The follower has the snapshot or does not need it. If the log was compacted meanwhile, it will get the next one.
   if (sending !== undefined && (progress.match >= sending.snapshot.index || isInLog(state, progress.match)))
     progress.becomeReplicate()
   if (advanced && advanceCommit(state)) broadcastAppends(state)
@@ -409,7 +425,7 @@ function handleAppendReply(state: State, from: MemberId, reply: AppendReply): vo
   if (state.transfer?.to === from) sendTimeoutNow(state, from, progress)
 }
 
-/** Sends entries again that the follower has not acknowledged, as they may be lost. */
+/** Records a heartbeat's reply, and resends the entries that the follower has not acknowledged, as they may be lost. */
 function handleHeartbeatReply(state: State, from: MemberId, reply: HeartbeatReply): void {
   const progress = state.progress.get(from)
   if (progress === undefined) return

@@ -3,8 +3,8 @@ import type { RaftInput } from "./io.ts"
 import { defaultLimits, defaultTiming, type Limits, type Timing } from "./settings.ts"
 
 /*
- * Checks of what a driver gives. They throw a TypeError before anything has changed, so the member can go on. Without them, one wrong value would
- * reach the log, and from there every member.
+ * Checks of the arguments that a driver passes. They throw a TypeError before anything has changed, so the member can
+ * continue. Without them, one wrong value would reach the log, and from there every member.
  */
 
 const isId = (id: unknown): boolean => Number.isSafeInteger(id) && Number(id) > 0
@@ -62,7 +62,7 @@ export function checkChanges(changes: ReadonlyArray<ConfigurationChange>): void 
 
 const mayBeZero: ReadonlyArray<string> = ["tail_entries", "promotionLag_entries", "saveRetry_ms"]
 
-/** The settings with those that were given; undefined is as not given. */
+/** Overrides the defaults with the given settings, after checking them. An undefined setting keeps its default. */
 function withGiven<Settings extends object>(defaults: Settings, given: Partial<Settings> = {}): Settings {
   const named = Object.entries(given).filter(([, value]) => value !== undefined)
   for (const [name, value] of named)

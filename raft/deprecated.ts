@@ -4,9 +4,7 @@ import { Configuration } from "./quorum/configuration.ts"
 import { Raft } from "./raft.ts"
 import { checkSave, type PersistentState } from "./storage/log-storage.ts"
 
-/*
- * Names of earlier releases. They do what today's names do.
- */
+/* Deprecated names from earlier releases. Each is an alias of the current name. */
 
 /** @deprecated Use ChangeResult. */
 export type Changed = ChangeResult

@@ -9,7 +9,7 @@ interface Unsaved {
   replicatedAt: number | undefined
 }
 
-/** A leader's disk has stalled only if it takes so many times as long as those of a majority. */
+/** A leader's disk counts as stalled only if it takes this many times as long as the disks of a majority. */
 const stall_factor = 10
 
 /**
@@ -17,12 +17,12 @@ const stall_factor = 10
  * that it can write, and how fast. If all disks are slow, another leader would be no better.
  */
 export class DiskLag {
-  /** The oldest first. */
+  /** The appends that the leader's disk has yet to save, oldest first. */
   readonly #unsaved: Unsaved[] = []
-  /** How many of them are on a quorum. */
+  /** How many of the unsaved appends a quorum already has. */
   #replicated = 0
 
-  /** A leader has asked its disk for the entries up to `index`. */
+  /** Records that the leader has begun to save the entries up to `index`. */
   appended(now: number, index: Index): void {
     this.#unsaved.push({ index, appendedAt: now, replicatedAt: undefined })
   }
@@ -42,7 +42,7 @@ export class DiskLag {
     }
   }
 
-  /** A new leadership begins. */
+  /** Forgets all appends, when the member becomes leader. */
   clear(): void {
     this.#unsaved.length = 0
     this.#replicated = 0

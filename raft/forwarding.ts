@@ -18,9 +18,9 @@ interface Forwarder {
  */
 export class Forwarding {
   #request: number
-  /** Follower: requests without an answer. */
+  /** Follower: the numbers of the requests that have no reply yet. */
   readonly #open = new Set<number>()
-  /** Leader: the entry of each request, by member; 0 if it was refused. */
+  /** Leader: the index of each request's entry, by member and request. It is 0 if the request was refused. */
   readonly #seen = new Map<MemberId, Map<number, Index>>()
 
   /** `first` differs after each start, so that late replies to an earlier process are ignored. */
@@ -40,7 +40,7 @@ export class Forwarding {
     return request
   }
 
-  /** Leader: `append` returns the entry's index, or 0 if the proposal is refused. */
+  /** Leader: appends a forwarded proposal once, and replies. `append` returns the entry's index, or 0 to refuse it. */
   receive(state: Forwarder, from: MemberId, { request, data }: Propose, append: (data: Uint8Array) => Index): void {
     const seen = this.#seen.get(from) ?? new Map<number, Index>()
     this.#seen.set(from, seen)
@@ -57,7 +57,7 @@ export class Forwarding {
     outbox.output({ type: "forwarded", request, result })
   }
 
-  /** The leader or the term has changed. */
+  /** Ends all open requests as "unknown", after the leader or the term has changed. */
   abandon({ outbox }: Forwarder): void {
     for (const request of this.#open) outbox.output({ type: "forwarded", request, result: { outcome: "unknown" } })
     this.#open.clear()

@@ -1,7 +1,7 @@
 import type { Message } from "./message.ts"
 import type { ConfigurationData, Entry, Index, MemberId, none, Role, Save, Snapshot, Term } from "./types.ts"
 
-/** Number of a save, in the order of the outputs. */
+/** The number of a save. Saves are numbered in the order in which they are output. */
 export type Ticket = number
 
 /** Inputs of `Raft.step()`. */
@@ -27,7 +27,7 @@ export interface SaveOutput extends Save {
 
 /** Outputs of every call of `Raft`, to be executed in order. */
 export type RaftOutput =
-  /** Make this durable, then give `saved`. Saves complete in order. */
+  /** Make this durable, then pass the input `saved`. Saves complete in order. */
   | SaveOutput
   /** Send this message. It may be lost, repeated or late. */
   | { readonly type: "send"; readonly to: MemberId; readonly message: Message }
@@ -37,11 +37,11 @@ export type RaftOutput =
    */
   | { readonly type: "committed"; readonly entries: ReadonlyArray<Entry> }
   /**
-   * Replace the application's state by the snapshot's. The entries up to its index do not come. Also the first output after a start, unless
-   * `restored.applied` says that the application has them.
+   * Replace the application's state with the snapshot's. The entries up to its index are not delivered. This is also
+   * the first output after a start, unless `restored.applied` says that the application has those entries.
    */
   | { readonly type: "restore"; readonly snapshot: Snapshot }
-  /** A snapshot is due: give the input `snapshot` for this index or a later one, at once or later. */
+  /** A snapshot is due: pass the input `snapshot` for this index or a later one, at once or later. */
   | { readonly type: "snapshot-due"; readonly index: Index }
   /** Answer these reads from the application's present state, which has all entries up to `index`. */
   | { readonly type: "read"; readonly index: Index; readonly contexts: ReadonlyArray<ReadContext> }
@@ -54,10 +54,13 @@ export type RaftOutput =
   /** For observers: the configuration of the entry at `index` is in use. It need not be committed yet. */
   | { readonly type: "configuration"; readonly index: Index; readonly configuration: ConfigurationData }
 
-/** Identifies a read, as the caller likes. */
+/** An identifier of a read, chosen by the caller. */
 export type ReadContext = number | string
 
-/** What became of a forwarded proposal. Unknown: the leader changed before it answered, and the proposal may be committed or not. */
+/**
+ * The outcome of a forwarded proposal. "unknown" means that the leader changed before it answered, so the proposal may
+ * or may not be committed.
+ */
 export type ForwardedProposal =
   | { readonly outcome: "appended"; readonly index: Index; readonly term: Term }
   | { readonly outcome: "refused" }
@@ -114,7 +117,7 @@ export type ReadResult =
   | { readonly accepted: true; readonly outputs: ReadonlyArray<RaftOutput> }
   | Refused<"no leader" | "too many waiting" | "stopped">
 
-/** Result of a transfer request. If the transfer fails later, the leader goes on. */
+/** Result of a transfer request. If the transfer fails later, the leader stays in office. */
 export type TransferResult =
   | { readonly accepted: true; readonly to: MemberId; readonly outputs: ReadonlyArray<RaftOutput> }
   | Refused<"not leader" | "leadership is being transferred" | "no other voter" | "stopped">

@@ -6,7 +6,7 @@ export interface Vote {
   readonly term: Term
   readonly lastIndex: Index
   readonly lastTerm: Term
-  /** The candidate was asked by the leader itself, so members that hear a leader vote, too. */
+  /** Whether the leader itself asked the candidate to take over. If so, members vote even though they have a leader. */
   readonly transfer: boolean
 }
 
@@ -60,7 +60,10 @@ export interface Heartbeat {
   readonly type: "heartbeat"
   readonly term: Term
   readonly commit: Index
-  /** Number of the heartbeat round, for ReadIndex (§8): whoever answers followed this leader after the round began. */
+  /**
+   * The number of the heartbeat round, for ReadIndex (§8). A member that answers still followed this leader after the
+   * round began.
+   */
   readonly round: number
 }
 

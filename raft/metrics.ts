@@ -3,7 +3,7 @@ export interface Metrics {
   preElections: number
   elections: number
   electionsWon: number
-  /** Steps down for lack of contact to a quorum. */
+  /** How often the member stepped down because it had lost contact with a quorum. */
   quorumsLost: number
   transfers: number
   proposals: number
@@ -21,13 +21,13 @@ export interface Metrics {
   saves: number
   savesFailed: number
   snapshotsTaken: number
-  /** Transfers started. */
+  /** Snapshot transfers started. */
   snapshotsSent: number
   chunksSent: number
   /** Damaged chunks received. */
   chunksDamaged: number
   snapshotsInstalled: number
-  /** Larger than the receiver takes: counted there, and at the leader. */
+  /** Snapshots that were too large for their receiver. Both the receiver and the leader count them. */
   snapshotsRefused: number
 }
 

@@ -19,11 +19,11 @@ export class Outbox {
   readonly #waiting: WaitingMessage[] = []
   #lastTicket: Ticket = 0
   #savedTicket: Ticket = 0
-  /** As in the latest save. */
+  /** The hard state of the latest save. */
   #hardState: HardState
-  /** The latest save with a new term or vote. */
+  /** The ticket of the latest save with a new term or vote. */
   #voteTicket: Ticket = 0
-  /** A failed save contained a hard state. */
+  /** Whether a save has failed, so that the hard state must be saved again. */
   #hardStateLost = false
 
   constructor(hardState: HardState) {
@@ -38,7 +38,9 @@ export class Outbox {
     this.#outputs.push({ type: "send", to, message })
   }
 
-  /** Sends once the state is durable. May be to this member itself, as a candidate's own vote is. */
+  /**
+   * Sends a message once the state is durable. The receiver may be this member itself, as for a candidate's own vote.
+   */
   sendAfterSave(to: MemberId, message: Message): void {
     this.#afterSave.push({ to, message })
   }
@@ -86,7 +88,7 @@ export class Outbox {
     return this.#lastTicket
   }
 
-  /** Up to this one all saves are durable. */
+  /** The ticket up to which all saves are durable. */
   get savedTicket(): Ticket {
     return this.#savedTicket
   }

@@ -40,8 +40,9 @@ export class Inflights {
 }
 
 /**
- * - probe: it is not known up to where the logs match; one append at a time.
- * - replicate: it is known; appends are pipelined, as far as the window allows.
+ * How the leader replicates to a follower.
+ * - probe: it does not know up to where the logs match, and sends one append at a time.
+ * - replicate: it knows, and pipelines appends as far as the window allows.
  * - snapshot: the follower needs compacted entries, and receives a snapshot.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot"
@@ -57,19 +58,19 @@ export class Progress {
   sentCommit: Index = 0
   /** State `probe`: an append is in flight. */
   probing = false
-  /** Time of its last message, or of the leader's election. */
+  /** Time of the follower's last message, or of the leader's election. */
   heardAt: number
-  /** Whether it ever answered this leader. */
+  /** Whether the follower has ever answered this leader. */
   heard = false
-  /** Last heartbeat round that it answered. */
+  /** The last heartbeat round that the follower answered. */
   round = 0
-  /** When it did. */
+  /** When the follower answered that round. */
   roundAt = 0
-  /** State `snapshot` only. */
+  /** The snapshot that is being sent, in the state `snapshot`. */
   sending: OutgoingSnapshot | undefined
-  /** It was sent a snapshot, and has yet to catch up with the log from there. */
+  /** Whether the follower was sent a snapshot, and has yet to catch up with the log from there. */
   catchesUp = false
-  /** It refused the last snapshot as too large. */
+  /** Whether the follower refused the last snapshot as too large. */
   refusesSnapshot = false
   readonly inflight: Inflights
   /** The last `match` at which a repeated acknowledgement ended a probe. */
@@ -114,21 +115,25 @@ export class Progress {
     return this.sending
   }
 
-  /** The follower acknowledged the log up to `index`. Returns whether `match` advanced. */
+  /** Records that the follower acknowledged the log up to `index`. Returns whether `match` advanced. */
   maybeUpdate(index: Index): boolean {
     const advanced = index > this.match
     if (advanced) this.match = index
     if (index >= this.next) this.next = index + 1
     this.inflight.freeUpTo(index)
     if (this.state === "probe" && index >= this.next - 1 && index !== this.#repeatedAt) {
-      // Only once: late rejections and acknowledgements would take turns, and each pair would send the whole window again.
+      // A repeated acknowledgement ends a probe only once. Otherwise late rejections and acknowledgements could
+      // alternate, and each pair would resend the whole window.
       if (!advanced) this.#repeatedAt = index
       this.becomeReplicate()
     }
     return advanced
   }
 
-  /** The follower rejected the append after `index`; the logs may match up to `hint`. Returns false if the rejection is outdated. */
+  /**
+   * Records that the follower rejected the append after `index`, and that the logs may match up to `hint`. Returns
+   * false if the rejection is outdated.
+   */
   maybeDecrement(index: Index, hint: Index): boolean {
     if (this.state === "snapshot") return false
     if (this.state === "replicate") {
@@ -142,7 +147,7 @@ export class Progress {
     return true
   }
 
-  /** An append with this many entries was sent, up to `lastIndex`. */
+  /** Records that an append with this many entries was sent, up to `lastIndex`. */
   sentEntries(lastIndex: Index, entries: number): void {
     if (this.state === "probe") {
       this.probing = true

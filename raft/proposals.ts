@@ -6,8 +6,10 @@ export interface ProposalResult<Context> {
   readonly index: Index
   readonly term: Term
   /**
+   * Whether the proposal was committed.
    * - lost: it will never be committed.
-   * - unknown: a snapshot replaced the entries at its place, or the member stopped. Only the application's state can tell.
+   * - unknown: a snapshot replaced the entries at its index, or the member stopped. Only the application's state can
+   *   tell.
    */
   readonly outcome: "committed" | "lost" | "unknown"
 }
@@ -17,14 +19,17 @@ interface Proposal {
   readonly term: Term
 }
 
-/** Term of the committed entries from `from` on; `hidden`: in a snapshot, where it is only an upper bound. */
+/**
+ * The term of the committed entries from `from` on. With `hidden`, they are in a snapshot, and the term is only an
+ * upper bound.
+ */
 interface TermRange {
   readonly from: Index
   readonly term: Term
   readonly hidden: boolean
 }
 
-/** Terms that are remembered for proposals which are added late. */
+/** How many terms are remembered, to decide proposals that are added late. */
 const termRanges_max = 100
 
 /**
@@ -40,12 +45,12 @@ const termRanges_max = 100
  */
 export class Proposals<Context> {
   /**
-   * In the order in which they were added. Their terms never fall, nor their indexes within a term, so none is decided before all earlier ones are.
-   * The first `#settled` ones are, and only wait to be dropped.
+   * The proposals in the order in which they were added. Their terms never fall, nor do their indexes within a term, so
+   * they are decided in this order. The first `#settled` are decided, and only wait to be dropped.
    */
   #open: (Proposal & { readonly context: Context })[] = []
   #settled = 0
-  /** Never empty. */
+  /** The terms of the committed entries, oldest first. Never empty. */
   #committed: TermRange[] = [{ from: 0, term: Number.POSITIVE_INFINITY, hidden: true }]
   #last: Proposal = { index: 0, term: 0 }
 
@@ -65,7 +70,7 @@ export class Proposals<Context> {
   committed(entries: ReadonlyArray<Entry>): ReadonlyArray<ProposalResult<Context>> {
     const last = entries[entries.length - 1]
     if (last === undefined) return []
-    // Terms never fall along a log: mostly all of these are of the term before.
+    // Terms never fall along a log, so if the last entry has the latest known term, all of them do.
     if (!this.#isLatestTerm(last)) for (const entry of entries) if (!this.#isLatestTerm(entry)) this.#beginTerm(entry)
     this.#last = last
     return this.#settle()
@@ -114,7 +119,7 @@ export class Proposals<Context> {
       settled.push({ ...proposal, outcome })
       this.#settled++
     }
-    // Dropped together: one by one, each would move all that are left.
+    // Drop decided proposals in batches, because each removal moves all that are left.
     if (this.#settled * 2 >= this.#open.length) {
       this.#open.splice(0, this.#settled)
       this.#settled = 0

@@ -52,7 +52,7 @@ import { type Entry, type MemberId, none } from "./types.ts"
 export class Raft {
   readonly #state: State
   #reported: Reported
-  /** True during a call, and for ever after one that threw: its state is incomplete. */
+  /** True during a call, and for ever after one that threw, because that call left the state incomplete. */
   #busy = false
   /** Milliseconds by which the caller's clock was set back since the start. */
   #clockOffset_ms = 0
@@ -155,8 +155,8 @@ export class Raft {
   }
 
   /**
-   * Transfers leadership to `to`, by default to the most up-to-date voter. Until it is done, another call redirects it, and a transfer to this
-   * member itself cancels it.
+   * Transfers leadership to `to`, by default to the most up-to-date voter. Until the transfer is done, another call
+   * changes its target, and a transfer to this member itself cancels it.
    */
   transfer(now: number, to?: MemberId): TransferResult {
     const state = this.#begin(now)
@@ -192,7 +192,10 @@ export class Raft {
     else if (!state.configuration.isSoleVoter(state.id)) resetElectionTimer(state)
   }
 
-  /** When to give the input `wake`, in milliseconds as `now`; undefined: no timer is running. Ask again after every call. */
+  /**
+   * When to pass the input `wake`, in milliseconds as `now`; undefined: no timer is running. Ask again after every
+   * call.
+   */
   nextWake(): number | undefined {
     const at = nextWake(this.#state)
     return at === undefined ? undefined : at - this.#clockOffset_ms
@@ -242,7 +245,7 @@ export class Raft {
   #saved(ticket: Ticket): void {
     const state = this.#state
     if (ticket > state.outbox.lastTicket) throw new InvariantViolation("saved what was never asked for", { ticket })
-    // Saves may end out of order: a later one has said so already.
+    // Saves may be reported out of order, and a later ticket has already covered this one.
     if (ticket <= state.outbox.savedTicket) return
     state.log.saved(ticket)
     state.diskLag.saved(state.log.durable)

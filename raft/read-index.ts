@@ -22,7 +22,7 @@ interface ReadState {
   readonly termStart: Index
 }
 
-/** A caller of this member, or another member that forwards its reads. */
+/** Who requested a read: a caller of this member, or another member that forwards its reads. */
 type ReadRequester = { readonly context: ReadContext } | { readonly member: MemberId; readonly request: number }
 
 interface Waiting {
@@ -38,15 +38,18 @@ interface Waiting {
  * requests the read index from its leader.
  */
 export class ReadIndexQueue {
-  /** In the order of their rounds. */
+  /** The reads that are not confirmed yet, in the order of their rounds. */
   #waiting: Waiting[] = []
-  /** Confirmed; answered once `index` is applied. */
+  /** The confirmed reads. Each is answered once its `index` is applied. */
   #confirmed: { readonly context: ReadContext; readonly index: Index }[] = []
   #request: number
   #requestedAt = 0
   /** Term of the last request to the leader. */
   #requestedInTerm: Term = 0
-  /** `first`: first request number. It differs after each restart, so that late replies to earlier requests are recognized. */
+  /**
+   * `first` is the first request number. It differs after each restart, so that late replies to earlier requests are
+   * recognized.
+   */
   constructor(first: number) {
     this.#request = first
   }
@@ -57,7 +60,8 @@ export class ReadIndexQueue {
 
   /** Leader: adds a read. Returns whether a heartbeat round must start for it. */
   addRead(state: ReadState, requester: ReadRequester): boolean {
-    // Before an entry of its own term is committed, a leader does not know what else is: wait for that one.
+    // Until an entry of its own term is committed, a leader does not know the true commit index, so wait for that
+    // entry.
     const index = Math.max(state.log.commit, state.termStart)
     this.#waiting.push({ requester, index, round: state.round + 1 })
     this.confirm(state)
@@ -77,12 +81,12 @@ export class ReadIndexQueue {
   retryForwarded(state: ReadState): void {
     const outstanding = this.#waiting[0]
     const late = state.now - this.#requestedAt >= state.timing.heartbeat_ms
-    // What waits from before this term ends with this step.
+    // Reads from an earlier term are not retried, because this step ends them as lost.
     const ours = this.#requestedInTerm === state.term
     if (outstanding !== undefined && ours && late) this.#requestIndex(state, outstanding.round)
   }
 
-  /** Follower: the reply to a request, which also answers all earlier ones. */
+  /** Follower: handles the reply to a request, which also answers all earlier requests. */
   handleReply(state: ReadState, request: number, index: Index): void {
     // A late reply to a request from before a restart.
     if (request > this.#request) return
@@ -128,7 +132,7 @@ export class ReadIndexQueue {
     if (contexts.length > 0) state.outbox.output({ type: "read", index: highest, contexts })
   }
 
-  /** The leader changed: reads that are not confirmed are lost. */
+  /** Reports the unconfirmed reads as lost, after the leader has changed. */
   abandon(state: ReadState): void {
     const contexts: ReadContext[] = []
     for (const { requester } of this.#waiting) if ("context" in requester) contexts.push(requester.context)

@@ -53,7 +53,10 @@ export function sendAppend(state: State, to: MemberId, progress: Progress): void
   progress.sentEntries(lastIndex, entries.length)
 }
 
-/** Followers at the same index get the same message object, which the codec encodes only once. */
+/**
+ * Returns the previous append if it equals this one. Followers at the same index then get the same object, which the
+ * codec encodes only once.
+ */
 function sharedAppend(state: State, append: Append): Append {
   const last = state.lastAppend
   const same =
@@ -77,7 +80,8 @@ export function broadcastHeartbeat(state: State): void {
 }
 
 /**
- * Starts a round that reads wait for. Leaving members out is as safe as losing their messages, and the regular heartbeat is not postponed then.
+ * Starts a heartbeat round for waiting reads. With `thriftyReads` it goes only to a quorum, which is as safe as losing
+ * the other messages, and the regular heartbeat is not postponed.
  */
 export function startReadRound(state: State): void {
   if (!state.behaviour.thriftyReads) {
@@ -158,7 +162,10 @@ function batchError(state: State, datas: ReadonlyArray<Uint8Array>): ProposeErro
   return uncommittedBytesError(state, bytes)
 }
 
-/** A proposal of any size is accepted when no other is uncommitted. */
+/**
+ * Refuses a proposal that would exceed the limit on uncommitted bytes. One of any size is accepted if no other is
+ * uncommitted.
+ */
 function uncommittedBytesError({ log, limits }: State, bytes: number): ProposeError | undefined {
   const waiting = log.uncommittedBytes
   return waiting > 0 && waiting + bytes > limits.uncommitted_bytes_max ? "too many uncommitted bytes" : undefined

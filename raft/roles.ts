@@ -11,8 +11,8 @@ export function resetElectionTimer(state: State): void {
 }
 
 /**
- * Does not reset the election timer of a follower: a candidate that cannot win must not delay others. Messages from a leader and granted votes
- * reset it.
+ * Makes the member a follower. If it is one already, its election timer is not reset, so that a candidate that cannot
+ * win delays nobody. Messages from a leader and granted votes do reset it.
  */
 export function becomeFollower(state: State, term: Term, leader: MemberId | typeof none): void {
   if (term < state.term) throw new InvariantViolation("the term would go back", statusOf(state))
@@ -23,7 +23,7 @@ export function becomeFollower(state: State, term: Term, leader: MemberId | type
   state.leader = leader
   state.transfer = undefined
   state.lateVotes = undefined
-  // Clearing a map that is empty makes garbage all the same, and this is done for every message of a leader.
+  // Clearing an empty map still allocates, and this runs for every message from a leader.
   if (state.progress.size > 0) state.progress.clear()
   if (state.removedPeers.size > 0) state.removedPeers.clear()
   if (state.votes.size > 0) state.votes.clear()
@@ -88,15 +88,15 @@ export function trackMembers(state: State): void {
   }
 }
 
-/** The member's removal is committed. */
+/** Stops a member whose removal is committed. */
 export function stop(state: State): void {
   becomeFollower(state, state.term, none)
   state.role = "stopped"
 }
 
 /**
- * Whether the member may become leader: a voter, or one whose removal is not committed, as it may be the only one with that entry (dissertation,
- * §4.2.2).
+ * Whether the member may become leader. A voter may, and so may one whose removal is not committed yet, because it may
+ * be the only member with that entry (dissertation, §4.2.2).
  */
 export function isPromotable({ configuration, log, id }: State): boolean {
   if (configuration.isVoter(id)) return true

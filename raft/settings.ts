@@ -5,11 +5,11 @@ export interface Timing {
   /** A follower starts an election after a random time in [min, max) without a leader (§5.2). */
   readonly election_ms_min: number
   readonly election_ms_max: number
-  /** Wait after a failed save. */
+  /** How long to wait before retrying a failed save. */
   readonly saveRetry_ms: number
 }
 
-/** The shortest election timeout is four heartbeats, so that three may be lost. */
+/** The default timeouts. The shortest election timeout is four heartbeats, so that three may be lost. */
 export const defaultTiming: Timing = {
   heartbeat_ms: 150,
   election_ms_min: 600,
@@ -19,33 +19,33 @@ export const defaultTiming: Timing = {
 
 /** Limits on memory, messages and the log. */
 export interface Limits {
-  /** Entries of one append message, in bytes. A single entry may be larger. */
+  /** The most bytes of entries in one append message. A single entry may be larger. */
   readonly append_bytes_max: number
-  /** Append messages in flight to one follower. */
+  /** The most append messages in flight to one follower. */
   readonly inflight_max: number
-  /** One proposal, in bytes. */
+  /** The largest proposal, in bytes. */
   readonly entry_bytes_max: number
-  /** Uncommitted entries of a leader. */
+  /** The most uncommitted entries that a leader holds. */
   readonly uncommitted_entries_max: number
-  /** Uncommitted entries of a leader, in bytes. A single one may be larger. */
+  /** The most bytes of uncommitted entries that a leader holds. A single entry may be larger. */
   readonly uncommitted_bytes_max: number
-  /** Reads in progress. */
+  /** The most reads in progress. */
   readonly waiting_max: number
   /** A snapshot is due after this many applied entries. */
   readonly snapshotInterval_entries: number
-  /** Or earlier, after this many bytes, if that is more than the last snapshot has. */
+  /** A snapshot is also due after this many bytes of entries, or after the last snapshot's size if that is larger. */
   readonly snapshotInterval_bytes: number
   /**
-   * Entries kept from before the snapshot, for slow followers; at most `snapshotInterval_bytes`, or the snapshot's size if that is
-   * larger. While a follower gets a snapshot, what it will need
-   * next is kept beyond that, up to the size of the snapshot.
+   * The most entries from before the snapshot that are kept for slow followers. They take at most
+   * `snapshotInterval_bytes`, or the snapshot's size if that is larger. While a follower receives a snapshot, the
+   * entries that it will need next are kept too, within the same limit of bytes.
    */
   readonly tail_entries: number
-  /** One chunk of a snapshot, in bytes. */
+  /** The size of a snapshot's chunk, in bytes. */
   readonly snapshotChunk_bytes: number
-  /** Chunks in flight to one follower. */
+  /** The most chunks in flight to one follower. */
   readonly snapshotInflight_max: number
-  /** A follower refuses larger snapshots; `status().progress` of the leader shows it. */
+  /** The largest snapshot that a follower accepts, in bytes. The leader's `status().progress` shows a refusal. */
   readonly snapshot_bytes_max: number
   /** A learner has caught up if it lacks at most this many committed entries. */
   readonly promotionLag_entries: number
@@ -72,8 +72,8 @@ export interface Behaviour {
   /** Ask for votes before starting a new term, so that a member that was cut off does not depose a leader (dissertation, §9.6). */
   readonly preVote: boolean
   /**
-   * A leader without contact to a quorum for an election timeout steps down, and members that hear a leader ignore vote requests, except for a
-   * transfer (dissertation, §6.2, §4.2.3).
+   * A leader without contact to a quorum for an election timeout steps down, and members that recently heard from a
+   * leader ignore vote requests, except for a transfer (dissertation, §6.2, §4.2.3).
    */
   readonly checkQuorum: boolean
   /**

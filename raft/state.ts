@@ -17,8 +17,9 @@ import type { Index, MemberId, none, Role, Term } from "./types.ts"
  *
  * - `term` never goes back, and `vote` changes within a term only from none.
  * - a leader's `leader` is itself; a candidate knows of no leader and has voted for itself.
- * - `progress` has an entry per member while leading (the leader's own: how far its own disk is), and is empty otherwise.
- * - `votes` has the answers of the running election, and is empty but for a candidate and a pre-candidate.
+ * - `progress` has an entry per member while leading (the leader's own: how far its own disk is), and is empty
+ *   otherwise.
+ * - `votes` has the answers of the running election, and is empty except for a candidate and a pre-candidate.
  * - `lateVotes` is set only for a pre-candidate that was a candidate in its present term.
  * - `configuration` is the latest in the log.
  */
@@ -67,9 +68,12 @@ export interface State {
   incomingSnapshot: IncomingSnapshot | undefined
   /** After a failed save: when to try again. Until then the member accepts nothing that it would have to save. */
   saveRetryAt: number | undefined
-  /** Since when a save is pending without any response from the disk. */
+  /** Since when a save has been pending without any response from the disk. */
   savePendingSince: number | undefined
-  /** One save at a time is timed. The gap between two confirmations says nothing, because saves may share a flush. */
+  /**
+   * The save whose duration is being measured, one at a time. The gap between two confirmations is no measure, because
+   * saves may share a flush.
+   */
   timedSave: { readonly ticket: Ticket; readonly since: number } | undefined
   /** How long the last timed save took, at most `diskTimeout_ms`. */
   save_ms: number
@@ -77,7 +81,7 @@ export interface State {
   snapshotDueAt: Index
 }
 
-/** The output for observers. */
+/** The `role` output, which tells observers the member's role, term and leader. */
 export const roleOf = (state: State): Extract<RaftOutput, { type: "role" }> => ({
   type: "role",
   role: state.role,
@@ -85,7 +89,7 @@ export const roleOf = (state: State): Extract<RaftOutput, { type: "role" }> => (
   leader: state.leader,
 })
 
-/** A disk without a response for this long hangs, and its member starts no election. Milliseconds. */
+/** How long a disk may go without responding before it counts as hung. Its member then starts no election. */
 export const diskTimeout_ms = ({ timing }: State): number => 5 * timing.election_ms_max
 
 export const diskHangs = (state: State): boolean =>

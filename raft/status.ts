@@ -10,13 +10,13 @@ export interface FollowerStatus {
   readonly state: Progress["state"]
   /** Append messages in flight. */
   readonly inflight: number
-  /** Milliseconds since its last message, or since the leader was elected. */
+  /** Milliseconds since the follower's last message, or since the leader was elected. */
   readonly silent_ms: number
-  /** It has answered this leader. */
+  /** Whether the follower has answered this leader. */
   readonly heard: boolean
-  /** Bytes of a snapshot that it has received. */
+  /** How many bytes of a snapshot the follower has received. */
   readonly snapshot_bytes?: number
-  /** It cannot follow: the snapshot is larger than it takes (`snapshot_bytes_max`). */
+  /** Set if the follower cannot catch up, because the snapshot is larger than its `snapshot_bytes_max`. */
   readonly refusesSnapshot?: true
 }
 
@@ -33,10 +33,10 @@ export interface RaftStatus {
   readonly configurationIndex: Index
   /** Entries up to here are only in the snapshot. */
   readonly offset: Index
-  /** 0 when there is no snapshot. */
+  /** The last index in the snapshot, or 0 if there is none. */
   readonly snapshotIndex: Index
   readonly commit: Index
-  /** Last entry given out as `committed`. */
+  /** The last entry that was output as `committed`. */
   readonly delivered: Index
   /** Last entry on this member's disk. */
   readonly durable: Index
@@ -53,7 +53,7 @@ export interface RaftStatus {
   readonly votes: ReadonlyArray<MemberId>
   /** Reads in progress. */
   readonly waitingReads: number
-  /** The last save failed or hangs, so that the member starts no election. */
+  /** Whether the last save failed or hangs, in which case the member starts no election. */
   readonly diskRefuses: boolean
 }
 

@@ -4,7 +4,7 @@ import type { Configuration } from "./quorum/configuration.ts"
 import { announceSnapshot } from "./snapshot/compaction.ts"
 import { roleOf, type State } from "./state.ts"
 
-/** The last outputs for observers. */
+/** The role and the configuration that were last output for observers. */
 export interface Reported {
   readonly role: Extract<RaftOutput, { type: "role" }>
   readonly configuration: Configuration
@@ -12,7 +12,7 @@ export interface Reported {
 
 export const reportOf = (state: State): Reported => ({ role: roleOf(state), configuration: state.configuration })
 
-/** The end of every call: outputs for observers, the save, committed entries, reads. */
+/** Ends every call by outputting changes for observers, the save, committed entries and reads, in that order. */
 export function finishStep(state: State, reported: Reported): Reported {
   advanceConfiguration(state)
   const now = report(state, reported)

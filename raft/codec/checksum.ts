@@ -33,7 +33,7 @@ const stripe_bytes = 16
 /** From this length on, a DataView is faster. */
 const long_bytes_min = 256
 
-/** Four independent lanes of 4 bytes each. The length is a multiple of 16. */
+/** Hashes a long input in four independent lanes of 4 bytes each. The length must be a multiple of 16. */
 function many(bytes: Uint8Array, start: number, end: number): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   let a = (prime1 + prime2) | 0
@@ -49,7 +49,7 @@ function many(bytes: Uint8Array, start: number, end: number): number {
   return converge(a, b, c, d)
 }
 
-/** The same without a DataView. */
+/** Hashes like `many`, but without a DataView, which is faster for short inputs. */
 function few(bytes: Uint8Array, start: number, end: number): number {
   let a = (prime1 + prime2) | 0
   let b = prime2
@@ -72,7 +72,7 @@ function round(lane: number, word: number): number {
 const converge = (a: number, b: number, c: number, d: number): number =>
   (((a << 1) | (a >>> 31)) + ((b << 7) | (b >>> 25)) + ((c << 12) | (c >>> 20)) + ((d << 18) | (d >>> 14))) | 0
 
-/** Always within bounds here; a check for undefined would cost a fifth of the speed. */
+/** Reads a byte that is known to be within bounds. A check for undefined would cost a fifth of the speed. */
 const byteAt = (bytes: Uint8Array, at: number): number => bytes[at] as number
 
 const wordAt = (bytes: Uint8Array, at: number): number =>

@@ -25,7 +25,7 @@ function writeRun(w: Writer, entries: ReadonlyArray<Entry>): void {
 function readRun(r: Reader): ReadonlyArray<Entry> {
   const first = r.uint()
   const entries = readEntries(r, first - 1)
-  // There is no first entry without an index, and no frame without an entry.
+  // A valid frame has at least one entry, and indexes start at 1.
   if (first === 0 || entries.length === 0) r.fail()
   return entries
 }
@@ -37,7 +37,7 @@ function writeIndexed(w: Writer, entry: Entry): void {
 
 const readIndexed = (r: Reader): Entry => readEntry(r, r.uint())
 
-/** Consecutive entries after `prev`: their number, then each without its index. */
+/** Writes the consecutive entries after `prev`: their count, then each entry without its index. */
 export function writeEntries(w: Writer, prev: Index, entries: ReadonlyArray<Entry>): void {
   let bytes = number_bytes_max
   for (const { data } of entries) bytes += data.length + entry_overhead_max
@@ -58,10 +58,10 @@ export function readEntries(r: Reader, prev: Index): ReadonlyArray<Entry> {
   return entries
 }
 
-// Positions stand for kinds in a frame: only ever add at the end.
+// A frame stores a kind as its position in this list, so add new kinds only at the end.
 const kinds: ReadonlyArray<EntryKind> = ["command", "configuration"]
 
-/** Beyond its data: its kind, its term and the length of the data. */
+/** The most bytes that an entry takes besides its data: its kind, its term and the length of the data. */
 const entry_overhead_max = 1 + 2 * number_bytes_max
 
 /** An entry takes at least the bytes of its kind, its term and the length of its data. */

@@ -22,7 +22,7 @@ export type DecodeResult<Value> =
 const checksum_bytes = 4
 const frame_bytes_min = 1 + checksum_bytes
 
-// Encoding and decoding never wait, so one of each serves all.
+// Encoding and decoding are synchronous, so all calls can share one writer and one reader.
 const writer = new Writer()
 const reader = new Reader()
 
@@ -34,7 +34,10 @@ export function encodeFrame<Value>(value: Value, write: (writer: Writer, value: 
   return writer.end()
 }
 
-/** `read` returns undefined for unknown content. Its result may be a view of `bytes`. */
+/**
+ * Checks a frame and decodes its content with `read`, which returns undefined for unknown content. The result may be a
+ * view of `bytes`.
+ */
 export function decodeFrame<Value>(
   bytes: Uint8Array,
   read: (reader: Reader) => Value | undefined,

@@ -15,7 +15,7 @@ export interface Layout<M extends Message> {
 
 type Layouts = { readonly [Type in Message["type"]]: Layout<Extract<Message, { type: Type }>> }
 
-/** For types without further fields. */
+/** The writer for message types without further fields. */
 const empty = (): void => {}
 
 export const layouts: Layouts = {

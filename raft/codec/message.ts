@@ -27,7 +27,7 @@ let last: { readonly message: Message; readonly frame: Uint8Array } | undefined
 export const decodeMessage = (bytes: Uint8Array): DecodeResult<Message> => decodeFrame(bytes, readMessage)
 
 function writeMessage(w: Writer, message: Message): void {
-  // The layout under a type is given only messages of that type, which the type of the lookup cannot say.
+  // Each layout gets only messages of its own type, but TypeScript cannot infer that from the lookup.
   const layout = layouts[message.type] as Layout<Message>
   w.byte(layout.tag)
   w.uint(message.term)

@@ -62,7 +62,7 @@ export class Reader {
     return new Uint8Array(buffer, byteOffset + at, length)
   }
 
-  /** The rest of a number whose first byte is not its last. */
+  /** Reads the rest of a varint that has more than one byte. */
   #longUint(low: number): number {
     let value = low
     // Eight bytes hold 56 bits, and no more than 53 may be used.

@@ -3,7 +3,7 @@ import { InvariantViolation } from "../invariant.ts"
 /** Frames share chunks of this size, as an allocation for each would cost more than the encoding. */
 const chunk_bytes = 64 * 1024
 
-/** Room for the end of a frame that just fits. */
+/** Extra room in a new chunk, so that the checksum still fits after a large frame. */
 const checksum_bytes = 4
 
 /** Longest encoding of a number. */
@@ -41,7 +41,7 @@ export class Writer {
     this.byte(value ? 1 : 0)
   }
 
-  /** An integer in [0, 2^53). */
+  /** Writes an integer in [0, 2^53) as a varint. */
   uint(value: number): void {
     this.reserve(number_bytes_max)
     const chunk = this.#chunk
@@ -49,7 +49,7 @@ export class Writer {
     let rest = value
     if (value >>> 0 !== value) {
       if (!Number.isSafeInteger(value) || value < 0) throw new InvariantViolation("not an unsigned integer", { value })
-      // Bit operations know only 32 bits.
+      // JavaScript's bit operations work on only 32 bits.
       for (; rest > 0xffff_ffff; rest = Math.floor(rest / 128)) chunk[at++] = (rest % 128) | 128
     }
     for (; rest > 127; rest >>>= 7) chunk[at++] = (rest & 127) | 128
@@ -57,7 +57,7 @@ export class Writer {
     this.#at = at
   }
 
-  /** Four bytes, little-endian. */
+  /** Writes four bytes, little-endian. */
   uint32(value: number): void {
     this.reserve(4)
     const chunk = this.#chunk
@@ -69,12 +69,12 @@ export class Writer {
     this.#at = at + 4
   }
 
-  /** A length and the bytes. */
+  /** Writes the length, then the bytes. */
   bytes(value: Uint8Array): void {
     const { length } = value
     this.uint(length)
     this.reserve(length)
-    // Calling set() costs more than a few bytes do.
+    // For a few bytes, a loop is faster than set().
     if (length > 48) this.#chunk.set(value, this.#at)
     else for (let i = 0, at = this.#at; i < length; i++) this.#chunk[at++] = value[i] ?? 0
     this.#at += length

@@ -9,7 +9,7 @@ interface ConfigurationEntry {
 
 /** The configurations of a log. A member uses the latest one, committed or not, and returns to the previous one if it is truncated (§6). */
 export class ConfigurationLog {
-  /** Ascending; never empty. */
+  /** The configurations in ascending order of their index. Never empty. */
   readonly #history: ConfigurationEntry[]
   #latest: ConfigurationEntry
 

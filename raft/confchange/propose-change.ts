@@ -11,7 +11,7 @@ import { type ConfigurationChange, changeConfiguration, leaveJoint } from "./cha
 export function proposeChange(state: State, changes: ReadonlyArray<ConfigurationChange>): Index | ChangeError {
   const { log, configuration } = state
   if (log.configurations.latestIndex > log.commit || configuration.joint) return "another change is under way"
-  // A leader that has committed nothing yet may not know of a change that another left behind.
+  // A leader that has committed nothing yet may not know of a change that an earlier leader began.
   if (log.commit < state.termStart) return "nothing of this term is committed yet"
   for (const { type, id } of changes) {
     if (type === "add-voter" && configuration.learners.includes(id) && !hasCaughtUp(state, id)) return "not caught up"
@@ -47,7 +47,7 @@ export function advanceConfiguration(state: State): void {
   state.settledConfiguration = configuration
 }
 
-/** Makes one learner that has caught up a voter. One at a time needs no joint configuration. */
+/** Makes one learner that has caught up a voter. Promoting one at a time needs no joint configuration. */
 function promote(state: State): void {
   const ready = state.configuration.joining.find((id) => hasCaughtUp(state, id))
   if (ready === undefined || state.transfer !== undefined) return
@@ -75,7 +75,10 @@ function handOverLeadership(state: State): void {
   if (progress !== undefined) sendTimeoutNow(state, next, progress)
 }
 
-/** Removed members do not receive the entry that removes them. If this message is lost, they are told when they send one. */
+/**
+ * Tells removed members of their removal, as they do not receive its entry. If this message is lost, a member is told
+ * again when it next sends one.
+ */
 function notifyRemovedPeers(state: State): void {
   for (const id of state.removedPeers) {
     if (id !== state.id && state.configuration.removed.includes(id))

@@ -1,7 +1,9 @@
 import type { Ticket } from "../io.ts"
 import type { Index, Snapshot } from "../types.ts"
 
-/** Contents of a save: the entries from `from` on, and what comes before them. */
+/**
+ * The contents of a save: the entries from `from` on, and any truncation, snapshot and compaction that precede them.
+ */
 export interface SavePlan {
   readonly from: Index
   readonly truncateFrom: Index | undefined
@@ -19,7 +21,7 @@ interface PendingSave {
   readonly compactTo: Index | undefined
 }
 
-/** Tracks which part of a log is on disk, in pending saves, or in no save yet. */
+/** Tracks which part of a log is on disk, which is in pending saves, and which has yet to be put in a save. */
 export class Durability {
   /** Last index at which the disk equals the log. */
   #durable: Index
@@ -27,7 +29,7 @@ export class Durability {
   #end: Index
   /** End of the disk's log after all pending saves. */
   #pendingEnd: Index
-  /** First entry that is in no save. */
+  /** The first entry that has yet to be put in a save. */
   #unsaved: Index
   #snapshot: Snapshot | undefined
   #compactTo: Index | undefined
@@ -44,19 +46,19 @@ export class Durability {
     return this.#durable
   }
 
-  /** Whether anything of a log that ends at `lastIndex` is in no save. */
+  /** Whether a log that ends at `lastIndex` has changes that are not in a save yet. */
   hasUnsaved(lastIndex: Index): boolean {
     return this.#unsaved <= lastIndex || this.#snapshot !== undefined || this.#pendingEnd >= this.#unsaved
   }
 
-  /** The log was truncated: entries from `from` on are gone. */
+  /** Records that the entries from `from` on were removed from the log. */
   truncated(from: Index): void {
     if (from < this.#unsaved) this.#unsaved = from
     if (this.#durable >= from) this.#durable = from - 1
     for (const save of this.#pending) save.valid = Math.min(save.valid, from - 1)
   }
 
-  /** The log has a new snapshot, and its entries up to `compactTo` are gone. */
+  /** Records that the log has a new snapshot, and has dropped its entries up to `compactTo`. */
   compacted(snapshot: Snapshot, compactTo: Index): void {
     this.#snapshot = snapshot
     this.#compactTo = compactTo
@@ -77,7 +79,7 @@ export class Durability {
     return { from, truncateFrom, snapshot, compactTo }
   }
 
-  /** The saves up to this ticket are durable. */
+  /** Records that the saves up to this ticket are durable. */
   saved(ticket: Ticket): void {
     let oldest = this.#pending[0]
     while (oldest !== undefined && oldest.ticket <= ticket) {
@@ -88,7 +90,10 @@ export class Durability {
     }
   }
 
-  /** This save and later ones failed: their contents are in no save again. `offset`: see Entries. */
+  /**
+   * Records that this save and later ones failed, so that their contents are saved again. `offset` is the last
+   * compacted index.
+   */
   failed(ticket: Ticket, offset: Index): void {
     let latest = this.#pending.at(-1)
     while (latest !== undefined && latest.ticket >= ticket) {

@@ -1,6 +1,6 @@
 import type { Entry, Index, Term } from "../types.ts"
 
-/** Accounting for an entry beyond its data: index, term, kind and framing. */
+/** The bytes that are counted for an entry besides its data: index, term, kind and framing. */
 const entryOverhead_bytes = 16
 
 /** The entries of a log in memory: consecutive, from `offset` + 1 on. */
@@ -47,7 +47,8 @@ export class Entries {
   /** Drops the entries up to and including `index`. */
   dropUpTo(index: Index): void {
     this.#offsetTerm = this.term(index)
-    // In place: an old list that is garbage would keep what it holds alive through many collections, at twice the cost of all else.
+    // Splice in place: a discarded list would keep its entries alive through many garbage collections, at twice the
+    // cost of everything else.
     this.#list.splice(0, index - this.#offset)
     this.#offset = index
     this.#lastSlice = undefined

@@ -11,7 +11,10 @@ export interface RestoredLog {
   readonly snapshot?: Snapshot | undefined
   readonly entries: ReadonlyArray<Entry>
   readonly commit: Index
-  /** The last entry that the state machine has applied and kept; 0: none. Below the snapshot's index, the snapshot is restored. */
+  /**
+   * The last entry that the state machine has applied and kept, or 0 for none. If it is below the snapshot's index, the
+   * snapshot is restored.
+   */
   readonly applied: Index
   /** The voters before the first configuration entry. */
   readonly voters: ReadonlyArray<MemberId>
@@ -28,7 +31,7 @@ export class Log {
   readonly configurations: ConfigurationLog
   readonly #entries: Entries
   readonly #durability: Durability
-  /** Last entry given out to be applied. */
+  /** The last entry that was delivered to the application. */
   #delivered: Index
   #commit: Index
   #uncommittedBytes: number
@@ -177,12 +180,12 @@ export class Log {
     return this.#entries.bytes(after + 1, to + 1) + (to - after) * entryMemory_bytes
   }
 
-  /** A snapshot is due or taken: counts from 0 again. */
+  /** Restarts the count of uncompacted bytes, when a snapshot is due or taken. */
   resetUncompactedBytes(): void {
     this.#uncompactedBytes = 0
   }
 
-  /** Replaces the entries up to a snapshot of this member's own, except those after `keptAfter`. */
+  /** Replaces the entries up to this member's own snapshot, but keeps those after `keptAfter`. */
   compact(snapshot: Snapshot, keptAfter: Index): void {
     const { index } = snapshot
     if (index > this.#delivered || index <= this.snapshotIndex || this.term(index) !== snapshot.term)
@@ -236,18 +239,18 @@ export class Log {
     return this.#durability.hasUnsaved(this.lastIndex)
   }
 
-  /** Everything that is in no save yet, for the save with this ticket. */
+  /** Starts the save with this ticket, and returns all changes that are not in an earlier save. */
   startSave(ticket: Ticket): Omit<Save, "hardState"> {
     const { from, truncateFrom, snapshot, compactTo } = this.#durability.start(ticket, this.lastIndex)
     return { snapshot, compactTo, truncateFrom, entries: this.#entries.slice(from, this.lastIndex + 1) }
   }
 
-  /** The saves up to this ticket are durable. */
+  /** Records that the saves up to this ticket are durable. */
   saved(ticket: Ticket): void {
     this.#durability.saved(ticket)
   }
 
-  /** The save with this ticket and all later ones failed. */
+  /** Records that the save with this ticket and all later ones failed. */
   saveFailed(ticket: Ticket): void {
     this.#durability.failed(ticket, this.offset)
   }

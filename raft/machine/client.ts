@@ -3,18 +3,21 @@ import { type AnyMachine, isQuery } from "./definition.ts"
 import type { Call, CallResult } from "./perform.ts"
 import type { Answer, Question, Request } from "./protocol.ts"
 
-/** All that differs between a simulated client and a real one. Neither may call the client before it returns. */
+/**
+ * The network and timers of a client, which are simulated or real. Neither method may call back into the client before
+ * it returns.
+ */
 export interface ClientPlatform {
   send(to: MemberId, request: Request): void
-  /** Returns a function that cancels the timer. */
+  /** Calls `act` after the delay. Returns a function that cancels the timer. */
   after(delay_ms: number, act: () => void): () => void
 }
 
 export type CallOutcome =
   | { readonly type: "result"; readonly result: CallResult }
-  /** It had no effect and never will. */
+  /** The call had no effect, and never will. */
   | { readonly type: "not applied"; readonly reason: string }
-  /** It may have taken effect, or may still do so, at most once. */
+  /** The call may have taken effect, or may still do so, at most once. */
   | { readonly type: "unknown"; readonly reason: string }
 
 interface Session {
@@ -25,9 +28,9 @@ interface Session {
 interface Pending {
   readonly call: Call
   readonly done: (outcome: CallOutcome) => void
-  /** Attempts without an answer. */
+  /** The attempts that have no answer yet, by ID. */
   readonly attempts: Map<number, Question>
-  /** Attempts that may have applied the command. */
+  /** How many attempts may have applied the command. */
   doubts: number
   redirects: number
   session: Session | undefined
@@ -40,10 +43,15 @@ interface Pending {
 const attempt_ms = 500
 /** The pause while no leader is known. */
 const pause_ms = 50
-/** A session has one command at a time, so this also limits the sessions of a client. */
+/**
+ * The most calls in progress at once. A session runs one command at a time, so this also limits a client's sessions.
+ */
 const active_max = 64
 
-/** Finds the leader and retries until the deadline, without I/O. The simulation and `connect` both run this class. */
+/**
+ * A state machine's client, which finds the leader and retries until the deadline. It does no I/O, so the simulation
+ * and `connect` share it.
+ */
 export class Client {
   readonly #machine: AnyMachine
   readonly #members: ReadonlyArray<MemberId>
@@ -53,7 +61,10 @@ export class Client {
   readonly #active = new Set<Pending>()
   readonly #byAttempt = new Map<number, Pending>()
   #attemptCount = 0
-  /** Queries stay with a member that answers them, and commands with the leader. */
+  /**
+   * The member to try next for each kind of call. Queries stay with a member that answers them, and commands with the
+   * leader.
+   */
   readonly #targets: Record<"query" | "command", MemberId>
 
   constructor(machine: AnyMachine, members: ReadonlyArray<MemberId>, first: MemberId, platform: ClientPlatform) {
@@ -63,7 +74,7 @@ export class Client {
     this.#targets = { query: first, command: first }
   }
 
-  /** Calls `done` once. Returns a function that gives up before the deadline. */
+  /** Starts a call, and passes its outcome to `done` once. Returns a function that gives up before the deadline. */
   call(call: Call, timeout_ms: number, done: (outcome: CallOutcome) => void): (reason: string) => void {
     const giveUp = (reason: string): void => this.#giveUp(pending, reason)
     const pending: Pending = {
@@ -104,7 +115,7 @@ export class Client {
         this.#attempt(pending)
         break
       case "expired":
-        // In a new session, a command that the old one had applied would apply again.
+        // Retry only if no attempt can have applied the command: a new session would apply it again.
         pending.session = undefined
         if (pending.doubts > 0) this.#giveUp(pending, "the session expired before the result arrived")
         else this.#attempt(pending)
@@ -151,7 +162,10 @@ export class Client {
     this.#retry(pending, attempt_ms, none)
   }
 
-  /** Members can name each other as the leader for a while, so only the first redirects are followed at once. */
+  /**
+   * Retries at the leader that a reply names. Members can name each other for a while, so only the first two redirects
+   * are followed at once.
+   */
   #redirect(pending: Pending, leader: MemberId): void {
     const isHint = this.#members.includes(leader) && leader !== pending.latest?.to
     this.#retry(pending, isHint && pending.redirects++ < 2 ? 0 : pause_ms, isHint ? leader : none)
@@ -163,7 +177,7 @@ export class Client {
       const kind = this.#kind(pending)
       const tried = this.#targets[kind]
       const next = this.#members[(this.#members.indexOf(tried) + 1) % this.#members.length] ?? tried
-      // Another call may have moved on already.
+      // Another call may already have switched to the next member.
       if (leader !== none) this.#targets[kind] = leader
       else if (tried === pending.latest?.to) this.#targets[kind] = next
       this.#attempt(pending)

@@ -12,20 +12,23 @@ import type { Call } from "./perform.ts"
 import type { Question, Reply } from "./protocol.ts"
 import { type Change, defaultSessionLimits, format, type LogCommand, Replica, type SessionLimits } from "./replica.ts"
 
-/** All that differs between a simulated member and a real one. None of these may call the driver before it returns. */
+/**
+ * The clocks, network and disk of a member, which are simulated or real. No method may call back into the driver before
+ * it returns.
+ */
 export interface Platform {
-  /** For timeouts. */
+  /** The time in milliseconds, for timeouts. */
   now(): number
-  /** For the expiry of sessions: comparable between members and across restarts. */
+  /** The time by which sessions expire. It must be comparable between members and across restarts. */
   wallClock(): number
   random(): number
-  /** Calls `wake` at this time instead of the one before; undefined: never. */
+  /** Sets the one timer that calls `wake`, replacing the previous time. Undefined cancels it. */
   wakeAt(at: number | undefined): void
   send(to: MemberId, frame: Uint8Array): void
   load(): PersistentState
-  /** Writes in order. It gets no more saves until it has called `done`. */
+  /** Writes the saves in order. The driver passes no more saves until `done` has been called. */
   save(saves: ReadonlyArray<SaveOutput>, done: (isDurable: boolean) => void): void
-  /** For observers: the state after an entry or a restored snapshot. */
+  /** Reports the state to an observer, after an entry is applied or a snapshot is restored. */
   applied?(index: Index, state: unknown, change: Change | undefined): void
 }
 
@@ -39,7 +42,10 @@ export interface DriverOptions {
 
 export type Respond = (reply: Reply) => void
 
-/** One member of a machine's group, without I/O. The simulation and `serve` both run this class. Call `wake` first. */
+/**
+ * Runs one member of a state machine's group. It does no I/O, so the simulation and `serve` share it. Call `wake`
+ * first.
+ */
 export class Driver {
   readonly replica: Replica
   readonly #machine: AnyMachine
@@ -70,7 +76,7 @@ export class Driver {
     this.#step({ type: "wake" })
   }
 
-  /** A damaged frame is dropped, as if it were lost. */
+  /** Handles a frame from another member. A damaged frame is dropped, as if it were lost. */
   receive(from: MemberId, frame: Uint8Array): void {
     const decoded = decodeMessage(frame)
     if (decoded.ok) this.#step({ type: "message", from, message: decoded.value })
@@ -93,7 +99,7 @@ export class Driver {
     }
   }
 
-  /** The answer waits until a quorum has confirmed that this member's state is recent. */
+  /** Answers a query, once a quorum has confirmed that this member's state is recent. */
   protected read(call: Call, respond: Respond): void {
     const context = ++this.#readCount
     const read = this.#raft.read(this.#platform.now(), context)
@@ -147,7 +153,7 @@ export class Driver {
     }
     this.#flush()
     this.#platform.wakeAt(this.#raft.nextWake())
-    // Only now: its outputs must come after all of these.
+    // The snapshot is passed in last, because its outputs must come after all of the above.
     if (snapshot) this.#step(snapshot)
   }
 
@@ -193,7 +199,7 @@ export class Driver {
     this.#isSaving = true
     this.#platform.save(saves, (isDurable) => {
       this.#isSaving = false
-      // After a failed save, those that wait would leave a gap. Raft asks for them again.
+      // After a failed save, the queued ones would leave a gap in the log. Raft outputs their contents again.
       if (!isDurable) this.#saves = []
       this.#step(isDurable ? { type: "saved", ticket: last.ticket } : { type: "save-failed", ticket: first.ticket })
     })

@@ -2,10 +2,13 @@ export const encodeJson = (value: unknown): Uint8Array => new TextEncoder().enco
 
 export const decodeJson = (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes))
 
-/** A value that JSON would not give back as it is. */
+/** Thrown for a value that would not survive a round trip through JSON. */
 export class NotJsonError extends TypeError {}
 
-/** Frozen and checked in depth. A command's new state mostly consists of these, so only its new parts are visited. */
+/**
+ * The objects that are already checked and deeply frozen. A command's new state mostly consists of these, so only its
+ * new parts are visited.
+ */
 const frozen = new WeakSet<object>()
 
 /** Checks that a snapshot can hold the state exactly, and freezes it in depth. */
@@ -14,7 +17,10 @@ export function freezeState<State>(state: State, path = "the state"): State {
   return state
 }
 
-/** A copy as it arrives over the network. Properties that are undefined are left out; other losses are refused. */
+/**
+ * Copies a value as if it were sent over the network. Undefined properties are left out, and any other loss throws
+ * NotJsonError.
+ */
 export function copyJson<Value>(value: Value, path: string): Value {
   visit(value, path, false, [])
   return JSON.parse(JSON.stringify(value))
@@ -29,7 +35,7 @@ function visit(value: unknown, path: string, isState: boolean, parents: Array<ob
   if (frozen.has(value)) return
   if (parents.includes(value)) throw new NotJsonError(`${path} contains itself, which JSON cannot hold`)
   const isList = Array.isArray(value)
-  // Not compared with Object.prototype: a test runner may have several.
+  // Do not compare with Object.prototype: under a test runner there may be several.
   const prototype = Object.getPrototypeOf(value)
   if (!isList && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     throw new NotJsonError(`${path} is a ${value.constructor.name}, which JSON cannot hold`)

@@ -1,4 +1,4 @@
-/** Refuses options that `method` does not have: one that is ignored would look as if it worked. */
+/** Refuses options that `method` does not have: an ignored option would look as if it worked. */
 export function checkOptions(method: string, options: unknown, known: ReadonlyArray<string>): void {
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`${method} takes an object with ${known.join(", ")}`)

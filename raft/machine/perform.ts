@@ -6,7 +6,7 @@ export type Call = readonly [name: string, ...args: ReadonlyArray<unknown>]
 /** What a command or query returned or threw. */
 export type CallResult =
   | { readonly ok: true; readonly value?: unknown }
-  /** `isDefect`: the function broke a rule of machines, and did not throw on purpose. */
+  /** The function threw. `isDefect` means that it broke a rule of state machines, and did not throw on purpose. */
   | { readonly ok: false; readonly message: string; readonly isDefect?: true }
 
 export interface Performed {
@@ -14,16 +14,16 @@ export interface Performed {
   readonly result: CallResult
 }
 
-/** The call as it arrives at a member. Arguments that are undefined at its end count as left out. */
+/** Copies a call as it would arrive at a member. Trailing undefined arguments count as omitted. */
 export function copyCall([name, ...args]: Call): Call {
   const given = args.slice(0, args.findLastIndex((argument) => argument !== undefined) + 1)
   return [name, ...given.map((argument, at) => copyJson(argument, `argument ${at + 1} of ${name}`))]
 }
 
-/** One call on one state, for members and for the linearizability check alike. */
+/** Runs one command or query on a state. Members and the linearizability check both use it. */
 export function perform(machine: AnyMachine, state: unknown, [name, ...args]: Call): Performed {
   const changes = isCommand(machine, name)
-  // Not a result: members that know the command would apply it, and this one would differ from them.
+  // Throw instead of returning a failure: members that know the command would apply it, and this one would diverge.
   if (!changes && !isQuery(machine, name)) throw new Error(`this version of the machine has no command ${name}`)
   const run = (changes ? machine.commands : machine.queries)[name] as (...all: Array<unknown>) => unknown
   try {

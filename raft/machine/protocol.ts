@@ -1,7 +1,7 @@
 import type { MemberId } from "../types.ts"
 import type { Call, CallResult } from "./perform.ts"
 
-/* Between a client and a member. Messages may be lost or late, but a link never repeats one. */
+/* The messages between a client and a member. They may be lost or late, but a link never repeats one. */
 
 export type Question =
   | { readonly type: "open" }
@@ -20,11 +20,11 @@ export type Reply =
   /** This attempt had no effect, and another one would have none either. */
   | { readonly type: "invalid"; readonly reason: string }
 
-/** Every attempt has an `id` of its own, which its answer repeats. */
+/** One attempt at a question. It has an `id` of its own, which its answer repeats. */
 export type Request = Question & { readonly id: number }
 export type Answer = Reply & { readonly id: number }
 
-/** Undefined if the text is no request. Nothing unchecked may reach the log. */
+/** Parses and checks a request, so that nothing unchecked reaches the log. Returns undefined if the text is not one. */
 export function parseRequest(text: string): Request | undefined {
   const { id, type, session, number, call } = parseObject(text)
   if (typeof id !== "number") return undefined
@@ -35,7 +35,7 @@ export function parseRequest(text: string): Request | undefined {
   return type === "command" && isNumbered && number > 0 ? { id, type, session, number, call } : undefined
 }
 
-/** Undefined if the text is no answer. */
+/** Parses an answer. Returns undefined if the text is not one. */
 export function parseAnswer(text: string): Answer | undefined {
   const parsed = parseObject(text)
   return typeof parsed.id === "number" && typeof parsed.type === "string" ? (parsed as Answer) : undefined

@@ -4,7 +4,7 @@ import { decodeJson, encodeJson, freezeState } from "./json.ts"
 import { type Call, type CallResult, perform } from "./perform.ts"
 import type { Reply } from "./protocol.ts"
 
-/** When the group forgets a client's session. A retry that comes after that has an unknown outcome. */
+/** The limits at which the group forgets a client's session. A retry after that has an unknown outcome. */
 export interface SessionLimits {
   /** A session expires after this long without a command, by the leader's clock. Default: one hour. */
   readonly idle_ms: number
@@ -14,10 +14,10 @@ export interface SessionLimits {
 
 export const defaultSessionLimits: SessionLimits = { idle_ms: 3_600_000, count_max: 10_000 }
 
-/** Of log entries and snapshots. */
+/** The format version of log entries and snapshots. */
 export const format = 1
 
-/** The time and the limits are the leader's and travel in the log, so that all members expire the same sessions. */
+/** The data of a log entry. It carries the leader's time and limits, so that all members expire the same sessions. */
 export type LogCommand = { readonly format: number; readonly at: number } & (
   | { readonly type: "open"; readonly limits: SessionLimits }
   | { readonly type: "command"; readonly session: string; readonly number: number; readonly call: Call }
@@ -51,10 +51,13 @@ export interface Applied {
   readonly change?: Change
 }
 
-/** What the log builds on every member: the machine's state, and the sessions that make a retry apply once. */
+/**
+ * The state that every member builds from the log: the state machine's own, and the sessions that keep a retry from
+ * applying twice.
+ */
 export class Replica {
   state: unknown
-  /** The one that was idle longest comes first. */
+  /** The sessions by name, with the longest idle first. */
   protected sessions = new Map<string, Session>()
   readonly #machine: AnyMachine
   #limits = defaultSessionLimits
@@ -109,7 +112,7 @@ export class Replica {
     this.#limits = stored.limits
   }
 
-  /** A session's name is never used again, so a late command cannot bring an expired one back. */
+  /** Opens a session. Its name is never reused, so a late command cannot revive an expired one. */
   #open(session: string, limits: SessionLimits): Applied {
     this.#limits = limits
     this.sessions.set(session, { usedAt: this.#clock, number: 0 })

@@ -58,7 +58,7 @@ export class Configuration implements ConfigurationData {
     return this.joint ? Math.min(index, majorityIndex(this.outgoing, progress)) : index
   }
 
-  /** The highest value that a quorum has reached, by `select`. */
+  /** The highest value that a quorum has reached. `select` gives each member's value. */
   quorumValue<T>(known: ReadonlyMap<MemberId, T>, select: (known: T) => number): number {
     const value = majorityValue(this.voters, known, select)
     return this.joint ? Math.min(value, majorityValue(this.outgoing, known, select)) : value

@@ -25,7 +25,10 @@ export const majorityIndex = (
 
 const matchOf = ({ match }: { readonly match: Index }): Index => match
 
-/** Groups are small and mostly in order: insertion beats sort(), and makes no comparator. */
+/**
+ * Inserts a value into a descending list. Groups are small and mostly in order, so this beats sort() and needs no
+ * comparator.
+ */
 function insertDescending(list: number[], value: number): void {
   let at = list.length
   list.push(value)

@@ -7,7 +7,7 @@ export type Members = Readonly<Record<MemberId, string>>
 
 const secret_length_min = 16
 
-/** Without the brackets of an IPv6 address. */
+/** The URL's host name, without the brackets of an IPv6 address. */
 export const hostName = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "")
 
 const isLoopback = (host: string): boolean =>
@@ -31,7 +31,10 @@ export function parseMembers(members: Members, secret: string | undefined): Read
   return urls
 }
 
-/** Whoever can connect can change the state, and whoever can listen on a plain connection learns the secret. */
+/**
+ * Requires a secret and TLS beyond loopback. Anyone who can connect can change the state, and anyone who can read a
+ * plain connection learns the secret.
+ */
 export function checkProtected(host: string, isEncrypted: boolean, secret: string | undefined): void {
   if (isLoopback(host)) return
   if (secret === undefined) throw new TypeError(`${host} is not a loopback address, so the option secret is required`)
@@ -51,6 +54,8 @@ export function provesSecret(header: string | undefined, secret: string): boolea
   return timingSafeEqual(digest(header ?? ""), digest(authorization(secret)))
 }
 
-/** The paths name the version of the protocol, and the member that the caller expects at this address. */
+/**
+ * The URL path for a client. Like `memberPath`, it names the protocol's version and the member that the caller expects.
+ */
 export const clientPath = (to: MemberId): string => `/v1/${to}/client`
 export const memberPath = (to: MemberId, from: MemberId): string => `/v1/${to}/member/${from}`

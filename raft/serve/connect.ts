@@ -48,13 +48,13 @@ export type MachineCalls<M extends AnyMachine> = {
 export interface Connection<M extends AnyMachine> {
   /** The commands and queries: `await connection.call.add(1)`. */
   readonly call: MachineCalls<M>
-  /** The same with another deadline or a signal: `await connection.with({ timeout_ms: 500 }).add(1)`. */
+  /** The same calls with another deadline or a signal: `await connection.with({ timeout_ms: 500 }).add(1)`. */
   with(options: CallOptions): MachineCalls<M>
   /** Gives up all open calls and closes the sockets, which otherwise keep the process running. */
   close(): void
 }
 
-/** The longest that Node's timers wait. */
+/** The longest delay that Node's timers support. */
 const timeout_ms_max = 2 ** 31 - 1
 
 /**

@@ -13,7 +13,7 @@ interface Unsent {
   readonly dropped: (() => void) | undefined
 }
 
-/** Above Raft's default limit for an entry. */
+/** The largest WebSocket message. It is above Raft's default limit for an entry. */
 export const message_bytes_max = 128 * 1024 * 1024
 const buffered_bytes_max = 16 * 1024 * 1024
 const unsent_max = 256
@@ -32,7 +32,7 @@ export class Link {
     this.#options = options
   }
 
-  /** `dropped` is called later if the message certainly never left. */
+  /** Sends a message, and connects first if needed. `dropped` is called later if the message was certainly not sent. */
   send(data: string | Uint8Array, dropped?: () => void): void {
     this.#socket ??= this.#open()
     const { readyState, bufferedAmount } = this.#socket
@@ -77,7 +77,10 @@ const refusals: Readonly<Record<string, string>> = {
   404: "the server at this address has another ID or other members",
 }
 
-/** A host that loses power closes nothing, and TCP would take minutes to notice. */
+/**
+ * Pings the peer, and closes the socket if it stays silent. A host that loses power closes nothing, and TCP would take
+ * minutes to notice.
+ */
 export function closeWhenSilent(socket: WebSocket): void {
   let silentRounds = 0
   const timer = setInterval(() => (++silentRounds > 2 ? socket.terminate() : socket.ping()), ping_ms).unref()

@@ -30,11 +30,13 @@ export interface ServeOptions {
   readonly members: Members
   /** Where this member keeps its database, `member-ID.db`. It is created if it is missing. */
   readonly folder: string
-  /** What members and clients must present, at least 16 characters. Required beyond loopback. */
+  /** The secret that members and clients must present, at least 16 characters. Required beyond loopback. */
   readonly secret?: string
   /** A second secret, which admits clients but not members. */
   readonly clientSecret?: string
-  /** Required if this member's address is `wss://`, as it must be beyond loopback. */
+  /**
+   * This member's certificate and key. Required if this member's address is `wss://`, as it must be beyond loopback.
+   */
   readonly tls?: TlsOptions
   /** The address to listen on, such as "0.0.0.0". Default: the host of this member's address. */
   readonly host?: string
@@ -48,9 +50,9 @@ export interface ServeOptions {
 
 /** A running member. */
 export interface MachineServer {
-  /** Its role, term and leader, and how far its log is. */
+  /** The member's role, term and leader, and the indexes of its log. */
   status(): RaftStatus
-  /** Why it cannot connect to other members or write to its disk, in sentences. Empty if all is well. */
+  /** Why the member cannot connect to other members or write to its disk, in sentences. Empty if all is well. */
   problems(): ReadonlyArray<string>
   /** Stops the member, and closes its port and its database. */
   close(): Promise<void>
@@ -94,7 +96,10 @@ export async function serve(machine: AnyMachine, options: ServeOptions): Promise
     return stopping
   }
 
-  /** After an error in the middle of a step, the state may differ from that of the other members. */
+  /**
+   * Runs `act`, and stops the member if it throws. After an error in the middle of a step, its state may differ from
+   * that of the others.
+   */
   function guard(act: () => void): void {
     if (stopping) return
     try {

@@ -22,9 +22,9 @@ export function takeSnapshot(state: State, index: Index, data: Uint8Array): void
 }
 
 /**
- * Index after which the entries up to `index` are kept: that of the tail, or an earlier one for a follower that gets a snapshot. It needs them afterwards;
- * without them it would get snapshots for ever while others write. While a snapshot travels, less than its size is written, unless the link
- * cannot carry the writes either: so more is never kept.
+ * The index after which a compaction keeps entries: `tail`, or an earlier one for a follower that is receiving a
+ * snapshot. That follower needs the entries afterwards, or it would get snapshots for ever while writes continue. No
+ * more than `bytes_max` is kept: a link that can keep up with the writes sends a snapshot before that much is written.
  */
 function neededAfter({ progress, now, timing, log }: State, index: Index, tail: Index, bytes_max: number): Index {
   let lowest = tail
@@ -41,7 +41,7 @@ function neededAfter({ progress, now, timing, log }: State, index: Index, tail: 
 export function announceSnapshot(state: State): void {
   const { log, limits, outbox } = state
   const entries = log.delivered - Math.max(log.snapshotIndex, state.snapshotDueAt)
-  // A log may always grow as large as the state: a snapshot is no cheaper than that.
+  // The log may always grow as large as the state, because a snapshot would be no cheaper until then.
   const bytes_max = Math.max(limits.snapshotInterval_bytes, log.snapshot?.data.length ?? 0)
   if (entries < limits.snapshotInterval_entries && (log.uncompactedBytes < bytes_max || entries <= 0)) return
   state.snapshotDueAt = log.delivered

@@ -8,32 +8,33 @@ interface ChunkInFlight {
 }
 
 /**
- * A snapshot that is being sent to a follower, which takes its chunks in order only. The first one goes alone, to see whether it is wanted; then as
- * many are in flight as the limits allow. If no answer brings news for about two round trips, everything from the last answer on is sent again.
+ * A snapshot that is being sent to a follower, which accepts chunks only in order. The first chunk is sent alone, to
+ * see whether the follower wants it. Then as many are in flight as the limits allow. If no reply shows progress for
+ * about two round trips, everything after the last reply's offset is sent again.
  */
 export class OutgoingSnapshot {
   readonly snapshot: Snapshot
   /** Bytes that the follower has. */
   offset = 0
-  /** Time of the last chunk. */
+  /** When the last chunk was sent. */
   sentAt = 0
-  /** What the last answer said. Lower than `offset` if the follower began anew, or if the answer is late. */
+  /** The offset in the last reply. It is lower than `offset` if the follower started again, or if the reply is late. */
   #answered = 0
   /** The next byte to send. */
   #next = 0
   #inFlight: ChunkInFlight[] = []
-  /** The follower takes what it gets. */
+  /** Whether the follower is accepting chunks, so that several may be in flight. */
   #isWanted = false
-  /** Time of the last answer with news, or of the last repetition. */
+  /** When a reply last showed progress, or sending last started again. */
   #newsAt = 0
-  /** How long to wait for news. */
+  /** How long to wait for progress before sending again. */
   #timeout_ms = 0
 
   constructor(snapshot: Snapshot) {
     this.snapshot = snapshot
   }
 
-  /** The chunks to send now: where each begins. */
+  /** Marks the chunks to send now as in flight, and returns their offsets. */
   take(now: number, limits: Pick<Limits, "snapshotChunk_bytes" | "snapshotInflight_max">): ReadonlyArray<number> {
     const size = this.snapshot.data.length
     const inFlight_max = this.#isWanted ? limits.snapshotInflight_max : 1
@@ -48,7 +49,7 @@ export class OutgoingSnapshot {
     return begins
   }
 
-  /** The follower says that it has the first `offset` bytes. Returns whether that is news. */
+  /** Records that the follower has the first `offset` bytes. Returns whether that is more than before. */
   answered(now: number, offset: number): boolean {
     this.#answered = Math.min(offset, this.snapshot.data.length)
     if (this.#answered <= this.offset) return false
@@ -62,11 +63,13 @@ export class OutgoingSnapshot {
     return true
   }
 
-  /** Without news for too long, goes back to what the follower said last, to send that again. Returns whether it did. */
+  /**
+   * Rewinds to the offset of the follower's last reply, if there was no progress for too long. Returns whether it did.
+   */
   goBack(now: number, { heartbeat_ms, election_ms_max }: Pick<Timing, "heartbeat_ms" | "election_ms_max">): boolean {
     const timeout_ms = Math.max(this.#timeout_ms, heartbeat_ms)
     if (now - this.#newsAt < timeout_ms) return false
-    // The link may be slower than was thought, or the follower busy with what it has.
+    // Wait longer next time: the link may be slower than estimated, or the follower may be busy.
     this.#timeout_ms = Math.max(timeout_ms, Math.min(2 * timeout_ms, election_ms_max))
     this.offset = this.#answered
     this.#next = this.#answered

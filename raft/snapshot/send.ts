@@ -25,7 +25,9 @@ export function handleSnapshotReply(state: State, from: MemberId, reply: Snapsho
     sendChunks(state, from, sending)
 }
 
-/** The follower refuses the snapshot as too large. resendChunks() tries again later, with the latest one. */
+/**
+ * Records that the follower refuses the snapshot as too large. resendChunks() tries again later, with the latest one.
+ */
 export function handleSnapshotRefused(state: State, from: MemberId, refused: SnapshotRefused): void {
   const progress = state.progress.get(from)
   if (progress === undefined) return

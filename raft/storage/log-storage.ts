@@ -4,15 +4,18 @@ import type { Entry, HardState, Index, Save, Snapshot } from "../types.ts"
 /** What a member needs after a restart (figure 2, "persistent state"). */
 export interface PersistentState {
   readonly hardState: HardState
-  /** Absent if none was ever saved. */
+  /** The latest snapshot, if one was ever saved. */
   readonly snapshot?: Snapshot | undefined
-  /** Consecutive. The first one follows the snapshot, or is one of the entries before it that are kept for slow followers. */
+  /**
+   * The log's entries, without gaps. The first one follows the snapshot, or is one of the earlier entries that are kept
+   * for slow followers.
+   */
   readonly entries: ReadonlyArray<Entry>
 }
 
 /** Storage of a member's persistent state. Implementations: MemoryLogStorage, and SqliteLogStorage in `@drydock/raft/sqlite`. */
 export interface LogStorage {
-  /** The durable state; of a new storage, initialHardState and no entries. */
+  /** Loads the durable state. A new storage returns initialHardState and no entries. */
   load(): PersistentState
   /**
    * Makes one save durable, all or nothing. Throws InvariantViolation, and changes nothing, if checkSave() does. After any other error, neither this
@@ -25,7 +28,7 @@ export interface LogStorage {
 export interface Extent {
   readonly firstIndex: Index
   readonly lastIndex: Index
-  /** 0 when there is no snapshot. */
+  /** The last index in the snapshot, or 0 if there is none. */
   readonly snapshotIndex: Index
 }
 

@@ -5,13 +5,13 @@ import type { PersistentState } from "./log-storage.ts"
 
 /** Result of recoverAlone(). */
 export interface Recovery {
-  /** To be saved to the survivor's storage before it starts. */
+  /** The save to write to the survivor's storage before it starts. */
   readonly save: Save
   /** The other members, which are removed and must never start again. */
   readonly removed: ReadonlyArray<MemberId>
-  /** Entries up to here were committed for certain. */
+  /** The last index that is known to have been committed. */
   readonly certain: Index
-  /** Later entries up to here become committed, whether they were before or not. */
+  /** The survivor's last index. All entries up to it become committed, whether they were before or not. */
   readonly kept: Index
   /** Writes that may be lost, in words for the user. */
   readonly mayBeLost: ReadonlyArray<string>

@@ -36,7 +36,10 @@ export interface ApplicationWrites {
 /** @deprecated Use ApplicationWrites. */
 export type Along = ApplicationWrites
 
-/** These parts of a snapshot are about as large as the WAL at an automatic checkpoint. */
+/**
+ * How many parts of a snapshot are written between checkpoints. Together they are about as large as the WAL at an
+ * automatic checkpoint.
+ */
 const partsPerCheckpoint = 4
 
 /**
@@ -57,11 +60,11 @@ export class SqliteLogStorage implements LogStorage {
   readonly #transaction: Transaction
   readonly #snapshots: SnapshotRows
   #state: StateRow
-  /** What the constructor has read, until the next save. */
+  /** The state that the constructor read, cached until the first load() or save. */
   #loaded: PersistentState | undefined
   /** The error after which it is unknown what is durable: nothing is saved until the file is opened again. */
   #broken: unknown
-  /** Calls of prepare(). */
+  /** How often prepare() was called. */
   #prepared = 0
 
   /** Opens or creates the database, and checks everything in it. */
@@ -118,7 +121,7 @@ export class SqliteLogStorage implements LogStorage {
     if (this.#broken !== undefined) throw this.#broken
     const before = this.#state
     let { hardState, extent } = before
-    // All are checked before the first is written.
+    // Check all saves before writing the first.
     for (const save of saves) {
       extent = checkSave(extent, save)
       hardState = save.hardState ?? hardState
@@ -126,7 +129,7 @@ export class SqliteLogStorage implements LogStorage {
     const applied = application?.applied ?? before.applied
     if (applied < before.applied || applied > extent.lastIndex)
       throw new InvariantViolation("what is applied goes back, or is not in the log", { applied, before, extent })
-    // What was applied was committed, so a member that starts again knows at least that.
+    // Applied entries are committed, so store at least that commit index for the next start.
     if (applied > hardState.commit) hardState = { ...hardState, commit: applied }
     const after = { saves: before.saves + 1, hardState, extent, applied }
     try {
@@ -152,7 +155,7 @@ export class SqliteLogStorage implements LogStorage {
     const { database } = this
     const checkpoint_pages = Number(database.pragma("wal_autocheckpoint", { simple: true }))
     try {
-      // The flush of the save makes these durable, too.
+      // Skip the flush here: that of the later save makes these parts durable too.
       database.pragma("synchronous = NORMAL")
       // SQLite ignores a failed flush in an automatic checkpoint. The next flush would succeed without the lost pages.
       database.pragma("wal_autocheckpoint = 0")
@@ -180,7 +183,10 @@ export class SqliteLogStorage implements LogStorage {
     return stored
   }
 
-  /** After a full disk or a lock, the next save may succeed. After other failures, it is unknown what is durable. */
+  /**
+   * Converts a failed write to a StorageError. After a full disk or a lock, the next save may succeed. After an I/O
+   * error or damage, it is unknown what is durable, so further saves are refused.
+   */
   #failed(error: unknown): unknown {
     const cause = { cause: error }
     const known =

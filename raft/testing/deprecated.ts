@@ -3,9 +3,7 @@ import type { ParseResult } from "./script.ts"
 import { ScriptedGroup } from "./scripted-group.ts"
 import { ScriptedNetwork } from "./scripted-network.ts"
 
-/*
- * Names of earlier releases. They do what today's names do.
- */
+/* Deprecated names from earlier releases. Each is an alias of the current name. */
 
 /** @deprecated Use PlayResult. */
 export type Played = PlayResult

@@ -7,7 +7,7 @@ import type { Entry } from "../types.ts"
 export class Disk {
   readonly #storage = new MemoryLogStorage()
   #writing: SaveOutput[] = []
-  /** Whether it writes only on command. */
+  /** Whether saves stay pending until the script's `save` command. */
   slow = false
 
   constructor({ hardState, entries }: PersistentState) {
@@ -41,7 +41,7 @@ export class Disk {
   }
 }
 
-/** A process's log in memory, as followed from its saves. */
+/** A copy of a process's log in memory, built from the saves that it outputs. */
 export class LogView {
   entries: ReadonlyArray<Entry>
 

@@ -19,7 +19,7 @@ export interface Process {
   readonly raft: Raft
   readonly log: LogView
   readonly machine: StateMachine
-  /** As last printed. */
+  /** The commit index that was last printed. */
   commit: Index
 }
 

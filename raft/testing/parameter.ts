@@ -40,7 +40,7 @@ export const both = <A, B>(a: Parameter<A>, b: Parameter<B>): Parameter<readonly
   },
 })
 
-/** Undefined if no word is left. */
+/** Makes a parameter optional: it is undefined if no word is left. */
 export const optional = <A>(a: Parameter<A>): Parameter<A | undefined> => ({
   usage: `[${a.usage}]`,
   read: (words, group) => (words.length === 0 ? good(undefined, words) : a.read(words, group)),

@@ -15,7 +15,7 @@ function start(id: number): void {
   processes.set(id, fork(server, [`${id}`, folder, `${port}`]))
 }
 
-/** Asks until there is an answer: an election takes about a second. */
+/** Repeats a request until it succeeds, because an election takes about a second. */
 async function request(id: number, path: string, init: RequestInit = {}): Promise<string> {
   for (;;) {
     const response = await fetch(`http://127.0.0.1:${port + id}/${path}`, init).catch(() => undefined)

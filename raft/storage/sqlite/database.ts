@@ -6,12 +6,12 @@ export interface Database {
   /** The path of the file. */
   readonly name: string
   prepare<Parameters extends unknown[] = unknown[]>(sql: string): Statement<Parameters>
-  /** A function that runs `act` within a transaction; `immediate` takes the write lock first. */
+  /** Returns a function that runs `act` within a transaction. Its `immediate` takes the write lock first. */
   transaction<Arguments extends unknown[], Result>(
     act: (...given: Arguments) => Result,
   ): ((...given: Arguments) => Result) & { immediate(...given: Arguments): Result }
   exec(sql: string): unknown
-  /** The rows, or with `simple` the first column of the first row. */
+  /** Runs a PRAGMA, and returns its rows, or with `simple` the first column of the first row. */
   pragma(source: string, options?: { readonly simple?: boolean }): unknown
   close(): unknown
 }
@@ -21,9 +21,9 @@ export interface Statement<Parameters extends unknown[] = unknown[]> {
   get(...parameters: Parameters): unknown
   all(...parameters: Parameters): unknown[]
   iterate(...parameters: Parameters): Iterable<unknown>
-  /** From now on rows are arrays rather than objects. */
+  /** Makes the statement return rows as arrays instead of objects. */
   raw(): this
-  /** From now on rows are the value of their first column. */
+  /** Makes the statement return only each row's first column. */
   pluck(): this
 }
 

@@ -4,20 +4,23 @@ import { openWithNode } from "./node-sqlite.ts"
 
 interface Found {
   readonly open?: OpenSqlite
-  /** Why the package cannot be used. */
+  /** Why better-sqlite3 cannot be loaded. */
   readonly missing?: string
 }
 
 let found: Found | undefined
 
-/** Opens with better-sqlite3, or where its native module cannot be loaded, with Node's own SQLite. Throws SqliteMissing where neither is there. */
+/**
+ * Opens a database with better-sqlite3, or with Node's own SQLite if that cannot be loaded. Throws SqliteMissing if
+ * neither is available.
+ */
 export const openSqlite: OpenSqlite = (path, options) => {
   found ??= find()
   if (found.open === undefined) throw new SqliteMissing(found.missing ?? "")
   return found.open(path, options)
 }
 
-/** Why there is no SQLite here, and what helps; undefined where it is. */
+/** The error that says why no SQLite can be loaded and how to get one, or undefined if one is available. */
 export function missingSqlite(): SqliteMissing | undefined {
   found ??= find()
   return found.open === undefined ? new SqliteMissing(found.missing ?? "") : undefined
@@ -50,7 +53,7 @@ function find(): Found {
   return open ? { open } : { missing }
 }
 
-/** better-sqlite3, whose native module is loaded only when the first database is opened. */
+/** Loads better-sqlite3. It opens a database as a test, because the native module is loaded only then. */
 function openWithPackage(module: string): OpenSqlite {
   const Sqlite: new (path: string, options?: OpenOptions) => Database = createRequire(import.meta.url)(module)
   new Sqlite(":memory:").close()

@@ -1,13 +1,16 @@
 import { sqliteCodeOf } from "./node-sqlite.ts"
 
 /**
+ * Why a storage failed.
  * - full: no room on the disk.
  * - read-only: the file, its folder or its file system cannot be written.
  * - locked: another process has the file.
- * - sealed: what is stored is sealed, and the key is missing or another one.
- * - damaged: what is stored is not what was saved. Acknowledged entries may be gone: this member must not continue with it.
+ * - sealed: what is stored is sealed, and the key is missing or wrong.
+ * - damaged: what is stored is not what was saved. Acknowledged entries may be gone: this member must not continue with
+ *   it.
  * - newer: a later release of this package wrote it.
- * - failed: the disk or the file system refused in another way. What is durable is not known until the file is opened again.
+ * - failed: the disk or the file system refused in another way. What is durable is not known until the file is opened
+ *   again.
  */
 export type StorageFault = "full" | "read-only" | "locked" | "sealed" | "damaged" | "newer" | "failed"
 
@@ -18,7 +21,7 @@ export class StorageError extends Error {
   readonly fault: StorageFault
   /** Path of the database. */
   readonly path: string
-  /** What is wrong, without what to do: for programs that know a way of their own. */
+  /** What is wrong, without the advice, for programs that give their own. */
   readonly detail: string
 
   constructor(fault: StorageFault, path: string, detail: string, options?: ErrorOptions) {

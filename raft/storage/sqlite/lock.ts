@@ -13,7 +13,7 @@ export function lockBeside(path: string): Database {
     return locked(file)
   } catch (error) {
     if (sqliteCodeOf(error) !== "SQLITE_NOTADB") throw error
-    // It holds nothing, so there is nothing in it to be damaged.
+    // The lock file holds no data, so a damaged one can simply be emptied.
     truncateSync(file)
     return locked(file)
   }

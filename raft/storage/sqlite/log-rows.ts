@@ -15,13 +15,15 @@ export interface LogRows {
   /** Deletes the entries from `from` on. */
   truncate(from: Index): void
   /**
-   * Deletes rows that end before `first`, the oldest first: about `bytes` of them, and at least one. What is left counts for nothing, and is for
-   * the next call: a whole log at once would keep the process from its heartbeats.
+   * Deletes rows that end before `first`, oldest first: about `bytes` of them, and at least one. The rest are ignored
+   * by readers and left for the next call, because deleting a whole log at once would delay heartbeats.
    */
   dropBefore(first: Index, bytes: number): void
 }
 
-/** Largest row, except for a single entry: truncation within a row rewrites it. */
+/**
+ * The size limit of a row, unless it has a single entry. Rows are kept small because truncating within one rewrites it.
+ */
 const row_bytes_max = 256 * 1024
 
 /** Most rows that are deleted at a time, however small they are. */
@@ -76,7 +78,7 @@ export function logRowsOf(database: Database, sealing: Sealing | undefined): Log
   }
 }
 
-/** The entries of a row, or what is wrong with them. */
+/** Decodes the entries of a row. Returns a description of the damage if they cannot be read. */
 export function entriesOf(stored: unknown, sealing: Sealing | undefined): ReadonlyArray<Entry> | string {
   const frame = stored instanceof Uint8Array ? openFrame(stored, sealing) : undefined
   if (frame === undefined) return "no frame, or cannot be unsealed"

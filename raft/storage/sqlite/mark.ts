@@ -58,7 +58,7 @@ export class Mark {
     try {
       writeSync(this.#file, textOf(saves), 0, "latin1")
     } catch {
-      // The database tells whether the disk is well.
+      // Ignored: the database's own writes report a failing disk.
     }
   }
 

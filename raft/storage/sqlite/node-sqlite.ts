@@ -12,7 +12,7 @@ interface StatementSync {
   run(...parameters: unknown[]): { readonly changes: number | bigint }
   get(...parameters: unknown[]): Row | undefined
   iterate(...parameters: unknown[]): Iterable<Row>
-  /** Since Node 22.16. */
+  /** Exists since Node 22.16. */
   setReturnArrays?(enabled: boolean): void
 }
 
@@ -32,7 +32,7 @@ export function openWithNode(): OpenSqlite | undefined {
 
 function load(): NodeSqlite | undefined {
   const { emitWarning } = process
-  // Node 22 calls the module experimental, on standard error.
+  // Silence the warning of Node 22 that the module is experimental.
   process.emitWarning = () => undefined
   try {
     return createRequire(import.meta.url)("node:sqlite") as NodeSqlite
@@ -79,7 +79,7 @@ class NodeDatabase implements Database {
     })
   }
 
-  /** SQLite may have done it already, after a full disk for example. */
+  /** Rolls back the transaction, unless SQLite already has, as it may after a full disk. */
   #rollBack(): void {
     try {
       this.#database.exec("ROLLBACK")
@@ -142,7 +142,7 @@ class NodeStatement<Parameters extends unknown[]> implements Statement<Parameter
   }
 }
 
-/** Names of SQLite's result codes that say something of the disk or of other processes. */
+/** The names of SQLite's result codes that concern the disk or other processes. */
 const names: Readonly<Record<number, string>> = {
   2: "SQLITE_INTERNAL",
   3: "SQLITE_PERM",
@@ -162,7 +162,7 @@ const names: Readonly<Record<number, string>> = {
   8458: "SQLITE_IOERR_CORRUPTFS",
 }
 
-/** The name of SQLite's result code, as better-sqlite3 gives it, whichever threw the error; undefined for other errors. */
+/** The name of an error's SQLite result code, such as SQLITE_FULL, from either driver. Undefined for other errors. */
 export function sqliteCodeOf(error: unknown): string | undefined {
   if (!(error instanceof Error && "code" in error && typeof error.code === "string")) return undefined
   if (error.code.startsWith("SQLITE_")) return error.code

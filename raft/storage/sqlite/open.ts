@@ -58,8 +58,8 @@ function openLocking(
 }
 
 /**
- * The last process ended during a save, or its flush failed. The save can be read, but perhaps only from the kernel's cache, and the member
- * is about to acknowledge it. A checkpoint writes it again.
+ * Writes the last save again with a checkpoint, after the last process exited during it or its flush failed. The save
+ * may be only in the kernel's cache, and the member is about to acknowledge it.
  */
 function flushLastSave(database: Database): void {
   try {
@@ -70,11 +70,11 @@ function flushLastSave(database: Database): void {
   }
 }
 
-/** SQLite's default, which is 1,000 pages of 4 KiB. */
+/** The WAL's size at an automatic checkpoint. This is SQLite's default of 1,000 pages of 4 KiB. */
 const checkpoint_bytes = 4_096_000
 
 function configure(database: Database, path: string): void {
-  // Each save rewrites several whole pages, however small its entries are. An existing database keeps its page size.
+  // Small pages, because each save rewrites several whole ones. An existing database keeps its page size.
   database.pragma("page_size = 2048")
   const mode = database.pragma("journal_mode = WAL", { simple: true })
   // Without WAL, every commit would take several flushes, and readers would stop the member.

@@ -48,7 +48,7 @@ function readEntries(
         damage: `entries ${first} to ${last} of its log are entries ${found[0]?.index} to ${found.at(-1)?.index}`,
       }
     for (const entry of found) {
-      // Dropped, but in one row with what was not.
+      // This entry is compacted, but shares its row with entries that are not.
       if (entry.index < firstIndex) continue
       if (entry.index !== expected)
         return { damage: `its log has entry ${entry.index} where entry ${expected} must be` }

@@ -3,14 +3,16 @@ import type { Database } from "./database.ts"
 /** Version of the tables, in SQLite's user_version. */
 export const schemaVersion = 2
 
-// raft_state: one row, checksummed over all its columns, with what must hold of the other tables. `saves` counts transactions;
-// `applied_index` is up to where the application's own tables go.
-// raft_log: entries that were saved together are one row: a frame of the codec, with their indexes, terms and a checksum in it; or such a frame
-// sealed (sealing.ts). Entries before first_index of raft_state count for nothing: they are in a row with later ones, or not deleted yet.
-// raft_snapshot: at most one row; the metadata are a frame, the checksum of the data as they are stored stands beside them. Large data are in
-// raft_snapshot_parts instead, from first_part to last_part; other parts there are of a former snapshot, or of one that is not complete yet.
-// raft_seal: one row once anything is sealed: a known text, sealed, which tells a wrong key from damage.
-/** Of version 1. */
+// raft_state: one row with the hard state and the extent of the other tables, checksummed over all its columns. `saves`
+// counts transactions. `applied_index` is the last entry that is applied in the application's own tables.
+// raft_log: one row for entries that were saved together. It holds a frame of the codec, with their indexes, terms and
+// a checksum, which may be encrypted (sealing.ts). Entries before the first_index of raft_state are ignored: they share
+// a row with later ones, or are not deleted yet.
+// raft_snapshot: at most one row, with the metadata as a frame, and the data with its checksum as stored. Large data is
+// in raft_snapshot_parts instead, from first_part to last_part. Other parts belong to a former or an incomplete
+// snapshot.
+// raft_seal: one row once anything is encrypted. It holds a known text, encrypted, which tells a wrong key from damage.
+/** The tables of version 1, to which `migrations` are then applied. */
 const tables = `
   CREATE TABLE raft_state (
     id INTEGER PRIMARY KEY CHECK (id = 1),
@@ -37,7 +39,7 @@ const tables = `
   CREATE TABLE raft_seal (id INTEGER PRIMARY KEY CHECK (id = 1), box BLOB NOT NULL) STRICT;
 `
 
-/** What brings tables of a version to the next one. */
+/** The SQL that upgrades the tables from each version to the next. */
 const migrations: ReadonlyMap<number, string> = new Map([
   [
     1,
@@ -49,7 +51,7 @@ const migrations: ReadonlyMap<number, string> = new Map([
 
 /** Creates the tables in a new database, and brings older ones up to date. Returns the version that was found, 0 for a new one. */
 export function migrate(database: Database): number {
-  // Takes the write lock in any case: better refused now than at the first vote.
+  // Always take the write lock: it is better to be refused now than at the first vote.
   return database
     .transaction(() => {
       const found = Number(database.pragma("user_version", { simple: true }))

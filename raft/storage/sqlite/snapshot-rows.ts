@@ -5,34 +5,34 @@ import type { Database } from "./database.ts"
 import type { Sealing } from "./sealing.ts"
 
 /**
- * Larger snapshots are stored in parts of this size: each is written in some ten milliseconds, and SQLite takes no value above a billion
- * bytes.
+ * Larger snapshots are stored in parts of this size. Each is written in about ten milliseconds, and SQLite accepts no
+ * value above a billion bytes.
  */
 export const part_bytes = 1024 * 1024
 
-/** Parts that nobody needs any more, deleted at a time. */
+/** The most obsolete parts that are deleted at a time. */
 const deleted_max = 4
 
-/** Parts in raft_snapshot_parts, by their IDs, both included. */
+/** An inclusive range of IDs in raft_snapshot_parts. */
 interface Parts {
   readonly first: number
   readonly last: number
 }
 
-/** A snapshot whose parts are written ahead of the save that brings it. */
+/** A snapshot whose parts are written ahead of the save that contains it. */
 interface Prepared extends Parts {
   readonly data: Uint8Array
   /** Bytes in the parts so far. */
   readonly written: number
 }
 
-/** The rows of the snapshot. */
+/** Changes to the snapshot's rows. */
 export interface SnapshotRows {
   /** Writes a part of a snapshot ahead, or deletes parts of former ones, within a transaction. Returns whether anything is left to do. */
   prepare(data: Uint8Array): boolean
   /** Replaces the snapshot, within a transaction, and writes what is not prepared. */
   replace(snapshot: Snapshot): void
-  /** The transaction was rolled back: what it wrote is gone. */
+  /** Forgets the prepared parts, after their transaction was rolled back. */
   forget(): void
 }
 
@@ -94,7 +94,7 @@ export function snapshotRowsOf(database: Database, sealing: Sealing | undefined)
   }
 }
 
-/** The snapshot, or what is wrong with it. */
+/** Reads the snapshot, if there is one. Returns a description of the damage if it cannot be read. */
 export function readSnapshot(database: Database, sealing: Sealing | undefined): Snapshot | string | undefined {
   const row = database
     .prepare("SELECT metadata, data_checksum, sealed, data, first_part, last_part FROM raft_snapshot")

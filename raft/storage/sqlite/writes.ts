@@ -16,7 +16,7 @@ export type Transaction = (
   writeApplication: (() => void) | undefined,
 ) => void
 
-/** How much of the log's outdated rows each save deletes at least: a few milliseconds. */
+/** How many bytes of compacted rows each save may delete, or more if it wrote more. This takes a few milliseconds. */
 const dropped_bytes = 4 * 1024 * 1024
 
 /** Prepares the transaction of saveAll(): the saves, the state row after them, and the application's writes. */
@@ -29,7 +29,7 @@ export function transactionOn(database: Database, sealing: Sealing | undefined, 
     if (truncateFrom !== undefined) log.truncate(truncateFrom)
   }
 
-  /** Appends the entries of several saves together, as far as possible. Returns the bytes that the log has more. */
+  /** Writes several saves, and appends their entries together where possible. Returns the bytes added to the log. */
   function writeAll(saves: ReadonlyArray<Save>): number {
     let entries: ReadonlyArray<Entry> = []
     let bytes = 0
@@ -47,7 +47,7 @@ export function transactionOn(database: Database, sealing: Sealing | undefined, 
   const transaction = database.transaction<Parameters<Transaction>, void>((saves, after, writeApplication) => {
     if (!writeState(after)) throw new ForeignWriteError("another process has written to raft_state")
     const written = writeAll(saves)
-    // At least as much as was written: so the next compaction finds nothing left of this one.
+    // Delete at least as much as was written, so that one compaction is finished before the next.
     log.dropBefore(after.extent.firstIndex, Math.max(written, dropped_bytes))
     writeApplication?.()
   })

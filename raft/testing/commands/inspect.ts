@@ -40,7 +40,7 @@ export const lookCommands: Readonly<Record<string, Command>> = {
   }),
 }
 
-/** Without names: all members. */
+/** Prints what `show` returns for each named member, or for all members if none is named. */
 function each(
   group: ScriptedGroup,
   named: ReadonlyArray<Member>,

@@ -66,7 +66,7 @@ export const requestCommands: Readonly<Record<string, Command>> = {
 
 type Call = Parameters<ScriptedGroup["call"]>[2]
 
-/** Prints a refusal. */
+/** Makes a request of a member, and prints the reason if it is refused. */
 function ask(group: ScriptedGroup, { member, process }: Running, what: string, make: Call): void {
   const result = group.call(member, process, make)
   if (!("error" in result)) return
