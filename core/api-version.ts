@@ -1,4 +1,7 @@
-/** Which of two API levels ("1.41") is higher: below 0 when it is `b`. */
+/**
+ * Compares two versions, such as the API level "1.41". The result is negative if `b` is higher, and 0 if they are
+ * equal.
+ */
 export function compareVersions(a: string, b: string): number {
   const left = a.split(".").map(Number)
   const right = b.split(".").map(Number)
@@ -17,7 +20,7 @@ export interface ApiRange {
   readonly minApiVersion: string
 }
 
-/** From which release of Docker on; newest first. */
+/** The API range of each Docker release that changed it, newest first. */
 const ranges: ReadonlyArray<readonly [release: string, range: ApiRange]> = [
   ["29.6", { apiVersion: "1.55", minApiVersion: "1.40" }],
   ["29.3", { apiVersion: "1.54", minApiVersion: "1.40" }],
@@ -25,6 +28,6 @@ const ranges: ReadonlyArray<readonly [release: string, range: ApiRange]> = [
   ["29.0", { apiVersion: "1.52", minApiVersion: "1.44" }],
 ]
 
-/** Undefined before Docker 29. */
+/** The API levels that a release of Docker serves, or undefined before Docker 29. */
 export const apiRangeOf = (release: string): ApiRange | undefined =>
   ranges.find(([since]) => atLeast(release, since))?.[1]

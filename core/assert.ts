@@ -1,8 +1,9 @@
 import { InvariantViolation } from "./errors.ts"
 
 /**
- * For a fact without which the code cannot go on. If it could, use `checkInvariant` of store/assertions.ts, which
- * never stops a rollback. `message` says what is wrong, and is shown to users: it must not have secrets.
+ * Throws InvariantViolation unless a fact holds that the code cannot continue without. If it could continue, use
+ * `checkInvariant` of store/assertions.ts, which never stops a rollback. `message` says what is wrong. Users see it, so
+ * it must not contain secrets.
  */
 export function assert(holds: boolean, message: string, state?: unknown): asserts holds {
   if (!holds) throw new InvariantViolation(message, state)

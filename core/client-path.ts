@@ -5,7 +5,10 @@ import { type ClientPath, isWindows, resolve } from "./platform/path.ts"
 /** Whether this is Windows, and the path begins with a drive or a share. */
 export const isOnDrive = (path: ClientPath): boolean => isWindows && !path.startsWith("/") && isWindowsAbsolute(path)
 
-/** A relative path is joined to the directory and cleaned. One that begins with a slash stays as written: it may be a node's. */
+/**
+ * Resolves a relative path against the directory, and cleans it. A path that begins with a slash stays as written,
+ * because it may be on a node.
+ */
 export function absolutePath(directory: ClientPath, path: ClientPath): ClientPath {
   if (path.startsWith("/")) return path
   if (isWindows && isOnDrive(directory)) return resolve(directory, path)
@@ -13,7 +16,10 @@ export function absolutePath(directory: ClientPath, path: ClientPath): ClientPat
   return joined
 }
 
-/** As archives, patterns and containers need it. Only on Windows is a backslash a separator. */
+/**
+ * The path with forward slashes, as archives, patterns and containers need it. A backslash is a separator only on
+ * Windows.
+ */
 export const withSlashes = (path: ClientPath): string => (isWindows ? path.replaceAll("\\", "/") : path)
 
 /** The variable that names the folder `~`. */

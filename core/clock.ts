@@ -12,7 +12,7 @@ export interface ClockState {
   readonly wallOffset: Millis
   /** How long the process did not run, in total: it was paused, suspended or starved. */
   readonly paused_ms: Millis
-  /** Added to the interval of heartbeats. Only a simulation sets it, on all hosts at once, while it skips quiet time. */
+  /** Extra time between heartbeats. Only a simulation sets it, on all hosts at once, while it skips quiet time. */
   readonly heartbeatSlack_ms?: Millis
 }
 
@@ -25,7 +25,9 @@ export interface ClockChange {
   readonly heartbeatSlack_ms?: Millis
 }
 
-/** Returns a function that reports each change of the state once, starting with an offset that is there already. */
+/**
+ * Returns a function that reports each change of the state once, starting with any offset that the clock already has.
+ */
 export function clockChanges(read: () => ClockState): () => ClockChange | undefined {
   let known: ClockState = { wallOffset: 0, paused_ms: read().paused_ms, heartbeatSlack_ms: 0 }
   return () => {

@@ -5,7 +5,7 @@ import { type ContainerPath, cleanPath } from "./go/path.ts"
 export const containerPath = (folder: ContainerPath, path: ContainerPath = ""): ContainerPath =>
   cleanPath(path.startsWith("/") ? path : `/${folder}/${path}`)
 
-/** A path from a folder; undefined if it is not within that folder. */
+/** The path relative to the folder, or undefined if it is not within that folder. */
 export function belowInContainer(folder: ContainerPath, path: ContainerPath): string | undefined {
   const prefix = containerPath(folder).replace(/\/?$/, "/")
   const whole = containerPath(path)

@@ -9,10 +9,13 @@ export type NextDue = (after: Instant) => Instant
 
 const fieldNames = ["minute", "hour", "day of the month", "month", "day of the week"]
 
-/** The library also takes seconds, names and `5/10`, which Compose does not promise. */
+/** One item of a cron field. The library also accepts seconds, names and `5/10`, but Compose does not promise those. */
 const listItem = /^(\d+|(\*|\d+-\d+)(\/\d+)?)$/
 
-/** The library refuses a step of a whole hour or day. A longer one stays refused, because no cron keeps its interval. */
+/**
+ * Steps of a whole hour and a whole day, which the library refuses and `fieldsOf` rewrites as "0". Longer steps stay
+ * refused, because no cron keeps their interval.
+ */
 const wholeSteps = ["*/60", "*/24"]
 
 const fieldsOf = (expression: string): ReadonlyArray<string> =>
@@ -40,8 +43,8 @@ export const isTimeZone = (name: string): boolean =>
   /^[a-z]/i.test(name) && Result.isSuccess(Cron.parse("* * * * *", name))
 
 /**
- * When daylight saving time changes, a time that is left out is due an hour later, and one that is repeated is due
- * once. As in Vixie's cron, an expression for every hour goes on through the repeated hour.
+ * Parses a cron expression in a time zone. When daylight saving time changes, a skipped time is due an hour later, and
+ * a repeated one is due once. As in Vixie cron, an expression for every hour continues through the repeated hour.
  */
 export function parseSchedule(expression: string, zone = "UTC"): Result.Result<NextDue, string> {
   const error = cronError(expression)
@@ -60,10 +63,10 @@ export function parseSchedule(expression: string, zone = "UTC"): Result.Result<N
   })
 }
 
-/** These mean what their users expect, also in summer. */
+/** Time zone abbreviations that mean what users expect, also in summer. */
 const plainAbbreviations = ["UTC", "UCT", "GMT", "CET", "EET", "MET", "WET"]
 
-/** The zone that Node uses for an abbreviation, which is often another than the user means: BST is Bangladesh. */
+/** The zone that Node uses for an abbreviation, which is often not the one that the user means: BST is Bangladesh. */
 export function zoneOfAbbreviation(name: string): string | undefined {
   if (!/^[a-z]{3}$/i.test(name) || plainAbbreviations.includes(name.toUpperCase()) || !isTimeZone(name))
     return undefined

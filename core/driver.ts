@@ -4,11 +4,14 @@ import { type StateMachine, type Wake, wake } from "./state-machine.ts"
 /** What StateMachineDriver needs from its surroundings: a clock, one timer, and the execution of outputs. */
 export interface DriverOptions<Input, Output> {
   readonly now: () => Instant
-  /** Executes one output. May give new inputs, at once or later; those given at once are queued. */
+  /** Executes one output. It may pass new inputs, at once or later. Those passed at once are queued. */
   readonly execute: (output: Output) => void
-  /** Replaces the only timer; undefined: none. When it fires, call wake(). */
+  /** Sets the driver's one timer, or cancels it with undefined. When it fires, call wake(). */
   readonly setAlarm: (at: Instant | undefined) => void
-  /** Asked after each reading of `now`: an input that has to come before the next one, such as a change of the clock. */
+  /**
+   * Returns an input that must come before the next one, such as a change of the clock. It is called after each reading
+   * of `now`.
+   */
   readonly urgent?: () => NoInfer<Input> | undefined
   /** Receives each step before its outputs are executed. */
   readonly observe?: (now: Instant, input: Input | Wake, outputs: ReadonlyArray<Output>) => void

@@ -1,15 +1,18 @@
 /*
- * Finds the line of a log that says why its program has ended. That is rarely the last one: runtimes print a stack trace
- * below it, and servers report their shutdown. The signs are those that most programs share, and none names a program.
+ * Finds the line of a log that says why its program exited. That is rarely the last one: runtimes print a stack trace
+ * below it, and servers report their shutdown. The patterns are those that most programs share, and none is for one
+ * program.
  */
 
-/** An error that is followed by more statements than this was survived. */
+/**
+ * How many of the last statements are searched. A program that logged more than this after an error has survived it.
+ */
 const statements_max = 25
 
-/** So many other statements may stand between an error and the one that it has led to. */
+/** The most other statements between an error and the one that it caused. */
 const gap_max = 2
 
-/** Lines that are quoted together, if an error is only their heading. */
+/** How many lines are quoted together when an error is only their heading. */
 const continued_max = 4
 
 const errorLevel = /(?<![\w/.-])(?:fatal|panic|emerg|crit|critical|severe|error|err|exception)(?![\w/-]|\.\w)/i
@@ -17,37 +20,40 @@ const otherLevel =
   /(?<![\w/.-])(?:(?:[Ii]nfo|[Dd]ebug|[Nn]otice|[Nn]ote|[Ww]arn(?:ing)?)(?=["\]:]| +\w+=|\t)|(?:INFO|DEBUG|TRACE|NOTICE|WARN(?:ING)?)\b|(?:LOG|DETAIL|HINT|STATEMENT):)/
 const exception = /\w(?:Error|Exception)(?::| \[|$)/
 
-/** What the system has refused, or what is damaged. Other errors follow from these. */
+/** Matches a refusal by the system, or damaged data. Other errors are consequences of these. */
 const rootCause =
   /\bE(?:ACCES|ADDRINUSE|CONN[A-Z]+|MFILE|NOENT|NOSPC|NOTFOUND|PERM|ROFS|TIMEDOUT)\b|(?:[Pp]ermission denied|not permitted|[Cc]onnection refused|already in use|[Nn]o such (?:file|host)|[Nn]o space|[Rr]ead-only file|out of memory|[Tt]oo many|corrupt)/
-/** Not as the name of a counter that is zero. */
+/** Matches words that give a reason, except as the name of a counter that is zero. */
 const cause =
   /\b(?:unknown|unrecogni[sz]ed|invalid|illegal|unexpected|unsupported|incompatible|undefined|missing|required|denied|refused|expired|timed out|not (?:found|set|defined|exist|allowed|supported)|must|cannot|can't|could not|couldn't|unable to|failed to(?! (?:boot|start)\W*$))\b(?![:=] ?0(?!\.?\w))/i
 
-/** A program says that it ends, or where the reason is. */
+/** Matches a line that only says that the program exits, or where to find the reason. */
 const farewell =
   /\b(?:abort|exit|shut(?:ting)? ?down|terminat|giving up|failed to (?:boot|start)|contains errors|(?:see|check) .{0,80}\blogs?\b|log of)/i
 
-/** Frames, the fields of an error, and what runtimes print around them. */
+/** Matches the lines of a stack trace: frames, the fields of an error, and what runtimes print around them. */
 const trace =
   /^(?:\s|[}\])]+[;,]?$|#\d+ |\d+: 0x|goroutine \d+ \[|Node\.js v\d|Emitted 'error' event .*at:$|(?:Stack trace|Traceback \(.*\)):$)/
 
-/** The line above one of these names its function. */
+/** Matches a source location in a Go stack trace. The line above it names the function. */
 const sourceLine = /^\t\S+:\d+(?: \+0x\w+)?$/
 
-/** An error's cause, which is indented like its frames. */
+/** Matches an error's nested cause, which is indented like its frames. */
 const nestedError = /^\s+(?:\[cause\]: )?[\w.$]*(?:Error|Exception): /
 
 const timestamp =
   /^\[?\d{4}[-/]\d\d[-/]\d\d[T ] ?\d?\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d| [A-Z]{3}(?= \[))?\]? +/
 
-/** The target of a request, and the end of a line of an access log. A visitor may ask for /missing?show=error. */
+/**
+ * Matches text that a visitor controls: the target of a request, and the end of an access log's line. It is ignored,
+ * because a visitor may request /missing?show=error.
+ */
 const visitorsWords = /(?<=\b[A-Z]{3,7} +"?)\/[^\s:]*(?= HTTP\/|"| [1-5]\d\d\b|$)|(?<=HTTP\/[\d.]{1,3}" \d{3}) .*/g
 
 /** A line that is no part of a stack trace. */
 interface Statement extends ErrorLine {
   readonly isError: boolean
-  /** An uncaught error is what has ended the program, whatever came before. */
+  /** Whether a stack trace is next to this error. An uncaught error is what ended the program, whatever came before. */
   readonly hasTrace: boolean
 }
 
@@ -55,11 +61,17 @@ export interface ErrorLine {
   readonly text: string
   /** The index of the line, or of the first of them. */
   readonly at: number
-  /** The program itself calls it an error. A mere word such as "cannot" is enough only in the log of one that has ended. */
+  /**
+   * Whether the program itself calls the line an error. A mere word such as "cannot" is enough only if the program has
+   * exited.
+   */
   readonly isMarked: boolean
 }
 
-/** If no line looks like an error, it is the last statement. `lines` has no empty ones. */
+/**
+ * The line that best explains a program's exit, or the last statement if none looks like an error. `lines` must have no
+ * empty ones.
+ */
 export function errorLineOf(lines: ReadonlyArray<string>): ErrorLine | undefined {
   const statements = statementsOf(lines).slice(-statements_max)
   const errors = lastErrorsOf(statements)
@@ -94,7 +106,7 @@ function statementsOf(lines: ReadonlyArray<string>): ReadonlyArray<Statement> {
   })
 }
 
-/** The level that comes first in a line is its own. */
+/** Whether the line has an error level or names an exception. If it has several levels, the first one counts. */
 function isMarkedAsError(text: string): boolean {
   const error = text.search(errorLevel)
   const other = text.search(otherLevel)
@@ -122,7 +134,7 @@ const saysWhy = ({ text, hasTrace }: Statement): boolean =>
 
 const isHeading = (text: string): boolean => /(?::|\*\*\*|===)$/.test(text)
 
-/** An error that does not say why: the reason is in the line before it, or in those below it. */
+/** Explains an error that gives no reason itself, with the line before it or with those below it. */
 function withNeighbours(statements: ReadonlyArray<Statement>, error: Statement): ErrorLine {
   const index = statements.indexOf(error)
   const before = statements[index - 1]
@@ -131,7 +143,10 @@ function withNeighbours(statements: ReadonlyArray<Statement>, error: Statement):
   return isHeading(error.text) ? { ...error, text: texts.join(" ") } : error
 }
 
-/** Without its time, which would fill the room on a screen. Of a line of JSON: the level, the message and the error. */
+/**
+ * A line's message without its timestamp, which would fill a screen's row. For a JSON line: its level, message and
+ * error.
+ */
 function messageOf(line: string): string {
   const fields = fieldsOf(line)
   const texts = (...keys: ReadonlyArray<string>): ReadonlyArray<string> =>

@@ -1,6 +1,6 @@
 /**
- * A pattern for the forms of ECMA-48. A string that is never terminated stays as text, so that it cannot hide the rest
- * of a line.
+ * A regular expression's source for the escape sequences of ECMA-48. A control string that is never terminated stays as
+ * text, so that it cannot hide the rest of a line.
  */
 export const escapeSequence: string = [
   String.raw`\x1b\[[0-?]*[ -/]*[@-~]`,

@@ -1,12 +1,15 @@
 import { drydockVersion } from "./version.ts"
 
-/** Which format data have, and which release wrote them, where they say so (0.3.0 and later). */
+/** The format of stored data, and the release that wrote it. Releases before 0.3.0 do not record themselves. */
 export interface Written {
   readonly format: number
   readonly release?: unknown
 }
 
-/** Why this release does not touch data of a later one, and the way out. `format`: the newest that this one reads. */
+/**
+ * The error message for data that a later release wrote, with the remedy. `format` is the newest that this release
+ * reads.
+ */
 export function newerDataMessage(what: string, found: Written, format: number): string {
   const writer = typeof found.release === "string" ? `Drydock ${found.release}` : "a later release of Drydock"
   return (
@@ -15,7 +18,7 @@ export function newerDataMessage(what: string, found: Written, format: number): 
   )
 }
 
-/** Data of a later release. */
+/** Thrown for data in a format of a later release. */
 export class NewerDataError extends Error {
   override readonly name = "NewerDataError"
   readonly facts: Parameters<typeof newerDataMessage>

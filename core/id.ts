@@ -10,7 +10,7 @@ export function newId(random: Random): string {
   // A 128-bit number has a first digit below "g".
   const codes = [digits.charCodeAt(random.int(16))]
   while (codes.length < idLength) codes.push(digits.charCodeAt(random.int(36)))
-  // A string that is added up stays a tree of its parts.
+  // Build the string at once: V8 would keep a concatenated one as a tree of its parts.
   return String.fromCharCode(...codes)
 }
 

@@ -1,6 +1,6 @@
 const isFamiliar = /^[\w.-]+:[\w.-]+$/
 
-/** Without what Docker Hub's names may leave out: "docker.io/library/nginx" is "nginx". */
+/** Removes the optional prefixes of a Docker Hub name: "docker.io/library/nginx" becomes "nginx". */
 export const withoutHub = (name: string): string =>
   name.replace(/^(?:index\.)?docker\.io\//, "").replace(/^library\/(?=[^/]+$)/, "")
 
@@ -22,7 +22,7 @@ export function fullName(image: string): string {
   return `docker.io/${name.includes("/") ? "" : "library/"}${name}`
 }
 
-/** "docker.io" for "nginx", and "registry:5000" for "registry:5000/web". */
+/** The registry of an image: "docker.io" for "nginx", and "registry:5000" for "registry:5000/web". */
 export const registryHost = (image: string): string => fullName(image).replace(/\/.*/, "")
 
 export function repositoryOf(image: string): string {
@@ -62,7 +62,7 @@ export function displayName(image: string): string {
   return withoutHub(bare)
 }
 
-/** "registry:5000/web:2" is "registry:5000/web" with the tag "2". */
+/** Splits off an image's tag: "registry:5000/web:2" gives "registry:5000/web" and "2". */
 export function splitTag(image: string): readonly [name: string, tag: string | undefined] {
   const [, name = image, tag] = /^(.*):([^:/]+)$/.exec(image) ?? []
   return [name, tag]

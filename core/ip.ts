@@ -8,7 +8,7 @@ export interface Cidr {
   readonly prefix: number
 }
 
-/** Undefined for what is no address; IPv4 has four decimal parts, IPv6 no zone. */
+/** Parses an IP address, or returns undefined. IPv4 must have four decimal parts, and IPv6 no zone. */
 export function parseAddress(text: string): Address | undefined {
   // ipaddr.js checks a text by throwing and catching, which is slow. Names and empty texts do not get that far.
   if (/^[\d.]{7,15}$/.test(text)) return ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : undefined
@@ -28,13 +28,13 @@ export function parseCidr(text: string): Cidr | undefined {
   return address && prefix <= address.toByteArray().length * 8 ? { address, prefix } : undefined
 }
 
-/** The network's first address: what is beyond its prefix is zero. */
+/** The network's first address, in which all bits beyond the prefix are zero. */
 const firstAddress = ({ address, prefix }: Cidr): Address =>
   ipaddr.fromByteArray(
     address.toByteArray().map((byte, i) => byte & (0xff << (8 - Math.min(8, Math.max(0, prefix - i * 8))))),
   )
 
-/** The address at this place in an IPv6 network, counted from its first one. */
+/** The address at this offset in an IPv6 network, counted from its first one. */
 export function ipv6At(network: Cidr, offset: number): string {
   const bytes = Buffer.from(firstAddress(network).toByteArray())
   bytes.writeUInt32BE((bytes.readUInt32BE(12) + offset) >>> 0, 12)
@@ -63,10 +63,10 @@ export const addressText = (cidr: string): string => {
   return parsed ? `${parsed.address}/${parsed.prefix}` : cidr
 }
 
-/** "10.0.1.5/24" without its prefix length. */
+/** Removes the prefix length from an address such as "10.0.1.5/24". */
 export const withoutPrefix = (cidr: string): string => cidr.replace(/\/\d+$/, "")
 
-/** The MAC address of every container with this IPv4 address, so that whoever knows the one knows the other. */
+/** The MAC address of a container with this IPv4 address. Each can be computed from the other. */
 export const macOf = (address: string): string =>
   `${macPrefix}${address
     .split(".")
@@ -75,7 +75,7 @@ export const macOf = (address: string): string =>
 
 const macPrefix = "02:42:"
 
-/** The IPv4 address that has this MAC address; undefined: `macOf` gives none such. */
+/** The inverse of `macOf`, or undefined for a MAC address that it does not produce. */
 export const addressOfMac = (mac: string): string | undefined =>
   mac.startsWith(macPrefix)
     ? mac

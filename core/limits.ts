@@ -1,10 +1,10 @@
 /** All limits of a cluster, with their reasons. */
 export const limits = {
-  /** A DNS label: service names become host names. */
+  /** The longest name of a service. It is that of a DNS label, because service names become host names. */
   serviceNameLength: 63,
   /**
-   * Nodes that are not down; further ones cannot join. Each has a link to every manager, and a manager's port takes
-   * about twice as many connections.
+   * The most nodes that are not down. Further ones cannot join. Each has a link to every manager, and a manager's port
+   * accepts about twice as many connections.
    */
   nodes: 4_000,
   /** Work that a manager does on one job before it looks at its timers and messages, as WorkMeter counts it: about 10 ms. */
@@ -27,13 +27,19 @@ export const limits = {
   replicaStart_ms: 50_000,
   /** Requests that wait for the leader's next cycle. Further ones are refused. */
   queuedRequests: 10_000,
-  /** Bytes of queued requests: as many as the whole store may have. A single request may be larger. */
+  /** The most bytes of queued requests, which is about the size of a full store. A single request may be larger. */
   queuedRequestBytes: 512 * 1024 * 1024,
-  /** The same while a manager's disk is slow, failing or full. Then they may stay in memory for long. */
+  /**
+   * The limit on queued bytes while a manager's disk is slow, failing or full, because requests may then stay in memory
+   * for long.
+   */
   stalledRequestBytes: 64 * 1024 * 1024,
-  /** An answer to another manager's request, as sizeOf() counts it: a link takes 72 MiB. */
+  /** The largest answer to another manager's request, as sizeOf() counts it. A link accepts 72 MiB. */
   forwardedAnswerBytes: 64 * 1024 * 1024,
-  /** Requests on their way to the leader, in bytes: more would only fill queues, and be sent again before they arrive. */
+  /**
+   * The most bytes of requests in flight to the leader. More would only fill queues, and be sent again before they
+   * arrive.
+   */
   forwardedBytes: 8 * 1024 * 1024,
   /** Timeout of a request, including the commit and the wait for a leader. Swarm's is 20 s. */
   requestTimeout_ms: 20_000,
@@ -46,18 +52,20 @@ export const limits = {
   /** How long requests wait for a leader before they fail. */
   leaderlessTimeout_ms: 10_000,
   /**
-   * The cluster's store, as sizeOf() counts it; then requests that add to it are refused. A manager has up to five times as much in memory: objects, log,
-   * snapshot, and the next snapshot. Managers of 0.2.0 read a snapshot as one string, which has at most 512 MiB, and must be able to follow
-   * during an upgrade.
+   * The size of the cluster's store, as sizeOf() counts it, at which requests that add to it are refused. A manager has
+   * up to five times as much in memory: objects, log, snapshot, and the next snapshot. Managers of 0.2.0 read a
+   * snapshot as one string, which has at most 512 MiB, and must be able to follow during an upgrade.
    */
   storeBytes: 480 * 1024 * 1024,
-  /** Beyond that, for small updates: a full cluster can still be run. */
+  /** Extra room beyond `storeBytes` for small updates, so that a full cluster can still be operated. */
   storeReserveBytes: 8 * 1024 * 1024,
   /** An uncompressed backup. JSON can be larger than what sizeOf() counts. */
   backupBytes: 2_000 * 1024 * 1024,
   /** HTTP request body. The largest config has 1000 KiB, in base 64. */
   requestBodyBytes: 16 * 1024 * 1024,
-  /** An archive that a client sends to a simulated engine, also once it is unpacked: an image, or what one is built from. */
+  /**
+   * The largest archive, packed or unpacked, that a client sends to a simulated engine: an image, or a build context.
+   */
   uploadBytes: 128 * 1024 * 1024,
   /** A spec as JSON. Swarm's log accepts at most 1.5 MB. */
   specBytes: 2 * 1024 * 1024,
@@ -65,9 +73,12 @@ export const limits = {
   rememberedEvents: 1_000,
   /** Events in the replicated history: about 2 MB. */
   historyEvents: 5_000,
-  /** Of these, per node and per service, where deploys and incidents count separately. */
+  /** The most history events per node and per service. A service's deploys and incidents count separately. */
   historyEventsPerGroup: 100,
-  /** Tasks of one service that were stopped by its own changes. There are many, and their deploy explains them. */
+  /**
+   * The most history events for tasks that a service's own changes stopped. There are many, and their deploy explains
+   * them.
+   */
   historyRolloutEvents: 30,
   /** Events that one control cycle adds for the tasks of one service, and in all. Tasks keep their own causes. */
   historyEventsPerService: 20,
@@ -80,7 +91,7 @@ export const limits = {
   releaseBytes: 4 * 1024 * 1024,
   /** The unit in which shipped images are hashed, stored and sent. Records depend on it, so it cannot change. */
   chunkBytes: 1024 * 1024,
-  /** Gzip makes random data slightly larger. */
+  /** The largest gzipped chunk. Gzip makes random data slightly larger. */
   packedChunkBytes: 1040 * 1024,
   /** A shipped layer is smaller than this, so that its size fits into a tar header. */
   layerBytes: 8 * 1024 ** 3,
@@ -88,15 +99,21 @@ export const limits = {
   listedFiles: 40_000,
   /** How long an uploaded image waits for its release. The other images of the project may still have to be built. */
   uploadKept_ms: 3_600_000,
-  /** What layers leave free on a manager's disk, or a quarter of a small disk: a full store's log, rows and two snapshots. */
+  /**
+   * The disk space that shipped layers leave free on a manager, or a quarter of a small disk. It holds a full store's
+   * log, rows and two snapshots.
+   */
   diskReserveBytes: 2 * 1024 ** 3,
   /** A page of a node's assignments, as sizeOf() counts it. It is encoded in one step. A single spec or config may be larger. */
   assignmentPageBytes: 1024 * 1024,
-  /** The network records of a message without pages, or its tasks for a node that knows no pages. Six times as much fits a link. */
+  /**
+   * The most bytes of network records in a message without pages, or of tasks for a node that does not support pages. A
+   * link accepts six times as much.
+   */
   unpagedBytes: 8 * 1024 * 1024,
   /** Task statuses in one batch of an agent. */
   statusesPerBatch: 1_000,
-  /** A batch of an agent's statuses, attachments or volume reports, as JSON: half of what a link takes. */
+  /** A batch of an agent's statuses, attachments or volume reports, as JSON: half of what a link accepts. */
   reportBatchBytes: 512 * 1024,
   /** The host ports that a task's status lists. Further ones are published all the same. */
   reportedPorts: 1_000,
@@ -110,7 +127,10 @@ export const limits = {
   volumeReportsPerBatch: 300,
   /** Recorded inputs of a simulated session, to go back in it: about 150,000 requests. */
   rememberedInputBytes: 32 * 1024 * 1024,
-  /** The log of a simulated container, and that of a task, of which there are many; with 32 of overhead per line. */
+  /**
+   * The size of a simulated container's log, and of a task's, which is smaller because tasks are many. Each line counts
+   * 32 extra bytes.
+   */
   simulatedLogBytes: 10 * 1024 * 1024,
   simulatedTaskLogBytes: 512 * 1024,
   /** Log bytes that an agent buffers for a slow reader, before it stops reading from the engine. */

@@ -9,7 +9,7 @@ export class WorkMeter {
   units = 0
 }
 
-/** What a computation does with one item, beyond what it is charged for reading the store. */
+/** The units that a computation is charged for one item, besides its reads of the store. */
 const item_units = 2
 
 const large_bytes = 2 ** 16
@@ -19,7 +19,10 @@ export function* chargeFor(bytes: number): Work<void> {
   if (bytes >= large_bytes) yield Math.ceil(((bytes / large_bytes) * limits.workPerPortion) / (4 * item_units))
 }
 
-/** For work on a store that has its own meter: yields what that has counted, or a portion would not see it. */
+/**
+ * Wraps work on a store that has its own meter, and yields what that meter has counted. A portion would not see it
+ * otherwise.
+ */
 export function* metered<A>(work: Work<A>, meter: WorkMeter): Work<A> {
   for (;;) {
     const before = meter.units
@@ -42,7 +45,7 @@ export class Portion {
     this.#meter = meter
   }
 
-  /** If so, the owner must ask for a `wake` at once. */
+  /** Whether the portion is used up, in which case its owner must ask for a `wake` at once. */
   get isUsedUp(): boolean {
     return this.#isUsedUp
   }

@@ -2,17 +2,20 @@
 export interface AuthConfig {
   readonly username?: string
   readonly password?: string
-  /** A token that stands for name and password, at registries that hand out others. */
+  /** A token that replaces the name and password, at registries that exchange it for access tokens. */
   readonly identitytoken?: string
   /** A token that is sent to the registry as it is. */
   readonly registrytoken?: string
   readonly serveraddress?: string
 }
 
-/** The value of X-Registry-Auth and X-Registry-Config. Engines take base64url with padding alone: without it they hear of no password at all. */
+/**
+ * Encodes the value of X-Registry-Auth or X-Registry-Config. Engines accept only base64url with padding, and silently
+ * ignore the credentials otherwise.
+ */
 export const encodeAuth = (auth: unknown): string => paddedAuth(Buffer.from(JSON.stringify(auth)).toString("base64"))
 
-/** A header as engines want it, of a client that wrote it in another of base64's ways. */
+/** Converts a header in any variant of base64 to the padded base64url that engines accept. */
 export function paddedAuth(header: string): string {
   const text = header.replace(/=+$/, "").replaceAll("+", "-").replaceAll("/", "_")
   return text.padEnd(Math.ceil(text.length / 4) * 4, "=")

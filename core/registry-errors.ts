@@ -9,13 +9,13 @@ const refusal =
 
 export const isRefusal = (error: string): boolean => refusal.test(error)
 
-/** Docker Hub and others say this once they have accepted the login, but know no such repository. */
+/** Whether the registry accepted the login, but has no such repository. Docker Hub and others word it like this. */
 export const deniesRepository = (error: string): boolean =>
   /requested access to the resource is denied|insufficient_scope/.test(error)
 
 export const refusedLogin = "the login was refused, and has probably expired"
 
-/** For a request that has failed with its login, and again without it. */
+/** The error message for a request that failed with its login, and again without it. */
 export const afterBothFailed = (withLogin: string, without: string): string =>
   deniesRepository(withLogin)
     ? withLogin

@@ -1,12 +1,12 @@
 import { shownLine } from "./shown-text.ts"
 
 /**
- * A word for a command that people copy into a shell: any POSIX shell takes it for exactly this text. What a terminal would not show as text is
- * written for `printf`.
+ * Quotes a text as one word that any POSIX shell reads as exactly this text, for commands that people copy. Characters
+ * that a terminal would not show are written with `printf`.
  */
 export function shellWord(text: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text)) return text
-  // A command's output loses the newlines at its end, and a quoted newline is one.
+  // Command substitution drops trailing newlines, so those are quoted separately.
   const [, inner = "", end = ""] = /^(.*?)(\n*)$/s.exec(text) ?? []
   if (shownLine(inner) === inner) return quoted(text)
   const format = [...inner].map((character) => {
@@ -14,7 +14,7 @@ export function shellWord(text: string): string {
       return [...new TextEncoder().encode(character)].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("")
     return character === "%" ? "%%" : character === "\\" ? "\\\\" : character
   })
-  // No option of printf.
+  // Escape a leading dash, which printf would take for an option.
   return `"$(printf ${quoted(format.join("").replace(/^-/, "\\055"))})"${end === "" ? "" : quoted(end)}`
 }
 

@@ -1,6 +1,6 @@
 /*
- * Names, titles and errors are other people's text. Where a person reads them, they must stay text: a control character moves the cursor or hides a
- * line, and a change of writing direction shows another order than there is.
+ * Names, titles and errors come from other people, so they are escaped before a person reads them. A control character
+ * can move the cursor or hide a line, and a change of writing direction can show text in a false order.
  */
 
 /** Control characters, line and paragraph separators, and marks that change the writing direction. Joiners stay: languages need them. */
@@ -11,10 +11,10 @@ const visible = (character: string): string =>
   ({ "\n": "\\n", "\t": "\\t", "\r": "\\r" })[character] ??
   `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, "0")}`
 
-/** A text for one line: what is not seen is written as "\u001b". */
+/** Escapes a text for one line: invisible characters are written as in "\u001b". */
 export const shownLine = (text: string): string => text.replace(hidden, visible)
 
-/** A text of several lines, with its tabs; the line ends of Windows become plain ones. */
+/** Escapes a text of several lines. Tabs and newlines stay, and Windows line ends become plain ones. */
 export const shownText = (text: string): string =>
   text.replace(hidden, (character, at: number) => {
     if (character === "\n" || character === "\t") return character

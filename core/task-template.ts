@@ -12,7 +12,7 @@ export interface TemplateContext {
   readonly Task: { readonly ID: string; readonly Name: string; readonly Slot: string }
 }
 
-/** Swarm's `join` takes the separator first. */
+/** Swarm's `join` function, which takes the separator first. */
 function join(...args: ReadonlyArray<unknown>): string {
   const other = args.findIndex((arg) => typeof arg !== "string")
   if (other >= 0) throw new NotAString(other, args[other])
@@ -29,7 +29,7 @@ export interface ExpansionOptions {
   readonly type?: string
   /** Additional template functions. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
-  /** An immutable object that has the text. While it exists, the text is parsed only once. */
+  /** An immutable object that contains the text. As long as it exists, the text is parsed only once. */
   readonly owner?: object
 }
 

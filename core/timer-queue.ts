@@ -8,8 +8,8 @@ interface Entry<T> {
 }
 
 /**
- * Items by time, and at the same time in the order in which they were added. Items cannot be cancelled: their owner
- * ignores outdated ones.
+ * A queue of items in the order of their times, and for equal times in the order in which they were added. Items cannot
+ * be cancelled: their owner ignores outdated ones.
  */
 export class TimerQueue<T> {
   readonly #heap = new Heap<Entry<T>>((a, b) => a.at < b.at || (a.at === b.at && a.order < b.order))

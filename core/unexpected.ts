@@ -1,4 +1,5 @@
-// For work that goes on after an error: the errors that it expects are named, and all others are reported.
+// Error reporting for work that continues after an error. The errors that it expects are named, and all others are
+// reported.
 import { shownLine } from "./shown-text.ts"
 
 type Reporter = (what: string, reason: string) => void
@@ -8,7 +9,7 @@ let report: Reporter = (what, reason) => console.error(shownLine(`drydock: ${wha
 /** The last reason for each kind of work, so that a loop does not fill the log. */
 const lastReasons = new Map<string, string>()
 
-/** A daemon sends the reports to its log. Returns the reporter that it replaces. */
+/** Redirects the reports, as a daemon does to its log. Returns the previous reporter. */
 export function reportUnexpectedTo(reporter: Reporter): Reporter {
   const before = report
   report = reporter
@@ -19,13 +20,16 @@ export function reportUnexpectedTo(reporter: Reporter): Reporter {
 /** The start of an error's code or name, such as "ENOENT" or "ERR_OSSL", its HTTP status, or a pattern for its message. */
 export type Expected = string | number | RegExp
 
-/** A path that is not there, or is not this user's to read. */
+/** The errors for a path that does not exist, or that this user may not read. */
 export const unreadable: ReadonlyArray<Expected> = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "EPERM"]
 
-/** The other end of a connection has gone. */
+/** The errors for a connection whose other end has gone. */
 export const disconnected: ReadonlyArray<Expected> = ["ECONN", "EPIPE", "ERR_STREAM", "AbortError"]
 
-/** `what` is a fixed text, such as "cannot list the devices". */
+/**
+ * Reports an error, unless it is expected or was just reported. `what` is a fixed text, such as "cannot list the
+ * devices".
+ */
 export function reportUnless(what: string, error: unknown, ...expected: ReadonlyArray<Expected>): undefined {
   const field = (name: string): unknown => Reflect.get(Object(error), name)
   const names = ["code", "name", "status"].map((name) => String(field(name)))
@@ -44,7 +48,7 @@ export const reporting =
   (error: unknown): undefined =>
     reportUnless(what, error, ...expected)
 
-/** The value of a text that need not be JSON. */
+/** Parses JSON, or returns the fallback if the text is not JSON. */
 export function jsonOr(text: string, fallback?: unknown): unknown {
   try {
     return JSON.parse(text)

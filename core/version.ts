@@ -1,2 +1,2 @@
-/** The release that this source is. `package.json` says the same, which a test checks. */
+/** Drydock's version. A test checks that `package.json` has the same. */
 export const drydockVersion = "0.13.0"

@@ -1,7 +1,10 @@
-/** A long computation, which yields wherever it may be set aside. A number: it has done so many items instead of one. */
+/**
+ * A long computation, which yields wherever it may be paused. It may yield how many items it has done, which is 1 by
+ * default.
+ */
 export type Work<A> = Generator<number | undefined, A, void>
 
-/** Does it all at once. */
+/** Runs a computation to its end without pausing. */
 export function complete<A>(work: Work<A>): A {
   for (;;) {
     const step = work.next()
@@ -9,7 +12,7 @@ export function complete<A>(work: Work<A>): A {
   }
 }
 
-/** Does something with each item. */
+/** Calls `act` for each item, and yields after each. */
 export function* each<A>(items: Iterable<A>, act: (item: A) => unknown): Work<void> {
   for (const item of items) {
     act(item)
@@ -39,7 +42,7 @@ export function* collect<A>(items: Iterable<A>): Work<Array<A>> {
   return all
 }
 
-/** Texts that are sorted or merged between two yields. */
+/** How many texts are sorted or merged between two yields. */
 const run_texts = 16
 
 /** A merge sort that can pause. The order is that of `Array.prototype.sort`. */

@@ -2,17 +2,17 @@ import type { Instant } from "../instant.ts"
 
 /** What every entry of a file system has. */
 export interface Attributes {
-  /** Permissions alone, e.g. 0o644. */
+  /** The permission bits, such as 0o644. */
   readonly mode: number
   readonly uid: number
   readonly gid: number
-  /** When it was changed last. */
+  /** The time of the last modification. */
   readonly time: Instant
 }
 
 export interface File extends Attributes {
   readonly type: "file"
-  /** Bytes as latin1. */
+  /** The file's bytes, as latin1. */
   readonly data: string
 }
 
@@ -28,14 +28,14 @@ export interface Symlink extends Attributes {
 
 export interface Device extends Attributes {
   readonly type: "device"
-  /** What the kernel does behind it: "null", "zero", "tty", ... */
+  /** Which of the kernel's devices this is, such as "null", "zero" or "tty". */
   readonly device: string
 }
 
 /** An immutable entry of a file system. A folder is the whole tree below it. */
 export type Entry = File | Folder | Symlink | Device
 
-/** Of root, from 1970, unless said otherwise. */
+/** Optional attributes of a new entry. By default, it belongs to root and dates from 1970. */
 type Given = Partial<Attributes>
 
 const attributes = { uid: 0, gid: 0, time: 0 }
@@ -66,11 +66,11 @@ export const symlink = (target: string, given: Given = {}): Symlink => ({
 
 export const device = (name: string): Device => ({ type: "device", mode: 0o666, ...attributes, device: name })
 
-/** The names on the way to a path, without empty ones and ".". */
+/** The components of a path, without empty ones and ".". */
 export const partsOf = (path: string): ReadonlyArray<string> =>
   path.split("/").filter((part) => part !== "" && part !== ".")
 
-/** The paths of all folders on the way to a path, the uppermost first, and its own: "/a/b" gives "/a" and "/a/b". */
+/** A path and all its parent folders, outermost first: "/a/b" gives "/a" and "/a/b". */
 export function pathsTo(path: string): ReadonlyArray<string> {
   const parts = partsOf(path)
   return parts.map((_, at) => `/${parts.slice(0, at + 1).join("/")}`)

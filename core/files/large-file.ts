@@ -2,15 +2,15 @@ import { type Attributes, type Entry, type File, file } from "./entry.ts"
 import { piece_bytes } from "./pieces.ts"
 
 /*
- * V8 joins strings without copying them, but copies them all at once at the first look into the whole. So a file that has arrived in pieces is
- * remembered with them, and is hashed and sent from them.
+ * The pieces of each file that arrived in several. V8 joins strings without copying, but copies them all at once when
+ * the result is first read. So such a file is hashed and sent from its pieces.
  */
 const known = new WeakMap<File, ReadonlyArray<string>>()
 
-/** Node keeps strings from this length on outside the heap. */
+/** The smallest piece worth copying on its own: Node keeps strings of this length outside the heap. */
 export const copied_min = 2 ** 20
 
-/** A file of pieces, none of which is copied. */
+/** Makes a file from pieces, without copying them. */
 export function joinedFile(pieces: ReadonlyArray<string>, given: Partial<Attributes>): File {
   const data = pieces.reduce((begun, piece) => begun + piece, "")
   const joined = file(data, given)
@@ -18,7 +18,7 @@ export function joinedFile(pieces: ReadonlyArray<string>, given: Partial<Attribu
   return joined
 }
 
-/** The data of a file that goes on from another one, with its own attributes. */
+/** A file with the data of `before` followed by that of `more`, and the attributes of `more`. */
 export const appended = (before: File, more: File): File =>
   joinedFile([...(known.get(before) ?? [before.data]), more.data], more)
 
@@ -29,13 +29,13 @@ export function withAttributes(entry: Entry, given: Partial<Attributes>): Entry 
   return changed
 }
 
-/** The data for somebody who looks into the whole. The pieces would take as much memory again from then on. */
+/** A file's data as one string. This forgets its pieces, which would otherwise double its memory. */
 export function wholeData(entry: File): string {
   known.delete(entry)
   return entry.data
 }
 
-/** The data in parts of one length, but for the last. */
+/** Splits a file's data into parts of this length. The last may be shorter. */
 export function* dataParts(entry: File, length: number = piece_bytes): Generator<string> {
   let part = ""
   for (const piece of known.get(entry) ?? [entry.data])

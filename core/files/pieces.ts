@@ -1,6 +1,6 @@
 import type { Work } from "../work.ts"
 
-/** Bytes that are copied, hashed or sent at once. */
+/** How many bytes are copied, hashed or sent at once. */
 export const piece_bytes = 2 ** 18
 
 export function* piecesOf(bytes: Buffer): Generator<Buffer> {

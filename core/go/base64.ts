@@ -1,4 +1,4 @@
-/** The first byte at which the text stops being base 64 with padding; undefined when it is. */
+/** The offset at which the text stops being valid padded base64, or undefined if it is valid. */
 export function base64Error(text: string): number | undefined {
   const wrong = text.search(/[^A-Za-z0-9+/]/)
   const digits = wrong < 0 ? text.length : wrong

@@ -7,7 +7,7 @@ export interface Capabilities {
 const all = "ALL"
 const reset = "RESET"
 
-/** "chown" and "cap_chown" are both CAP_CHOWN. */
+/** Normalizes a capability's name: "chown" and "cap_chown" both become CAP_CHOWN. */
 export function capabilityName(name: string): string {
   const upper = name.trim().toUpperCase()
   return upper === all || upper === reset || upper.startsWith("CAP_") ? upper : `CAP_${upper}`

@@ -23,7 +23,10 @@ const partNs = (whole: string, fraction: string, scaleNs: number): bigint => {
   return BigInt(whole || "0") * scale + (BigInt(digits || "0") * scale) / 10n ** BigInt(digits.length)
 }
 
-/** Go's time.ParseDuration (`1h2m3.5s`): nanoseconds, or its error. With `days`, those and weeks are units, too. */
+/**
+ * Go's time.ParseDuration: the nanoseconds of a text such as `1h2m3.5s`, or Go's error. With `days`, `d` and `w` are
+ * units too.
+ */
 export const parseDuration = (text: string, days = false): Result.Result<bigint, string> => {
   const fail = (problem: string) => Result.fail(`time: ${problem} duration ${quote(text)}`)
   const negative = text.startsWith("-")

@@ -1,4 +1,6 @@
-/** The order of names in docker's lists (sortorder.NaturalLess): numbers compare by value, web-2 before web-10. */
+/**
+ * The order of names in docker's lists (sortorder.NaturalLess). Numbers compare by value, so web-2 comes before web-10.
+ */
 export function naturalCompare(a: string, b: string): number {
   const left = a.match(/\d+|\D+/g) ?? []
   const right = b.match(/\d+|\D+/g) ?? []
@@ -74,7 +76,10 @@ const compareNumbers = (a: ReadonlyArray<string>, b: ReadonlyArray<string>, i: n
   return left.end - right.end
 }
 
-/** Numbers that differ only after a leading zero compare from where their digits began. */
+/**
+ * The index from which to compare two numbers. If they differ at a zero inside a number, that is the last nonzero digit
+ * before it.
+ */
 const startOfZeros = (a: ReadonlyArray<string>, b: ReadonlyArray<string>, i: number): number => {
   if (a[i] !== "0" && b[i] !== "0") return i
   for (let j = i - 1; j >= 0 && isDigit(a[j]); j--) if (a[j] !== "0") return j

@@ -16,7 +16,7 @@ export const cleanPath = (path: ContainerPath): ContainerPath => {
   return joined === "" ? "." : joined
 }
 
-/** `C:\x`, `C:/x`, `\\host\share\x` or `\\.\pipe\x`: paths of a Windows client, left alone. */
+/** Whether this is an absolute Windows path: `C:\x`, `C:/x`, `\\host\share\x` or `\\.\pipe\x`. */
 export const isWindowsAbsolute = (path: string): boolean =>
   /^[a-zA-Z]:[\\/]/.test(path) ||
   /^[\\/]{2}[.?]([\\/]|$)/.test(path) ||

@@ -3,7 +3,7 @@ import { parseAddress } from "../ip.ts"
 /** One published or container port of a short syntax entry. */
 export interface PortMapping {
   readonly ip: string
-  /** absent: not given */
+  /** The port on the host, if one is given. */
   readonly published?: number
   readonly target: number
   readonly protocol: Protocol
@@ -15,7 +15,7 @@ const isProtocol = (text: string): text is Protocol => text === "tcp" || text ==
 
 type PortMappings = Result.Result<ReadonlyArray<PortMapping>, string>
 
-/** An entry as it is written. */
+/** The three parts of a short syntax entry, as written. */
 interface Parts {
   readonly ip: string
   readonly published: string
@@ -33,7 +33,7 @@ const portNumber = (text: string): number | undefined => {
   return port <= 65535 ? port : undefined
 }
 
-/** `80` or `80-90`; of more dashes only the first two numbers count. */
+/** Parses `80` or `80-90`. With more dashes, only the first two numbers count. */
 const portRange = (text: string): Range | undefined => {
   const [first = "", second] = text.split("-")
   const from = portNumber(first)
@@ -43,7 +43,9 @@ const portRange = (text: string): Range | undefined => {
 
 const withoutZone = (ip: string): string => ip.split("%")[0] ?? ip
 
-/** `ip`, `published` and `target` as written, from the right: an address may contain colons, and brackets around it. */
+/**
+ * Splits an entry from the right, because an IP address may contain colons. Brackets around the address are removed.
+ */
 const splitParts = (text: string): Parts => {
   const parts = text.split(":")
   const target = parts.pop() ?? ""

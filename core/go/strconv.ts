@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { quote } from "./quote.ts"
 
-// Go's strconv: the failures are its errors, word for word.
+// Go's strconv, with its error messages word for word.
 
 const syntaxError = (parser: string, text: string) =>
   Result.fail(`strconv.${parser}: parsing ${quote(text)}: invalid syntax`)

@@ -8,7 +8,7 @@ const escapeBase = 0xdc00
 export function decodeBytes(bytes: Buffer): string {
   const whole = bytes.toString("utf8")
   if (Buffer.from(whole).equals(bytes)) return whole
-  // ASCII needs no second look.
+  // Only the runs that are not ASCII need decoding.
   return bytes
     .toString("latin1")
     .replace(/[\x80-\xff]+/g, (run, at: number) => decodeRun(bytes.subarray(at, at + run.length)))

@@ -52,7 +52,7 @@ const decimalUnits = ["B", "kB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB"]
 /** BytesSize: a number of bytes with four significant digits and a binary unit, "1.952GiB". */
 export const bytesSize = (bytes: number): string => scaled(bytes, 1024, binaryUnits, 4)
 
-/** HumanSize: a number of bytes with so many significant digits and a decimal unit, "142MB". */
+/** HumanSize: a number of bytes with this many significant digits and a decimal unit, "142MB". */
 export const humanSize = (bytes: number, digits = 4): string => scaled(bytes, 1000, decimalUnits, digits)
 
 /** HumanDuration: a length of time in words, "3 minutes", "About an hour". */

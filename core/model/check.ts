@@ -1,4 +1,4 @@
-// A check is a service by which the user says whether a stack works.
+// A check is a service that the user provides to test whether a stack works.
 
 import * as Result from "effect/Result"
 import { parseDuration } from "../go/duration.ts"
@@ -7,33 +7,39 @@ import type { Labels } from "./common.ts"
 import type { ServiceSpec } from "./service.ts"
 import type { TaskSpec } from "./task-spec.ts"
 
-/** The user's label of the service: "true" or "false". */
+/** The service label that makes a service a check: "true" or "false". */
 export const checkLabel = "drydock.check"
 
 /** The user's label for the time in which the check has to pass, such as "15m". */
 export const checkTimeoutLabel = "drydock.check.timeout"
 
-/** A deploy gives it to the check's containers, for their node. */
+/** The label with a check's kind. A deploy puts it on the check's containers, so that their node can read it. */
 export const checkKindLabel = "drydock.check.kind"
 
-/** Carries the `failure_action` of a script, since a job may have no update config. */
+/** The label with a script check's `failure_action`, which is needed because a job may have no update config. */
 export const checkActionLabel = "drydock.check.failure-action"
 
-/** A script is a job that passes with exit code 0. A watching check passes when it is healthy, and keeps running. */
+/**
+ * The kinds of checks. A script is a job that passes with exit code 0. A watching check passes when it is healthy, and
+ * keeps running.
+ */
 export type CheckKind = "script" | "watching"
 
-/** What the health check of a watching check has said. Its node reports it only when it begins to pass, to fail, or to have a gap. */
+/**
+ * The result of a watching check's health check. Its node reports one only when the check begins to pass, to fail, or
+ * to have a `Gap`.
+ */
 export interface CheckResult {
   /** Counts the task's results from 1. */
   readonly Number: number
   readonly IsFailing: boolean
-  /** Why it fails, in one line: the error in its output, or else its exit code. Without secrets. */
+  /** Why the check fails, in one line without secrets: the error in its output, or else its exit code. */
   readonly Reason?: string
   /** The last lines of the run that made it fail, without secrets. */
   readonly Output?: ReadonlyArray<string>
-  /** When its last good run ended, by the clock of its node. Only while it fails. */
+  /** When the last good run ended, by the node's clock. Set only while the check fails. */
   readonly PassedAt?: string
-  /** What a simulated engine lacks to run it. Such a check does not fail. */
+  /** What a simulated engine lacks to run the check. Such a check does not fail. */
   readonly Gap?: string
 }
 
@@ -41,17 +47,17 @@ export interface CheckResult {
 export interface FailureRate {
   readonly Failed: number
   readonly Runs: number
-  /** That of the last failed run. */
+  /** Why the last failed run failed. */
   readonly Reason: string
   /** The end of the last good run before the failures began. */
   readonly Since: string
 }
 
-/** A node reports it when a check begins or ceases to fail often, and when the rate has changed much. */
+/** A node's report that a check has begun or ceased to fail often, or that its rate of failures has changed much. */
 export interface CheckTrend {
   /** Counts the task's reports from 1. */
   readonly Number: number
-  /** Absent once the check is steady again. */
+  /** How often the check fails. Absent once it is steady again. */
   readonly Rate?: FailureRate
 }
 
@@ -64,13 +70,16 @@ export function checkKindOfTask(spec: TaskSpec | undefined): CheckKind | undefin
   return kind === "script" || kind === "watching" ? kind : undefined
 }
 
-/** The user's label alone does not count: Docker's client and Drydock 0.7.0 deploy such a service as an ordinary one. */
+/**
+ * The kind of a check, or undefined for another service. The user's label alone does not count: Docker's client and
+ * Drydock 0.7.0 deploy such a service as an ordinary one.
+ */
 export const checkKindOf = (spec: ServiceSpec): CheckKind | undefined =>
   asksForCheck(spec.Labels) ? checkKindOfTask(spec.TaskTemplate) : undefined
 
 export const isCheck = (spec: ServiceSpec): boolean => checkKindOf(spec) !== undefined
 
-/** Undefined unless it is a positive duration. */
+/** Parses a check's timeout. Returns undefined unless it is a positive duration. */
 export function parseCheckTimeout(text: string): Millis | undefined {
   const nanos = Result.getOrElse(parseDuration(text), () => 0n)
   return nanos > 0n ? nanosToMillis(Number(nanos)) : undefined

@@ -24,7 +24,7 @@ import type { VolumePolicy } from "./volume.ts"
 
 const protocols = ["cfssl"] as const
 
-/** An external CA that signs certificates with the key of a root. Without CACert: of the present root. */
+/** An external CA that signs certificates with the key of a root. Without CACert, that is the current root. */
 export const ExternalCa = struct("swarm.ExternalCA", {
   Protocol: always(
     word("swarm.ExternalCAProtocol", protocols, { anyCase: true, needed: true, refusal: invalid("protocol") }),
@@ -75,7 +75,7 @@ export interface AssertionSubject {
 export interface FailedAssertion {
   readonly Subject: AssertionSubject
   readonly Message: string
-  /** In milliseconds. */
+  /** When the assertion failed, in milliseconds since 1970. */
   readonly At: number
 }
 
@@ -103,31 +103,40 @@ export interface Cluster extends Meta {
   readonly RootCA?: RootCa
   readonly RootRotation?: RootRotation
   readonly JoinTokens?: JoinTokens
-  /** "SWMKEY-1-...", if autolock is on. */
+  /** The key that unlocks managers ("SWMKEY-1-..."), if autolock is on. */
   readonly UnlockKey?: string
-  /** No Raft member ever had a higher ID. */
+  /** The highest ID that any Raft member has had. */
   readonly LastRaftID?: number
   /** The sum of all steps of the leaders' wall clocks, in milliseconds (not shown by the Engine API). */
   readonly ClockStepSum?: number
-  /** When it was last restored from a backup or forced to be a new cluster, in milliseconds (not shown by the Engine API). */
+  /**
+   * When the cluster was last restored from a backup or forced to be a new cluster, in milliseconds (not shown by the
+   * Engine API).
+   */
   readonly RestoredAt?: number
-  /** It was recovered, so nodes with its certificates may be missing from the store (not shown by the Engine API). */
+  /**
+   * Set if the cluster was recovered, so that nodes with its certificates may be missing from the store (not shown by
+   * the Engine API).
+   */
   readonly MayLackNodes?: true
-  /** Set while those nodes have this time to reconnect. New protected volumes wait (not shown by the Engine API). */
+  /**
+   * How long such nodes have to reconnect. It is set only during that time, in which new protected volumes wait (not
+   * shown by the Engine API).
+   */
   readonly ReconnectWait_s?: number | undefined
-  /** The format that managers may write. Absent: 1 (not shown by the Engine API). */
+  /** The store format that managers may write, 1 by default (not shown by the Engine API). */
   readonly StoreFormat?: number
-  /** Only in simulations. See core/store/policy.ts. */
+  /** Set in a simulation that behaves like Docker's swarm. See core/store/policy.ts. */
   readonly Imitates?: "swarm"
-  /** For volumes whose services have no label. Absent: "per-node" (not shown by the Engine API). */
+  /** The policy for volumes whose services have no label, "per-node" by default (not shown by the Engine API). */
   readonly VolumePolicy?: VolumePolicy
   /** The projects that run in place. An entry outlasts its stack (not shown by the Engine API). */
   readonly Checkouts?: ReadonlyArray<{ readonly Stack: string; readonly Checkout: Checkout }>
-  /** Of removed services whose data may be kept, the oldest first (not shown by the Engine API). */
+  /** The last images of removed services whose data may have been kept, oldest first (not shown by the Engine API). */
   readonly FormerImages?: ReadonlyArray<FormerImage>
   /** Where removed databases had their host folders, the oldest first (not shown by the Engine API). */
   readonly FormerFolders?: ReadonlyArray<{ readonly Service: string; readonly Home: FolderHome }>
-  /** The latest ones, the oldest first (not shown by the Engine API). */
+  /** The latest failed assertions, oldest first (not shown by the Engine API). */
   readonly FailedAssertions?: ReadonlyArray<FailedAssertion>
 }
 

@@ -22,7 +22,7 @@ export interface Meta {
   readonly UpdatedAt: string
 }
 
-/** A plug-in with its options, of the Go package that declares it. */
+/** The type of a plugin's name and options. `from` is the Go package that declares it. */
 export const driver = (from: "swarm" | "mount") => struct(`${from}.Driver`, { Name: text, Options: texts })
 
 /** A driver and its options: volume, network, log and IPAM drivers. */

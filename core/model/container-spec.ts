@@ -101,7 +101,7 @@ export const Mount = struct("mount.Mount", {
 })
 export interface Mount extends TypeOf<typeof Mount> {}
 
-/** Durations are nanoseconds; 0 or absent: as in the image. */
+/** A container's health check. Durations are in nanoseconds. Where one is 0 or absent, the image's applies. */
 export const Healthcheck = struct("v1.HealthcheckConfig", {
   Test: listOf(text),
   Interval: duration,

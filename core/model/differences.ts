@@ -3,24 +3,26 @@
 
 export type Orchestrator = "drydock" | "swarm"
 
-/** For messages. */
+/** The orchestrators' names in messages. */
 export const orchestratorNames: Readonly<Record<Orchestrator, string>> = { drydock: "Drydock", swarm: "Docker Swarm" }
 
 export const areas = ["Availability", "Deploys and updates", "Scheduling", "Networking", "Membership"] as const
 
 export interface Difference {
   readonly area: (typeof areas)[number]
-  /** The situation. This and the next two are Markdown, with links from the manual's reference. */
+  /** The situation. This and the next two fields are Markdown, with links relative to the manual's reference folder. */
   readonly when: string
   readonly drydock: string
   readonly swarm: string
   /** Whether a simulation of Docker's swarm takes Swarm's side. Otherwise it behaves like Drydock, or has no such thing. */
   readonly isSimulated: boolean
-  /** If it is not simulated, and can change what happens to a stack: the situation, in a rehearsal's report. */
+  /**
+   * How a rehearsal's report names the situation. Set if it is not simulated, and can change what happens to a stack.
+   */
   readonly caveat?: string
 }
 
-/** The key of a row says what Drydock does. */
+/** The table of differences. Each key says what Drydock does. */
 export const differences = {
   electsQuickly: {
     area: "Availability",

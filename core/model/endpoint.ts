@@ -1,6 +1,6 @@
 import { always, invalid, listOf, pointer, struct, type TypeOf, text, uint32, word } from "../go/json/types.ts"
 
-/** Unknown protocols and publish modes are taken for the usual ones, as by the engine. */
+/** A published port. As in the engine, an unknown protocol or publish mode counts as the default. */
 export const PortConfig = struct("swarm.PortConfig", {
   Name: text,
   Protocol: word("swarm.PortConfigProtocol", ["tcp", "udp", "sctp"], { anyCase: true }),

@@ -14,7 +14,7 @@ import { type Offering, offerOf } from "./labels/values/offer.ts"
 type Sign = "announcement" | "offer" | "release" | "response" | "nothing"
 
 export interface FeatureRow {
-  /** The first release that has it. */
+  /** The first release that has the feature. */
   readonly since: `${number}.${number}.0`
   /** Who needs that release, for the manual. */
   readonly on: string
@@ -25,7 +25,7 @@ export interface FeatureRow {
   readonly what: string
 }
 
-/** The oldest come first. Nodes send the names of announcements and offers, in this order. */
+/** The features, oldest first. Nodes send the names of announcements and offers in this order. */
 export const features = {
   attachments: { since: "0.2.0", on: "the managers", shownBy: "release", what: "plain containers on overlay networks" },
 
@@ -410,11 +410,14 @@ export type StoredFeature = FeatureWith<{ readonly format: number }>
 const allShownBy = <S extends Sign>(sign: S): ReadonlyArray<ShownBy<S>> =>
   Object.entries(features).flatMap(([name, { shownBy }]) => (shownBy === sign ? [name as ShownBy<S>] : []))
 
-/** What a node of this release says of itself. */
+/** The features that a node of this release announces. */
 export const announcedFeatures = allShownBy("announcement")
 export const offeredFeatures = allShownBy("offer")
 
-/** The engine label with the release of Drydock that a node runs. Managers set it from what the node's link says. */
+/**
+ * The engine label with the release of Drydock that a node runs. Managers set it from what the node reports on its
+ * link.
+ */
 export const releaseLabel = "drydock.release"
 
 /** A node in the store, or as the Engine API shows it. The API leaves out `Features`. */
@@ -426,7 +429,7 @@ interface Peer {
 /** The release that a node ran when it last registered. Unknown for simulated nodes, and under leaders before 0.3.0. */
 export const releaseOf = ({ Description }: Peer): string | undefined => Description?.Engine?.Labels?.[releaseLabel]
 
-/** False without a node. */
+/** Whether a node has a feature. False if there is no node. */
 export function supports(node: Peer | undefined, feature: ShownBy<"announcement" | "offer" | "release">): boolean {
   if (node === undefined) return false
   switch (features[feature].shownBy) {
@@ -439,18 +442,24 @@ export function supports(node: Peer | undefined, feature: ShownBy<"announcement"
   }
 }
 
-/** An unknown release counts as new, except for a format of the store: a manager exits if it cannot read that. */
+/**
+ * Whether a release has a feature. An unknown release counts as new, unless the feature has a store format, because a
+ * manager exits if it cannot read one.
+ */
 export function releaseSupports(release: string | undefined, feature: Feature): boolean {
   const { since, format }: FeatureRow = features[feature]
   const rank = rankOf(release ?? "")
   return Number.isNaN(rank) ? format === undefined : rank >= rankOf(since)
 }
 
-/** A patch adds no feature. NaN if the text is no version. */
+/**
+ * A number by which releases can be compared, or NaN if the text is not a version. The patch number is ignored, because
+ * a patch adds no feature.
+ */
 function rankOf(release: string): number {
   const [major, minor] = release.split(".")
   return Number(major) * 1e6 + Number(minor)
 }
 
-/** For messages, such as "Drydock 0.6.0". */
+/** The first release with a feature, for messages: "Drydock 0.6.0". */
 export const releaseFor = (feature: Feature): string => `Drydock ${features[feature].since}`

@@ -7,19 +7,23 @@ const defaultInterval_ns = 30 * second_ns
 export const defaultRetries = 3
 const startTime_ns_max = 3_600 * second_ns
 
-/** `Since`: from then on it has been unhealthy and not stopped. Absent once it is healthy. `Number` orders the reports. */
+/**
+ * A node's report that it leaves an unhealthy container running. `Since` says from when, and is absent once the
+ * container is healthy. `Number` orders the reports.
+ */
 export interface SparedSince {
   readonly Number: number
   readonly Since?: string
 }
 
-/** Whether it is unhealthy, and runs on because of a user's command. */
+/** Whether a task is unhealthy, and is left running because of a user's command. */
 export const isSpared = ({ Status }: { readonly Status: { readonly Spared?: SparedSince } }): boolean =>
   Status.Spared?.Since !== undefined
 
 /**
  * The start period and start interval for a container of a version that has worked. Failures do not count in that
- * period, so it covers all the time that the check would have given. `doublings`: how often the whole time is doubled.
+ * period, so it covers all the time that the original check would have allowed. `doublings` is how often the whole time
+ * is doubled.
  */
 export function earlyChecks(check: Healthcheck, doublings: number): Healthcheck {
   const interval = check.Interval || defaultInterval_ns

@@ -1,6 +1,6 @@
 import type { Meta } from "./common.ts"
 
-/** Who sent a request, as far as the manager that took it could tell. */
+/** Who sent a request, as far as the manager that received it could tell. */
 export interface Actor {
   /** The host name of that manager. */
   readonly Via: string
@@ -12,7 +12,7 @@ export interface Actor {
   readonly Program?: string
 }
 
-/** Why a task ended, as its agent knows it. */
+/** The reasons why a task ended that only its agent knows. */
 export const failureTypes = ["out-of-memory", "unhealthy", "pull-failed", "node-restarted", "engine-down"] as const
 
 /** Longest `Detail` of an incident. */
@@ -40,7 +40,7 @@ export interface Incident {
   /** The host name of the node on which it happened. */
   readonly Node?: string
   readonly ExitCode?: number
-  /** Of an exit: somebody had the engine kill the container. */
+  /** For an exit: set if somebody had the engine kill the container. */
   readonly WasKilled?: true
   /** See `TaskStatus.Gap`. */
   readonly Gap?: string
@@ -54,17 +54,17 @@ export interface Incident {
  */
 export type Cause = Incident | number
 
-/** Whether the managers have replaced a task for the sake of its volume, which is no failure of the task. */
+/** Whether the managers have replaced a task because of its volume, which is not a failure of the task. */
 export const isForVolume = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && ["volume-moved", "volume-imported", "volume-unproven"].includes(cause.Type)
 
-/** Whether a task had to leave a node that works, such as a drained one. That is no failure of the task either. */
+/** Whether a task had to leave a node that works, such as a drained one. That is not a failure of the task either. */
 export const isMove = (cause: Cause | undefined): boolean =>
   typeof cause === "object" && ["node-drained", "drain-cancelled", "constraint", "rebalance"].includes(cause.Type)
 
 /** A task whose failure made an update pause or roll back. */
 export interface FailedTask {
-  /** "web.2" */
+  /** The task's name, such as "web.2". */
   readonly Name: string
   readonly Cause: Incident
 }
@@ -73,7 +73,7 @@ export interface FailedTask {
 export interface Deploy {
   /** Counts a service's specs from 1. A rollback is a new revision, too. */
   readonly Revision: number
-  /** "unknown": the service had this spec before the cluster kept a history. */
+  /** The command that set the spec. "unknown" means that the service had it before the cluster kept a history. */
   readonly Action: "create" | "update" | "scale" | "rollback" | "unknown"
   readonly At: string
   readonly By?: Actor
@@ -82,13 +82,13 @@ export interface Deploy {
   readonly Replicas?: number
   /** The earlier revision to which a rollback returned. */
   readonly Restores?: number
-  /** Why the managers rolled back. */
+  /** The task whose failure made the managers roll back. */
   readonly Failed?: FailedTask
   /** The last revision that changed the spec of tasks, if it is not this one. */
   readonly TasksRevision?: number
 }
 
-/** Events name their objects, since they outlive them. */
+/** The service of an event. Events store names as well as IDs, because they outlive their objects. */
 interface OfService {
   readonly ServiceID: string
   readonly Service: string
@@ -120,13 +120,16 @@ export interface ServiceEvent extends OfService {
 /** A task was stopped, created, or both: replaced. */
 export interface TaskEvent extends OfService {
   readonly Kind: "task"
-  /** "web.2", or "agent.worker1" for a global service. */
+  /** The task's name: "web.2", or "agent.worker1" for a global service. */
   readonly Task: string
   readonly Stopped?: TaskReference
   readonly Created?: TaskReference
-  /** Its container was stopped through its engine, as by `docker stop`. */
+  /** Set if the task's container was stopped through its engine, as by `docker stop`. */
   readonly WasStopped?: true
-  /** Only if the stopped task was never ready: when it was to start, in steady time. The task may be deleted at once. */
+  /**
+   * When the stopped task was to start, in steady time, if it never became ready. The event keeps this because the task
+   * may be deleted at once.
+   */
   readonly UnreadySince?: number
   readonly Cause: Cause
 }
@@ -173,7 +176,7 @@ export interface HistoryRecord extends Meta {
 /** The kinds of events of one service. Each has its own limit, so that a crash loop cannot push out the deploys. */
 export type ServiceGroup = "deploys" | "incidents" | "rollouts"
 
-/** The events among which the oldest is dropped when there are too many. */
+/** The key of an event's group. When a group has too many events, its oldest is dropped. */
 export function historyGroup(event: HistoryEvent): string {
   switch (event.Kind) {
     case "deploy":

@@ -2,13 +2,13 @@ import type { Labels } from "./common.ts"
 import { offerLabels, withoutOffer } from "./labels/values/offer.ts"
 import type { Node } from "./node.ts"
 
-/** The engine label with the address to which frames are sent, where it is not the node's own. */
+/** The engine label with the address to which overlay traffic is sent, if that is not the node's own. */
 export const dataPathAddrLabel = "drydock.data-path-addr"
 
 /** The engine label with the IPv4 subnets to which a node's host has routes of its own, separated by spaces. */
 export const routesLabel = "drydock.routes"
 
-/** A route of this prefix length or less, such as a VPN's 10.0.0.0/8, does not say which addresses are in use. */
+/** The longest prefix of a route that is too broad to say which addresses are in use, such as a VPN's 10.0.0.0/8. */
 export const catchAllPrefix = 8
 
 /** The addresses at which other nodes reach a node. */

@@ -5,13 +5,13 @@ import type { Service, ServiceSpec } from "./service.ts"
 
 export interface Checkout {
   readonly NodeID: string
-  /** For messages, also after the node was removed. */
+  /** The node's host name, so that messages can show it even after the node was removed. */
   readonly Hostname: string
   /** The project's folder, without symbolic links. */
   readonly Folder: string
 }
 
-/** On a service that mounts files of the checkout. Its value is "NODE_ID:FOLDER". */
+/** The label of a service that mounts files of the checkout. Its value is "NODE_ID:FOLDER". */
 export const inPlaceLabel = "drydock.in-place"
 
 export function checkoutOf(labels: Labels = {}): Omit<Checkout, "Hostname"> | undefined {
@@ -19,10 +19,10 @@ export function checkoutOf(labels: Labels = {}): Omit<Checkout, "Hostname"> | un
   return NodeID && Folder ? { NodeID, Folder } : undefined
 }
 
-/** Keeps a service on the node with the checkout. */
+/** The placement constraint that keeps a service on the node with the checkout. */
 export const constraintFor = ({ NodeID }: Checkout): string => `node.id==${NodeID}`
 
-/** Undefined stands for a project that does not run in place. */
+/** Whether two checkouts are the same. Undefined stands for a project that does not run in place. */
 export const isSameCheckout = (a: Checkout | undefined, b: Checkout | undefined): boolean =>
   a?.NodeID === b?.NodeID && a?.Folder === b?.Folder
 
@@ -35,7 +35,10 @@ export const otherCheckoutError = (stack: string, checkout: Checkout): string =>
 export const hasSwitchedCheckout = ({ Spec, PreviousSpec = Spec }: Service): boolean =>
   Spec.Labels?.[inPlaceLabel] !== PreviousSpec.Labels?.[inPlaceLabel]
 
-/** On a job: a digest for each path of the checkout that it or a waiting service mounts, as "KEY=DIGEST KEY=DIGEST". */
+/**
+ * A job's label with a digest for each path of the checkout that it or a waiting service mounts, as "KEY=DIGEST
+ * KEY=DIGEST".
+ */
 export const sourcesLabel = "drydock.sources"
 
 export const sourcesOf = (spec: ServiceSpec | undefined): ReadonlyMap<string, string> =>
@@ -46,7 +49,7 @@ export const sourcesOf = (spec: ServiceSpec | undefined): ReadonlyMap<string, st
     ]),
   )
 
-/** A path that gets its first digest is only recorded. */
+/** Whether the digest of a mounted path has changed. A path that gets its first digest does not count. */
 export function haveOtherSources(before: ServiceSpec, after: ServiceSpec): boolean {
   const known = sourcesOf(before)
   return [...sourcesOf(after)].some(([key, digest]) => (known.get(key) ?? digest) !== digest)

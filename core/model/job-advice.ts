@@ -15,7 +15,9 @@ export const describePausedSchedules = (jobs: ReadonlyArray<Pick<Service, "Spec"
       return `the schedule of ${Spec.Name} is paused. To resume it, run '${command}'`
     })
 
-/** For the errors of commands that need a container, which an idle job lacks. Empty for other services. */
+/**
+ * A hint on how to get an idle job's files, for the errors of commands that need a container. Empty for other services.
+ */
 export function exportHint(spec: ServiceSpec): string {
   if (!hasTriggers(spec)) return ""
   const volumes = usesOf(spec).flatMap(({ kind, volume, isWritable }) =>

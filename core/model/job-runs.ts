@@ -9,21 +9,21 @@ import { isStopped } from "./lifecycle.ts"
 export interface JobRuns {
   /** The next due time. Absent without a schedule, and while that is paused. */
   readonly Next?: Instant
-  /** The expression and time zone that gave it. */
+  /** The cron expression and time zone from which `Next` was computed. */
   readonly Schedule?: string
-  /** No due time in these spans starts again. */
+  /** The spans of due times that have already started, and never start again. */
   readonly Started?: ReadonlyArray<Span>
   /** A due time that waits for the current run, or for the job's dependencies. */
   readonly Queued?: Instant
-  /** Read it with `waitOfRun`. */
+  /** Why the queued run is late. Read it with `waitOfRun`. */
   readonly Waiting?: RunWait
   readonly Current?: JobRun
   readonly Last?: EndedRun
-  /** A failed run before the last one, if all since were cancelled. */
+  /** A failed run before the last one, if all runs since were cancelled. */
   readonly Failed?: EndedRun
-  /** Until a later run has succeeded. */
+  /** A due time that was missed. It is kept until a later run has succeeded. */
   readonly Missed?: MissedRun
-  /** The cluster has gone on from an earlier state, so nobody knows what has run since. */
+  /** Set if the cluster was recovered from an earlier state, so that it is unknown what has run since. */
   readonly IsRecovered?: true
 }
 
@@ -32,22 +32,22 @@ export type Span = readonly [first: Instant, last: Instant]
 /** The queued run is late because of the job's dependencies: it waits for them, or for a run that has done so. */
 export interface RunWait {
   readonly Due: Instant
-  /** In steady time. */
+  /** When the wait began, in steady time. */
   readonly Since: Instant
-  /** The names of the services. Empty while it waits for the current run. */
+  /** The names of the services that the run waits for. Empty while it waits for the current run. */
   readonly For: ReadonlyArray<string>
 }
 
 export interface JobRun {
-  /** The `JobIteration` of its task. */
+  /** The `JobIteration` of the run's task. */
   readonly Number: number
   readonly StartedAt: Instant
-  /** Absent for a manual run. */
+  /** The time at which the run was due. Absent for a manual run. */
   readonly Due?: Instant
   readonly IsCancelled?: true
-  /** How much later it has started because of the job's dependencies. */
+  /** How much later the run started because of the job's dependencies. */
   readonly Delay?: Millis
-  /** How many due times were dropped because it had not ended. */
+  /** How many due times were dropped because this run had not ended. */
   readonly Dropped?: number
 }
 
@@ -71,7 +71,7 @@ interface Job {
   readonly Runs?: JobRuns
 }
 
-/** Why a job's schedule starts nothing. Undefined if it does, or if there is none. */
+/** Why a job's schedule is paused. Undefined if it is active, or if the job has no schedule. */
 export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped" | undefined {
   if (triggersOf(Spec).Cron === undefined) return undefined
   if (isRetired(Spec)) return "retired"
@@ -79,7 +79,10 @@ export function pauseOf({ Spec, Runs }: Job): "retired" | "recovered" | "stopped
   return isStopped(Spec) ? "stopped" : undefined
 }
 
-/** A leader of 0.9.0 starts the queued run at once, and leaves `Waiting` behind. */
+/**
+ * What the queued run waits for, if anything. A leader of 0.9.0 starts that run at once and leaves a stale `Waiting`,
+ * which is ignored here.
+ */
 export const waitOfRun = ({ Runs: { Queued, Waiting } = {} }: Job): RunWait | undefined =>
   Waiting?.Due === Queued ? Waiting : undefined
 
@@ -87,7 +90,7 @@ export const waitOfRun = ({ Runs: { Queued, Waiting } = {} }: Job): RunWait | un
 export const failedRunOf = ({ Runs: { Last, Failed } = {} }: Job): EndedRun | undefined =>
   Last?.Result === "failed" ? Last : Failed
 
-/** "2027-01-31 03:00 UTC" */
+/** Formats a time to the minute: "2027-01-31 03:00 UTC". */
 export const minuteText = (at: Instant): string => `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`
 
 export function describeNextRun(job: Job): string {

@@ -64,7 +64,7 @@ function loginsIn(template: TaskSpec | undefined): Logins {
   return Object.keys(own).length > 0 ? [{ Registry: first, RegistryAuth: encodeAuth(own) }, ...further] : further
 }
 
-/** The newest first. */
+/** A service's logins, newest first. */
 const knownLogins = ({ Logins, Spec, PreviousSpec }: Service): Logins =>
   Logins ?? [...loginsIn(Spec.TaskTemplate), ...loginsIn(PreviousSpec?.TaskTemplate)]
 
@@ -82,7 +82,7 @@ export const withNewestLogin = (template: TaskSpec, ...services: ReadonlyArray<S
     services.flatMap((service) => (service ? knownLogins(service) : [])),
   )
 
-/** A template without a login gets that of an earlier one, unless its image is in another registry. */
+/** Gives a template without a login that of an earlier one, unless its image is in another registry. */
 export const withInheritedLogin = (template: TaskSpec, earlier: TaskSpec | undefined): TaskSpec =>
   withLoginAmong(template, [...loginsIn(template), ...loginsIn(earlier)])
 

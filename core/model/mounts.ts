@@ -1,4 +1,4 @@
-// What a mount is. The rules in scheduler/data start here.
+// Classifies mounts. The rules in scheduler/data build on this.
 
 import { cleanPath } from "../go/path.ts"
 import type { Mount } from "./container-spec.ts"
@@ -33,20 +33,26 @@ export interface MountUse {
   readonly kind: MountKind
   /** The cleaned path in the container. */
   readonly target: string
-  /** The name by which services share it: that of a volume, a shared path or a host's path. Templates are not expanded. */
+  /**
+   * The name by which services share the mount: that of a volume, a shared path or a host's path. Templates are not
+   * expanded.
+   */
   readonly volume: string | undefined
-  /** An engine lists it among its volumes. */
+  /** Whether an engine lists it among its volumes. */
   readonly isVolume: boolean
-  /** The node's path that it shows, if it names one itself. */
+  /** The source path of a bind mount, as written. */
   readonly hostPath: string | undefined
   /** The node's cleaned path, also behind a volume with `o: bind`. Undefined for sockets and system paths. */
   readonly folder: string | undefined
   readonly isWritable: boolean
-  /** Its target is for dependencies, which must come from each new image, or for temporary files. */
+  /** Whether its target is for dependencies, which must come from each new image, or for temporary files. */
   readonly isDisposable: boolean
-  /** It shows a node's disk. That includes system paths such as `/`, but no socket or device. */
+  /** Whether it exposes a node's disk. That includes system paths such as `/`, but no socket or device. */
   readonly isOnHostDisk: boolean
-  /** What the service asks for. Undefined leaves it to the volume's other users, and to the cluster's default. */
+  /**
+   * The volume policy that the service asks for. Undefined leaves it to the volume's other users, and to the cluster's
+   * default.
+   */
   readonly policy: VolumePolicy | undefined
 }
 
@@ -97,7 +103,7 @@ export const isDockerSocket = ({ Source = "" }: Mount): boolean => /\/(docker|dr
 
 export const isClusterVolume = ({ Type }: Mount): boolean => Type === "cluster"
 
-/** Changes with what is mounted and how, but not with the target. Migrations store it. */
+/** A text that changes with what is mounted and how, but not with the target. Migrations store it. */
 export const outlineOf = ({ Type, Source, ReadOnly }: Mount): string => `${Type} ${Source} ${ReadOnly === true}`
 
 /** Where the users of a host folder mount its anchor. */

@@ -8,7 +8,7 @@ export const vxlanOverhead_bytes = 50
 /** What IPsec adds to a packet on Docker's encrypted networks. */
 const encryptionOverhead_bytes = 26
 
-/** The limits of an interface that carries IPv4. */
+/** The smallest MTU of an interface that carries IPv4. The largest follows. */
 export const containerMtu_min = 68
 export const containerMtu_max = 65_535 - vxlanOverhead_bytes
 

@@ -60,16 +60,16 @@ export const NetworkAttachment = struct("swarm.NetworkAttachment", {
 export interface NetworkAttachment extends TypeOf<typeof NetworkAttachment> {}
 
 /**
- * A container that somebody made on a node and put on an attachable network (in swarmkit a task with a
- * NetworkAttachmentSpec). It lasts as long as the node says that the container does.
+ * A standalone container on an attachable network (in swarmkit, a task with a NetworkAttachmentSpec). The record lasts
+ * as long as the node reports the container.
  */
 export interface ContainerAttachment extends Meta {
   readonly NodeID: string
   /** The container's name first, then its aliases on the network. */
   readonly Names: ReadonlyArray<string>
-  /** The IPv4 address that it is to have, if it is not to be any. */
+  /** The IPv4 address that the container asks for, if any. */
   readonly Requested?: string
-  /** One; without addresses until it is given one. */
+  /** The container's one attachment, which has no addresses until it is allocated. */
   readonly NetworksAttachments: ReadonlyArray<NetworkAttachment>
 }
 

@@ -58,7 +58,7 @@ export const NodeDescription = struct("swarm.NodeDescription", {
       Plugins: listOf(struct("swarm.PluginDescription", { Type: always(text), Name: always(text) })),
     }),
   ),
-  /** PEM, and DER in base 64. */
+  /** The node's root certificate in PEM, and its issuer's subject and public key as DER in base64. */
   TLSInfo: pointer(
     struct("swarm.TLSInfo", {
       TrustRoot: always(text),
@@ -69,7 +69,7 @@ export const NodeDescription = struct("swarm.NodeDescription", {
 })
 export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 
-/** Engine labels: the daemon has `--on-problem`, and the folder whose disk is nearly full. */
+/** The engine label of a daemon that has `--on-problem`. The next label names a folder whose disk is nearly full. */
 export const onProblemLabel = "drydock.on-problem"
 export const lowSpaceLabel = "drydock.low-space"
 
@@ -79,7 +79,7 @@ export const lowSpaceLabel = "drydock.low-space"
  */
 export const networkFaultLabels = { nat: "drydock.no-nat", dns: "drydock.no-dns" } as const
 
-/** The same with the error, while a host cannot change its devices or nftables rules. */
+/** The engine label with the error, while a host cannot change its devices or nftables rules. */
 export const staleRulesLabel = "drydock.stale-rules"
 
 export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned", "lacks-cpu"] as const
@@ -108,7 +108,7 @@ export interface DiskReport extends TypeOf<typeof DiskReport> {}
 export const isSameDisk = (one: DiskReport | undefined, other: DiskReport | undefined): boolean =>
   one?.State === other?.State && one?.FlushMillis === other?.FlushMillis
 
-/** "the disk of node1 is slow: a flush takes 3 s". */
+/** Describes a disk's problem, as in "the disk of node1 is slow: a flush takes 3 s". */
 export function describeDisk(name: string, { State, FlushMillis }: DiskReport): string {
   const flush = FlushMillis === undefined ? "" : `: a flush takes ${FlushMillis / 1_000} s`
   return `the disk of ${name} is ${State}${flush}`
@@ -121,28 +121,31 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   State: always(word("swarm.NodeState", ["unknown", "down", "ready", "disconnected"])),
   Message: text,
   Addr: text,
-  /** How it went down, where `Message`, which is Docker's text, does not say: "missed its heartbeats for 15 s". */
+  /** How the node went down, if Docker's text in `Message` does not say: "missed its heartbeats for 15 s". */
   Detail: own(text),
-  /** It is unknown or down because its daemon has announced that it stops. */
+  /** Whether the node is unknown or down because its daemon announced that it stops. */
   IsStopped: own(bool),
-  /** It has not been ready since the managers were recovered, so it may have volumes that they do not know. */
+  /**
+   * Whether the node has not been ready since the managers were recovered. It may then have volumes that they do not
+   * know.
+   */
   IsUnseen: own(bool),
-  /** When it was marked down, in steady time (store/steady-time.ts). Managers of 0.4.0 do not write it. */
+  /** When the node was marked down, in steady time (store/steady-time.ts). Managers of 0.4.0 do not write it. */
   DownSince: own(int64),
   Problems: own(listOf(NodeProblem)),
   /** The IDs of nodes that are down, and whose hosts still answer this one's probes. */
   Answering: own(listOf(text)),
-  /** Absent while its disk is well. */
+  /** What is wrong with the node's disk. Absent while it is healthy. */
   Disk: own(DiskReport),
-  /** What it cannot send to another node, and why. */
+  /** What the node cannot send to another node, and why. */
   Unsent: own(text),
-  /** Its assignments are too large for its release. */
+  /** Whether the node's assignments are too large for its release. */
   IsOverfilled: own(bool),
 })
 export interface NodeStatus extends TypeOf<typeof NodeStatus> {}
 export type NodeState = NodeStatus["State"]
 
-/** Managers only. */
+/** The status of a manager. Workers have none. */
 export const ManagerStatus = struct("swarm.ManagerStatus", {
   Leader: bool,
   Reachability: always(word("swarm.Reachability", ["unknown", "unreachable", "reachable"])),
@@ -155,15 +158,15 @@ export interface ManagerStatus extends TypeOf<typeof ManagerStatus> {}
 export const Node = struct("swarm.Node", {
   ...meta,
   Spec: always(NodeSpec),
-  /** Role in its certificate. Follows Spec.Role once the Raft group has changed. */
+  /** The role in the node's certificate. It follows Spec.Role once the Raft group has changed. */
   Role: own(Role),
-  /** ID of its present or future Raft member, which is never reused. */
+  /** The ID of the node's current or future Raft member, which is never reused. */
   RaftID: own(uint64),
-  /** Identifies the attempt to join for which it was created, so that a repeated request adds no second node. */
+  /** Identifies the attempt to join for which the node was created, so that a repeated request adds no second node. */
   JoinID: own(text),
-  /** Its own addresses in the networks of its tasks. */
+  /** The node's own addresses in the networks of its tasks. */
   Attachments: own(listOf(NetworkAttachment)),
-  /** What it has announced that it can do, beyond what its release says. */
+  /** The features that the node has announced, beyond those that its release implies. */
   Features: own(listOf(text)),
   Description: always(NodeDescription),
   Status: always(NodeStatus),
@@ -172,8 +175,8 @@ export const Node = struct("swarm.Node", {
 export interface Node extends TypeOf<typeof Node> {}
 
 /**
- * What a node may be called. Its name goes where people and programs take it for one word: into commands, constraints and completion. So what is in
- * no host name becomes "-"; letters and digits may be those of any language.
+ * Makes a reported host name safe as a node's name, which must be one word in commands, constraints and completion.
+ * Characters that no host name has become "-". Letters and digits may be those of any language.
  */
 export const hostName = (reported: string): string =>
   reported === "" ? "" : reported.replace(/[^\p{L}\p{M}\p{N}._-]+/gu, "-").replace(/^[-.]+/, "") || "node"

@@ -35,7 +35,10 @@ const configsWithIds = (references: ReadonlyArray<ConfigReference>, ids: Referen
     }),
   )
 
-/** A credential spec names its config by ID; one whose config has a `name` of its own is not found, as in Docker. */
+/**
+ * Replaces the config's name in a credential spec with its ID. As in Docker, a config with a `name` of its own is not
+ * found.
+ */
 const credentialsWithId = (
   container: ContainerSpec,
   configs: ReadonlyArray<ConfigReference>,

@@ -23,9 +23,9 @@ export const ResourceRequirements = made(
   struct("swarm.ResourceRequirements", {
     Limits: explicit(pointer(Limits)),
     Reservations: explicit(pointer(Reservations)),
-    /** Swap on top of Limits.MemoryBytes; -1 is unlimited. Absent: as much as the memory. */
+    /** Swap on top of Limits.MemoryBytes; -1 is unlimited. By default, as much as the memory. */
     SwapBytes: since("1.52", explicit(pointer(int64))),
-    /** From 0 to 100. Absent: the host's. */
+    /** The container's swappiness, from 0 to 100. By default, the host's. */
     MemorySwappiness: since("1.52", explicit(pointer(int64))),
   }),
   (resources) =>

@@ -24,9 +24,9 @@ export interface ApiService extends Meta {
   readonly Endpoint?: Endpoint
   readonly UpdateStatus?: UpdateStatus
   readonly JobStatus?: JobStatus
-  /** Only Drydock sends it, while the service waits for others. */
+  /** What the service waits for, while it waits for other services. Only Drydock sends this. */
   readonly Hold?: Hold
-  /** Only Drydock sends it, for a job with triggers. */
+  /** The runs of a job with triggers. Only Drydock sends this. */
   readonly Runs?: JobRuns
   readonly ServiceStatus?: {
     readonly RunningTasks?: number
@@ -38,7 +38,7 @@ export interface ApiService extends Meta {
 /** A task of GET /tasks, including its spec. */
 export interface ApiTask extends Meta {
   readonly Labels?: Readonly<Record<string, string>>
-  /** `NetworkAttachmentSpec`: of a container that is on a swarm's network without being a service's task. */
+  /** The task's spec. `NetworkAttachmentSpec` is set for a standalone container on a swarm network. */
   readonly Spec: TaskSpec & { readonly NetworkAttachmentSpec?: { readonly ContainerID?: string } }
   readonly ServiceID: string
   readonly Slot?: number
@@ -46,7 +46,7 @@ export interface ApiTask extends Meta {
   readonly Status: TaskStatus & { readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> | null } }
   readonly DesiredState: TaskState
   readonly JobIteration?: Version
-  /** Only these show which subnets a network was asked to have. */
+  /** The task's networks. Only these show which subnets a network was asked to have. */
   readonly NetworksAttachments?: ReadonlyArray<{
     readonly Network?: {
       readonly Spec?: {
@@ -74,7 +74,7 @@ export interface ApiNetwork {
   readonly Attachable?: boolean
   readonly ConfigFrom?: { readonly Network: string }
   readonly ConfigOnly?: boolean
-  /** By container ID. Only `inspect` fills it. */
+  /** The attached containers, by ID. Only `inspect` fills this. */
   readonly Containers?: object | null
   readonly Options?: Readonly<Record<string, string>> | null
   readonly Internal?: boolean

@@ -1,7 +1,7 @@
 import { always, bytes, pointer, printed, since, struct, type TypeOf, text, texts } from "../go/json/types.ts"
 import { Driver, meta } from "./common.ts"
 
-/** The driver that fills in the template that a secret or config is. */
+/** The type of the driver that expands a secret or config which is a template. */
 const templating = (kind: string) =>
   since(
     "1.37",
@@ -9,7 +9,7 @@ const templating = (kind: string) =>
     (level) => `${kind} templating is not supported on the specified API version: ${level}`,
   )
 
-/** Data is base 64. */
+/** The spec of a secret. `Data` is base64. */
 export const SecretSpec = struct("swarm.SecretSpec", {
   Name: always(text),
   Labels: printed(texts),
@@ -22,7 +22,7 @@ export interface SecretSpec extends TypeOf<typeof SecretSpec> {}
 export const Secret = struct("swarm.Secret", { ...meta, Spec: always(SecretSpec) })
 export interface Secret extends TypeOf<typeof Secret> {}
 
-/** Data is base 64. */
+/** The spec of a config. `Data` is base64. */
 export const ConfigSpec = struct("swarm.ConfigSpec", {
   Name: always(text),
   Labels: printed(texts),

@@ -9,15 +9,21 @@ import { oneOffLabel } from "./lifecycle.ts"
 import type { ServiceSpec } from "./service.ts"
 
 export interface KindRules {
-  /** What a deploy, `stack wait` and `converge()` wait for. "replicas": they run, or have exited for good with 0. */
+  /**
+   * What a deploy, `stack wait` and `converge()` wait for. With "replicas", each must run, or have exited for good with
+   * 0.
+   */
   readonly awaited: "replicas" | "completion" | "verdict" | "nothing"
-  /** What `compose stop` does. "pause": its schedule starts no run. A job's run is always left to finish. */
+  /** What `compose stop` does. With "pause", its schedule starts no run. A job's run is always left to finish. */
   readonly onStop: "stop" | "pause" | "leave"
-  /** What `compose start` does. One that has finished runs again only if it is named. */
+  /** What `compose start` does. A job that has finished runs again only if it is named. */
   readonly onStart: "start" | "resume" | "run if named" | "leave"
   /** What `compose restart` does. A replica that has finished runs again only if it is named. */
   readonly onRestart: "replace" | "run if named" | "leave"
-  /** "report": it is a problem, but fails no release and no wait. "ignore": only whoever started it learns of it. */
+  /**
+   * What a failure means. With "report", it is a problem, but fails no release and no wait. With "ignore", only whoever
+   * started the run learns of it.
+   */
   readonly onFailure: "fail" | "report" | "ignore"
 }
 
@@ -25,14 +31,17 @@ const replicas = { awaited: "replicas", onStop: "stop", onStart: "start", onRest
 const job = { awaited: "completion", onStop: "leave", onStart: "run if named", onRestart: "run if named" } as const
 
 export const kindRules = {
-  /** Also a script that may finish: no spec tells it from a server that is restarted only on failure. */
+  /**
+   * An ordinary service. This includes a script that may finish, because no spec tells it from a server that is
+   * restarted only on failure.
+   */
   service: { ...replicas, onFailure: "fail" },
   "watching-check": { ...replicas, awaited: "verdict", onFailure: "fail" },
   "script-check": { ...job, awaited: "verdict", onFailure: "fail" },
   "swarm-job": { ...job, onFailure: "fail" },
-  /** Other services wait for it to complete. The job of a `pre_start` step is one too. */
+  /** A job that other services wait for. The job of a `pre_start` step is one too. */
   migration: { ...job, onFailure: "fail" },
-  /** All of them have `required: false`. */
+  /** A migration whose dependants all have `required: false`. */
   "optional-migration": { ...job, onFailure: "report" },
   /** One of a file's `jobs`, which its schedule or `compose run` starts. */
   "triggered-job": { awaited: "nothing", onStop: "pause", onStart: "resume", onRestart: "leave", onFailure: "report" },
@@ -42,7 +51,10 @@ export const kindRules = {
 
 export type ServiceKind = keyof typeof kindRules
 
-/** `stack`: the specs of its stack, or at least of its dependants. Without them, no migration counts as optional. */
+/**
+ * Derives a service's kind. `stack` has the specs of its stack, or at least of its dependants. Without it, no migration
+ * counts as optional.
+ */
 export function kindOf(spec: ServiceSpec, stack?: ReadonlyArray<ServiceSpec>): ServiceKind {
   if (spec.Labels?.[oneOffLabel] !== undefined) return "one-off"
   if (hasTriggers(spec)) return "triggered-job"
@@ -58,5 +70,5 @@ export function kindOf(spec: ServiceSpec, stack?: ReadonlyArray<ServiceSpec>): S
 export const rulesOf = (spec: ServiceSpec, stack?: ReadonlyArray<ServiceSpec>): KindRules =>
   kindRules[kindOf(spec, stack)]
 
-/** Whether it has replicas that are meant to keep running, as opposed to runs that end. */
+/** Whether a service has replicas that are meant to keep running, as opposed to runs that end. */
 export const hasReplicas = (spec: ServiceSpec): boolean => rulesOf(spec).onStop === "stop"

@@ -25,7 +25,7 @@ import type { JobRuns } from "./job-runs.ts"
 import type { Hold } from "./labels/values/dependencies.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
-/** Exactly one of the four is present. */
+/** A service's mode. Exactly one of the four members is present. */
 export const ServiceMode = struct("swarm.ServiceMode", {
   Replicated: pointer(struct("swarm.ReplicatedService", { Replicas: explicit(pointer(uint64)) })),
   Global: pointer(struct("swarm.GlobalService", {})),
@@ -39,7 +39,7 @@ export interface ServiceMode extends TypeOf<typeof ServiceMode> {}
 
 const unrecognized = (what: string) => (given: string) => `unrecognized update ${what} ${given}`
 
-/** Delay and Monitor in nanoseconds. Parallelism 0 means all at once. */
+/** How an update or a rollback proceeds. Delay and Monitor are in nanoseconds. A Parallelism of 0 means all at once. */
 export const UpdateConfig = struct("swarm.UpdateConfig", {
   Parallelism: always(uint64),
   Delay: duration,
@@ -89,7 +89,7 @@ export type UpdateState = UpdateStatus["State"]
 export const JobStatus = struct("swarm.JobStatus", { JobIteration: always(Version), LastExecution: text })
 export interface JobStatus extends TypeOf<typeof JobStatus> {}
 
-/** Counted when somebody asks; nothing of it is stored. */
+/** A service's task counts. They are computed on request, and never stored. */
 export const ServiceStatus = struct("swarm.ServiceStatus", {
   RunningTasks: always(uint64),
   DesiredTasks: always(uint64),
@@ -110,30 +110,33 @@ export const Service = struct("swarm.Service", {
   JobStatus: pointer(JobStatus),
 })
 export interface Service extends TypeOf<typeof Service> {
-  /** How it got its present spec (not shown by the Engine API). */
+  /** How the service got its current spec (not shown by the Engine API). */
   readonly Deploy?: Deploy
-  /** Its spec waits for other services. */
+  /** Set while the service's spec waits for other services. */
   readonly Hold?: Hold
   /** The ID of the removed service of this name whose tasks must stop first (not shown by the Engine API). */
   readonly Replaces?: string
   /** The IDs of the tasks of migrations that must finish first (not shown by the Engine API). */
   readonly After?: ReadonlyArray<string>
-  /** A check whose new tasks must wait until the leader starts it (not shown by the Engine API). */
+  /** Set on a check whose new tasks must wait until the leader starts it (not shown by the Engine API). */
   readonly AwaitsRelease?: true
   /** The iteration of a job that a rollback has started, whose failure holds no service back (not shown by the Engine API). */
   readonly RollbackRun?: Version
-  /** For the tasks of that iteration (not shown by the Engine API). */
+  /** The copies that nodes make before the tasks of that iteration start (not shown by the Engine API). */
   readonly CopyFirst?: ReadonlyArray<RollbackCopy>
-  /** Only for a job with triggers. */
+  /** The runs of a job with triggers. */
   readonly Runs?: JobRuns
   /** Where deploys have pulled such a job's images (not shown by the Engine API). */
   readonly Pulled?: ReadonlyArray<{ readonly NodeID: string; readonly Image: string }>
-  /** The host names of its replicas with data, by slot, or by node for a global service (not shown by the Engine API). */
+  /**
+   * The host names of the service's replicas with data, by slot, or by node for a global service (not shown by the
+   * Engine API).
+   */
   readonly Hostnames?: Readonly<Record<string, string>>
-  /** For a project's replicas with host folders, by slot (not shown by the Engine API). */
+  /** The homes of a project's replicas with host folders, by slot (not shown by the Engine API). */
   readonly FolderHomes?: Readonly<Record<string, FolderHome>>
   /** When a task was stopped during its first import (not shown by the Engine API). */
   readonly ImportCutAt?: string
-  /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */
+  /** The service's newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>
 }

@@ -4,7 +4,10 @@ import { filesImageOf } from "./data/project-files.ts"
 import { hooksOf } from "./labels/values/hooks.ts"
 import type { TaskSpec } from "./task-spec.ts"
 
-/** Images that managers hold in place of a registry. The domain is reserved (RFC 2606), so no pull can succeed. */
+/**
+ * The name prefix of images that managers hold in place of a registry. The domain is reserved (RFC 2606), so no pull
+ * can succeed.
+ */
 export const shippedPrefix = "drydock.invalid/"
 
 export const isShipped = (image: string): boolean => image.startsWith(shippedPrefix)
@@ -14,19 +17,22 @@ export const isBatch = ({ ID }: ImageRecord): boolean => ID.split("/")[3]?.start
 
 /** An image's config, or the archive of a layer. */
 export interface ImagePart {
-  /** "sha256:..." of its bytes. For a plain tar archive, that is the layer's diff ID. */
+  /** The "sha256:..." digest of the part's bytes. For a plain tar archive, that is the layer's diff ID. */
   readonly Digest: string
   readonly Size: number
-  /** The SHA-256 of each `limits.chunkBytes` of it, in hexadecimal. Chunks are stored and sent gzipped. */
+  /** The SHA-256 of each chunk of `limits.chunkBytes`, in hexadecimal. Chunks are stored and sent gzipped. */
   readonly Chunks: ReadonlyArray<string>
 }
 
 export interface ShippedLayer extends ImagePart {
-  /** A hash of its entries without their times. */
+  /** A hash of the layer's entries without their times. */
   readonly Fingerprint: string
-  /** Its path in the archive of `docker save`, by which the next upload recognises it without reading it. */
+  /** The layer's path in the archive of `docker save`, by which the next upload recognises it without reading it. */
   readonly SavedAs?: string
-  /** Only if the archive is the gzip file of the engine that built it: the digest of the tar archive in that. */
+  /**
+   * The digest of the uncompressed tar archive. Set only if the layer is shipped as the gzip file of the engine that
+   * built it.
+   */
   readonly DiffID?: string
 }
 
@@ -35,29 +41,32 @@ export const isCompressed = ({ DiffID }: ShippedLayer): boolean => DiffID !== un
 export const diffIdOf = ({ DiffID, Digest }: ShippedLayer): string => DiffID ?? Digest
 
 export interface ShippedImage {
-  /** drydock.invalid/STACK/NAME:TAG, with the tag of nodes/shipping/image-tag.ts */
+  /** The image's name, drydock.invalid/STACK/NAME:TAG. The tag comes from nodes/shipping/image-tag.ts. */
   readonly Name: string
-  /** A hash of its settings and of its layers' fingerprints. */
+  /** A hash of the image's settings and of its layers' fingerprints. */
   readonly Fingerprint: string
   readonly Config: ImagePart
-  /** The lowest first. */
+  /** The layers, lowest first. */
   readonly Layers: ReadonlyArray<ShippedLayer>
-  /** Only for a project's files. */
+  /** The listing of the files, if this is an image of a project's files. */
   readonly Files?: FileListing
 }
 
-/** Its ID is the image's name. It is written before the upload, so every chunk that is worth keeping has a record. */
+/**
+ * The record of a shipped image, whose ID is the image's name. It is written before the upload, so every chunk that is
+ * worth keeping has a record.
+ */
 export interface ImageRecord extends Meta {
   readonly Image: ShippedImage
-  /** Until this steady time it is kept even if nothing names it. */
+  /** The steady time until which the image is kept even if nothing refers to it. */
   readonly KeptUntil: number
   /** The Raft IDs of the managers that have all its chunks on disk. */
   readonly Holders: ReadonlyArray<number>
-  /** Why managers cannot store it. */
+  /** Why managers cannot store the image. */
   readonly Problems: ReadonlyArray<{ readonly Member: number; readonly Message: string }>
-  /** The times that containers see. Absent until these files have replaced others. */
+  /** The file times that containers see. Absent until these files have replaced others. */
   readonly Times?: FileTimes
-  /** The mounts that have got these files last, each as "SERVICE TARGET". */
+  /** The mounts whose latest files these are, each as "SERVICE TARGET". */
   readonly MountedAt?: ReadonlyArray<string>
 }
 
@@ -67,7 +76,10 @@ export const chunksOf = ({ Config, Layers }: ShippedImage): ReadonlyArray<string
 export const isChunkHash = (value: unknown): value is string =>
   typeof value === "string" && /^[0-9a-f]{64}$/.test(value)
 
-/** The scheduler and the agents ask for each task, and tasks share their specs. */
+/**
+ * A cache of each spec's shipped images. The scheduler and the agents need them for every task, and tasks share their
+ * specs.
+ */
 const known = new WeakMap<TaskSpec, ReadonlyArray<string>>()
 
 /** The shipped images that a task needs: its own, those of its `pre_start` steps, and those with project files. */

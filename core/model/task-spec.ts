@@ -21,7 +21,10 @@ import { ContainerSpec } from "./container-spec.ts"
 import { Platform } from "./node.ts"
 import { ResourceRequirements } from "./resources.ts"
 
-/** Delay and Window in nanoseconds. Absent Delay means 5 s, absent or 0 MaxAttempts means no end. */
+/**
+ * When tasks are restarted. Delay and Window are in nanoseconds. Delay is 5 s by default, and an absent or 0
+ * MaxAttempts means no limit.
+ */
 export const RestartPolicy = struct("swarm.RestartPolicy", {
   Condition: word("swarm.RestartPolicyCondition", ["none", "on-failure", "any"], {
     refusal: invalid("RestartCondition"),
@@ -49,7 +52,7 @@ export const Placement = struct("swarm.Placement", {
 })
 export interface Placement extends TypeOf<typeof Placement> {}
 
-/** Target is a network's ID (the API takes a name too and stores the ID). */
+/** A network that a task joins. Target is the network's ID: the API also accepts a name, but stores the ID. */
 export const NetworkAttachmentConfig = struct("swarm.NetworkAttachmentConfig", {
   Target: text,
   Aliases: listOf(text),

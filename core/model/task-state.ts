@@ -1,8 +1,9 @@
 /*
- * The states of tasks and what follows from their order. Without the schemas of task.ts, which take longer to load than some commands run.
+ * The states of tasks and what follows from their order. This file avoids the schemas of task.ts, which take longer to
+ * load than some commands take to run.
  */
 
-/** In the order in which a task goes through them; its observed state never goes back. */
+/** The states in the order in which a task goes through them. Its observed state never goes back. */
 export const taskStates = [
   "new",
   "allocated",
@@ -30,13 +31,13 @@ export const stateRank = (state: TaskState): number => ranks.get(state) ?? -1
 
 export const isAtMost = (state: TaskState, bound: TaskState): boolean => stateRank(state) <= stateRank(bound)
 
-/** An observed state: whether the task has a node and has not ended, so that it may have a container. */
+/** Whether a task in this observed state has a node and has not ended, so that it may have a container. */
 export const isOnNode = (state: TaskState): boolean => !isAtMost(state, "pending") && isAtMost(state, "running")
 
-/** An observed state: whether the task has ended. */
+/** Whether a task in this observed state has ended. */
 export const isTerminal = (state: TaskState): boolean => !isAtMost(state, "running")
 
-/** A desired state: whether the task is to run, or to complete (a job's). */
+/** Whether this desired state asks a task to run, or a job's task to complete. */
 export const isToRun = (desired: TaskState): boolean => isAtMost(desired, "complete")
 
 /** Whether an agent may report the state: managers decide the others. */

@@ -9,13 +9,13 @@ import { containerKeysOf, hostIpsOf } from "./labels/values/container-keys.ts"
 import { type MountUse, usesOf } from "./mounts.ts"
 import type { ServiceSpec } from "./service.ts"
 
-/** A service label, followed by a key. Services of one stack that have the same key run on one node. */
+/** The prefix of a service label, followed by a key. Services of one stack that have the same key run on one node. */
 export const togetherLabel = "drydock.together."
 
 export interface Tie {
-  /** "path": writable project files, which become a volume with the first write. */
+  /** What ties the services. "path" is for writable project files, which become a volume with the first write. */
   readonly kind: "key" | "loopback" | "host folder" | "path" | "volume"
-  /** A firm tie holds in a move. The others only count when a node is chosen. */
+  /** Whether the tie also holds in a move. Other ties count only when a node is chosen. */
   readonly isFirm: boolean
 }
 
@@ -23,13 +23,13 @@ export interface Tie {
 interface Ends {
   readonly keys: ReadonlyArray<string>
   readonly isOnHostNetwork: boolean
-  /** It listens on its node's 127.0.0.1, and on no other node's. */
+  /** Whether the service listens on its node's 127.0.0.1, and on no other node's. */
   readonly listensLocally: boolean
-  /** It publishes a port for programs on its own node, such as a proxy outside the project. */
+  /** Whether the service publishes a port for programs on its own node, such as a proxy outside the project. */
   readonly hasLoopbackPort: boolean
   readonly folders: ReadonlyArray<MountUse>
   readonly paths: ReadonlyArray<MountUse>
-  /** A job or a check. It goes where the others are, and keeps none of them from moving. */
+  /** Whether it is a job or a check, which goes where the others are, and keeps none of them from moving. */
   readonly isGuest: boolean
 }
 
@@ -49,7 +49,8 @@ function findEnds(spec: ServiceSpec): Ends {
   const isGuest = isJob || isCheck(spec)
   const keys = isGlobal ? [] : Object.keys(Labels).filter((label) => label.startsWith(togetherLabel))
 
-  // A project was written for one host. The author of a stack has chosen what spreads, and so has that of replicas.
+  // A project was written for one host. But the author of a stack, or of a service with several replicas, has chosen to
+  // spread it.
   const expectsOneHost = isOfProject(Labels) && !isGlobal && (isJob || replicasOf(spec) <= 1)
   if (!expectsOneHost)
     return {
@@ -82,7 +83,7 @@ function findEnds(spec: ServiceSpec): Ends {
 export const usesHostNetwork = ({ TaskTemplate }: ServiceSpec): boolean =>
   TaskTemplate.Networks?.some(({ Target }) => Target === "host") || containerKeysOf(TaskTemplate).NetworkMode === "host"
 
-/** Most services have no ties, and need not be compared with others. */
+/** Whether a service can have ties at all. Most have none, and need not be compared with others. */
 export function mayHaveTies(spec: ServiceSpec): boolean {
   const { keys, listensLocally, folders, paths } = endsOf(spec)
   return listensLocally || keys.length + folders.length + paths.length > 0
@@ -96,7 +97,8 @@ export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyAr
   if (a.keys.some((key) => b.keys.includes(key))) ties.push({ kind: "key", isFirm: true })
   const oneReachesOther = (a.isOnHostNetwork && b.listensLocally) || (b.isOnHostNetwork && a.listensLocally)
   if (oneReachesOther || (a.hasLoopbackPort && b.hasLoopbackPort)) ties.push({ kind: "loopback", isFirm: areServers })
-  // Its reader is tied firmly too: on another node it would not wait, as for a volume, but start on an empty folder.
+  // A service that only reads the folder is tied firmly too. On another node it would not wait, as for a volume, but
+  // start on an empty folder.
   if (a.folders.some((mine) => b.folders.some((theirs) => shareWrites(mine, theirs))))
     ties.push({ kind: "host folder", isFirm: areServers })
   if (a.paths.some((mine) => b.paths.some((theirs) => mine.volume === theirs.volume)))
@@ -104,7 +106,7 @@ export function tiesBetween(first: ServiceSpec, second: ServiceSpec): ReadonlyAr
   return ties
 }
 
-/** Whether one of them is writable, and they are the same folder or one contains the other. */
+/** Whether one of two mounts is writable, and they are the same folder or one contains the other. */
 function shareWrites(first: MountUse, second: MountUse): boolean {
   const [a, b] = [`${cleanPath(first.volume ?? "")}/`, `${cleanPath(second.volume ?? "")}/`]
   return (first.isWritable || second.isWritable) && (a.startsWith(b) || b.startsWith(a))
@@ -117,7 +119,10 @@ export function connectedTo<V>(first: V, neighboursOf: (vertex: V) => Iterable<V
   return [...found]
 }
 
-/** The services of one stack that their keys connect. Only these groups can be the reason to refuse a deploy. */
+/**
+ * The groups of a stack's services that share a `drydock.together` key, directly or through others. Only these groups
+ * can be the reason to refuse a deploy.
+ */
 export function groupsAmong<S extends { readonly Spec: ServiceSpec }>(
   services: ReadonlyArray<S>,
 ): ReadonlyArray<ReadonlyArray<S>> {

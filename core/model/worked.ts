@@ -4,16 +4,17 @@ import type { ReleaseRecord } from "./stack.ts"
 
 type Judged = Pick<ReleaseRecord, "Release">
 
-/** Whether a rollback may choose it. */
+/** Whether a release is good, so that a rollback may choose it. */
 export const isGood = ({ Release: { Outcome, Failed } }: Judged): boolean =>
   Outcome ? Outcome.State === "good" : !Failed
 
-/** Whether it has been good at some time. */
+/** Whether a release has been good at some time. */
 export const hasWorked = (record: Judged): boolean => isGood(record) || record.Release.Outcome?.State === "failed later"
 
 /**
- * Whether one version of a service has worked, by the releases that had it. Undefined if they do not say: it was in
- * none, or they have failed for another service. `checks`: the names of the stack's checks, which speak of all services.
+ * Whether one version of a service has worked, by the releases that had it. Undefined if they do not show it: the
+ * version was in none, or they failed because of another service. `checks` names the stack's checks, whose failure
+ * counts against every service.
  */
 export function verdictOn(
   service: string,

@@ -3,7 +3,7 @@ import { existsSync, writeSync } from "node:fs"
 import { setPriority } from "node:os"
 import { fileURLToPath } from "node:url"
 
-/** A file that each part has once it is built, from the root of the clone. */
+/** For each part, a file that exists once it is built, relative to the root of the clone. */
 const parts = {
   sqlite: "node_modules/better-sqlite3/build/Release/better_sqlite3.node",
   runtimes: "dist/runtimes/index.bin",
@@ -34,12 +34,12 @@ export function buildAhead(part: Part): void {
   if (child.pid !== undefined) setPriority(child.pid, 19)
 }
 
-/** Whether the part's files may be half written. */
+/** Whether a build of the part was started in the background, so that its files may be half written. */
 export const wasBegun = (part: Part): boolean => begun.has(part)
 
 /**
- * `npm start` builds only what the demo needs. This builds one of the other parts when it is first used, and blocks
- * meanwhile. `notice`: in a terminal, it is shown in place of the build's output, which would break a live screen.
+ * Builds a part when it is first used, and blocks meanwhile, because `npm start` builds only what the demo needs. In a
+ * terminal, `notice` is shown in place of the build's output, which would break a live screen.
  */
 export function buildInClone(part: Part, notice?: string): void {
   const args = buildArguments(part)
@@ -54,6 +54,6 @@ export function buildInClone(part: Part, notice?: string): void {
   writeSync(2, inLastRow(notice))
   spawnSync(process.execPath, args, { stdio: "ignore" })
   writeSync(2, inLastRow(""))
-  // A live screen draws itself again.
+  // Make a live screen redraw itself.
   setImmediate(() => process.stdout.emit("resize"))
 }

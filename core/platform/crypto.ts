@@ -10,5 +10,5 @@ export {
   X509Certificate,
 } from "node:crypto"
 
-/** Looked up at each call: `drydock/sim/async` seeds it, and jest does not update named imports. */
+/** Node's randomBytes, looked up at each call: `drydock/sim/async` seeds it, and jest does not update named imports. */
 export const randomBytes = (size: number): Buffer => crypto.randomBytes(size)

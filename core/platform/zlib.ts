@@ -1,7 +1,7 @@
 import { pipeline } from "node:stream"
 import { createGunzip } from "node:zlib"
 
-/** The web page computes these in JavaScript. */
+/** Node's gzip functions. The web page has versions in JavaScript. */
 export { gunzipSync, gzipSync } from "node:zlib"
 
 /** Decompresses a stream no faster than the result is read. */

@@ -5,23 +5,25 @@
 export interface Credential {
   readonly start: number
   readonly end: number
-  /** A token in the place of the user's name may also be just a name. */
+  /** What the credential is. A "token" stands in the user name's place, and may be just a name. */
   readonly kind: "password" | "token"
 }
 
-/** The scheme, and all up to the last `@` before the next URL or the next member of a JSON object. */
+/**
+ * Matches a URL's scheme, and everything up to the last `@` before the next URL or the next member of a JSON object.
+ */
 const urlInLog = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/|",)\S){1,500})@/gi
 
-/** In a setting, no other words follow the URL, so its password can have spaces. */
+/** Like `urlInLog`, for a setting. No other words follow the URL there, so its password can have spaces. */
 const urlInSetting = /(?<![a-z\d+.-])([a-z\d+.-]{0,40}):\/\/((?:(?!:\/\/).){1,500})@/gi
 
-/** Go's `user:password@tcp(host)/db`. */
+/** Matches the password in Go's `user:password@tcp(host)/db`. */
 const goInLog = /(?<=\w:)(?!\/\/)(?:(?!:\/\/|":)\S){1,500}(?=@(?:tcp[46]?|unix)\()/g
 
-/** The same with the parts that it may leave out, and Oracle's `jdbc:oracle:thin:user/password@host`. */
+/** Matches Go's form with its optional parts left out, and Oracle's `jdbc:oracle:thin:user/password@host`. */
 const dataSourceNames = [/^[^:]*:(?!\/\/)(.+)@\w*(?:\([^()]*\))?\//d, /^jdbc:oracle:\w+:[^/@]+\/(.+)@/d]
 
-/** With these schemes, a user without a password is usually a token. */
+/** Matches the schemes in which a user without a password is usually a token. */
 const takesToken = /(^|\+)(https?|wss?|nats|rediss?)$/i
 
 /** A user's name of this length is more likely a token, with any scheme. */
@@ -35,7 +37,10 @@ export function* credentialsInLog(text: string): Generator<Credential> {
     yield { start: index, end: index + password.length, kind: "password" }
 }
 
-/** The credentials in one line of a secret or a variable. Where it can be read in several ways, those of each. */
+/**
+ * The credentials in one line of a secret or a variable. If the line can be read in several ways, it yields those of
+ * each.
+ */
 export function* credentialsInSetting(line: string): Generator<Credential> {
   for (const { index, 1: scheme = "", 2: userinfo = "" } of line.matchAll(urlInSetting)) {
     // An `@` before the last one ends the password if a host follows it: `u:p@db/app?from=me@example.com`.
@@ -59,6 +64,9 @@ function* inUserinfo(scheme: string, userinfo: string, start: number): Generator
   if (password) yield { start: start + user.length + 1, end: start + userinfo.length, kind: "password" }
 }
 
-/** `http://registry:4873/@scope/name` and `postgres://db:5432/app?user=me@example.com` have no password. */
+/**
+ * Whether the text after the colon is a port and a path instead of a password, as in `http://registry:4873/@scope/name`
+ * and `postgres://db:5432/app?user=me@example.com`.
+ */
 const isPortAndPath = (scheme: string, afterColon: string): boolean =>
   /^\d{2,5}(\/[\w./-]*)?\?\w+=/.test(afterColon) || (/^http/i.test(scheme) && /^\d{2,5}\//.test(afterColon))

@@ -2,7 +2,7 @@
 import { isHiddenName } from "../secret-name.ts"
 import type { Span } from "./mask.ts"
 
-/** They take no value: `psql --no-password`, `docker login --password-stdin`. */
+/** Matches flags that take no value, as in `psql --no-password` and `docker login --password-stdin`. */
 const switches = /^--?no-|-stdin$/
 
 const isSecretFlag = (word: string): boolean =>
@@ -17,7 +17,7 @@ const flagInText = /(?<![\w.-])(--?\w[\w.-]{0,100})(?:",\s*(?=")|["']?(?:\s|\\\r
 
 const shellWord = /"(?:[^"\\]|\\.)*"(?=[,\]])|(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|\S)+/sy
 
-/** Where such values are in a text, with their quotes. */
+/** The spans of secret flags' values in a text, including their quotes. */
 export function* secretArgumentsIn(text: string): Generator<Span> {
   for (const { index, 0: lead, 1: flag = "" } of text.matchAll(flagInText)) {
     if (!isSecretFlag(flag)) continue
@@ -28,7 +28,7 @@ export function* secretArgumentsIn(text: string): Generator<Span> {
   }
 }
 
-/** Such values among the words of a command, and within each word. */
+/** The values of secret flags among the words of a command, and within each word. */
 export const secretArgumentsOf = (words: ReadonlyArray<string>): ReadonlyArray<string> =>
   words.flatMap((word, at) =>
     isSecretArgument(words[at - 1] ?? "", word)

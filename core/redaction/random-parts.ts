@@ -5,10 +5,12 @@ const length_min = 12
 
 const base64Length_min = 16
 
-/** From this length on, weaker signs are enough. */
+/** The length from which weaker signs of randomness are enough. */
 const longLength_min = 20
 
-/** Average length of a key's pieces. That of words in camel case is higher. */
+/**
+ * The highest average length of a key's pieces, which are runs of digits or of letters. Words in camel case are longer.
+ */
 const pieceLength_max = 3
 
 const uuid = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/i
@@ -27,11 +29,14 @@ function isRandomWord(word: string): boolean {
   return word.length >= longLength_min && (hasScatteredDigits || /[^aeiouy]{6}/i.test(word))
 }
 
-/** Its punctuation may cut it into words that are each too short. */
+/**
+ * Whether a text looks like random base64. It is judged whole, because its punctuation may cut it into words that are
+ * each too short.
+ */
 const isBase64 = (text: string): boolean =>
   text.length >= base64Length_min && /[a-z][A-Z]/.test(text) && hasShortPieces(text)
 
-/** From a password generator. Of a URL, only the random parts are hidden. */
+/** Whether a text looks like the output of a password generator. A URL never does: only its random parts are hidden. */
 const hasRandomSymbols = (text: string): boolean =>
   /^\S{16,}$/.test(text) &&
   !text.includes("://") &&

@@ -20,8 +20,8 @@ const controls: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f"
 const byte = (digits: string, base: number): string => String.fromCharCode(Number.parseInt(digits, base))
 
 /**
- * JSON, the string literals of JavaScript, Python, Go and PHP, and a quote in a shell's trace. Bash writes that as
- * `'\''`, and BusyBox as `'"'"'`.
+ * The escapes of JSON, the string literals of JavaScript, Python, Go and PHP, and a quote in a shell's trace. Bash
+ * writes that as `'\''`, and BusyBox as `'"'"'`.
  */
 const backslashes: Escapes = {
   pattern:
@@ -37,10 +37,10 @@ const backslashes: Escapes = {
 
 const percents: Escapes = { pattern: /%[\da-f]{2}/gi, decode: (escaped) => byte(escaped.slice(1), 16) }
 
-/** `grep --color` writes them within a word. */
+/** Terminal escape sequences, which `grep --color` writes even within a word. */
 const colours: Escapes = { pattern: new RegExp(escapeSequence, "g"), decode: () => "" }
 
-/** Enough for a URL in JSON that is quoted in JSON. */
+/** The most layers of escapes that are removed: enough for a URL in JSON that is quoted in JSON. */
 const layers_max = 3
 
 /** The text itself, and what it becomes when layers of escapes are removed in any order. */

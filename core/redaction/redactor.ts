@@ -3,13 +3,19 @@ import { masked, type Span } from "./mask.ts"
 import { readingsOf } from "./readings.ts"
 import { secretLength_min, unnamedLength_min } from "./values.ts"
 
-/** A longer value is searched in pieces of half this length. That bounds a comparison, and finds a value that was cut off. */
+/**
+ * The longest value that is searched for as a whole. A longer one is searched for in pieces of half this length, which
+ * bounds a comparison and finds a value that was cut off.
+ */
 const whole_bytes_max = 64
 
-/** Enough for a private key on one line. What is longer is a file, whose values are given one by one. */
+/**
+ * The longest value whose own escapes are decoded: enough for a private key on one line. Anything longer is a file,
+ * whose values are passed one by one.
+ */
 const escaped_bytes_max = 8_192
 
-/** Both alphabets. A long line may continue on the next, as the `base64` command writes it. */
+/** Matches base64 in either alphabet. A long line may continue on the next, as the `base64` command writes it. */
 const base64 = /[\w+/-]{6,}(?:(?<=[\w+/-]{60})\r?\n[\w+/-]+)*={0,2}/g
 
 /** Hides known values in a text. The time is linear in the size of the values plus that of the text. */
@@ -61,7 +67,10 @@ export class Redactor {
     }
   }
 
-  /** All of an encoded text is hidden: in a Basic header, a password does not begin or end with a character. */
+  /**
+   * Finds base64 that contains a value. The whole encoded text is hidden, because in a Basic header a password does not
+   * begin or end at a character boundary.
+   */
   *#findInBase64(bytes: string): Generator<Span> {
     for (const { index, 0: encoded } of bytes.matchAll(base64)) {
       // Other characters of the alphabet may stand before it, as in a path.
@@ -72,14 +81,14 @@ export class Redactor {
   }
 }
 
-/** UTF-8, and Latin-1, in which `btoa` and Python's requests encode a Basic header. */
+/** A value's bytes in UTF-8 and in Latin-1, in which `btoa` and Python's requests encode a Basic header. */
 function encodingsOf(value: string | Buffer): ReadonlyArray<string> {
   if (typeof value !== "string") return [value.toString("latin1")]
   const utf8 = bytesOf(value)
   return utf8 === value || /[\u0100-\uffff]/.test(value) ? [utf8] : [utf8, value]
 }
 
-/** The query of a URL has `+` for a space, so the two count as the same. */
+/** Replaces `+` with a space. A URL's query writes a space that way, so the two count as the same. */
 const withSpaces = (bytes: string): string => bytes.replaceAll("+", " ")
 
 function piecesOf(bytes: string): ReadonlyArray<string> {
@@ -91,7 +100,10 @@ function piecesOf(bytes: string): ReadonlyArray<string> {
   })
 }
 
-/** To hide the password `pass` in "password" would spoil the line, and give the password away. `-ppass` is an option. */
+/**
+ * Whether a short match is only part of a longer word or number. Hiding the password `pass` in "password" would spoil
+ * the line, and give the password away. `-ppass` is an option with its value, so it does not count.
+ */
 function isWithinWord(text: string, { start, end }: Span): boolean {
   if (end - start >= unnamedLength_min) return false
   const [before, value, after] = [text.slice(Math.max(0, start - 2), start), text.slice(start, end), text.charAt(end)]

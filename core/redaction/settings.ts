@@ -5,7 +5,7 @@ export interface Setting {
   readonly value: string
 }
 
-/** Of `NAME=value`. */
+/** Splits `NAME=value`. */
 export function settingOf(variable: string): Setting {
   const [name = ""] = variable.split("=", 1)
   return { name, value: variable.slice(name.length + 1) }
@@ -29,12 +29,15 @@ export function jsonSettings(text: string): ReadonlyArray<Setting> | undefined {
   }
 }
 
-/** A colon before `//` is part of a URL. */
+/** Matches a line that assigns a value with `=` or `:`. A colon before `//` is part of a URL. */
 const assignment = /^(?:export |- )?([^=:]{1,100})(?:=>?|:(?!\/\/))\s*(.*)$/s
 
 const quotedStart = /^(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.|'')*)')/s
 
-/** A line of an env, INI, TOML or YAML file. Their rules for quotes and comments differ, so it may have several values. */
+/**
+ * Parses a line of an env, INI, TOML or YAML file. Their rules for quotes and comments differ, so it may have several
+ * values.
+ */
 export function lineSettings(line: string): ReadonlyArray<Setting> {
   const [, name, rest = ""] = assignment.exec(line) ?? []
   if (name === undefined) return []
@@ -43,7 +46,7 @@ export function lineSettings(line: string): ReadonlyArray<Setting> {
   return [...new Set(values)].map((value) => ({ name: unquoted(name.trim()), value }))
 }
 
-/** Each matches a name and its value. */
+/** The syntaxes of connection strings. Each pattern matches a name and its value. */
 const connectionStrings: ReadonlyArray<RegExp> = [
   // libpq, and the options of a command: host=db password='it\'s'
   /(?<!\S)([\w.:-]{1,100}) ?= ?('(?:[^'\\]|\\.)*'?|"[^"]*"?|(?:[^\s\\]|\\.)*)/g,
@@ -63,14 +66,17 @@ export function* connectionSettings(line: string): Generator<Setting> {
       yield { name: name.trim(), value: unquoted(value.trim()) }
 }
 
-/** Within quotes or braces, the closing character is written twice. */
+/** Removes a value's quotes or braces. Within them, the closing character is escaped by writing it twice. */
 function unquoted(value: string): string {
   const closing = { '"': '"', "'": "'", "{": "}" }[value.charAt(0)]
   if (closing === undefined || value.length < 2 || !value.endsWith(closing)) return value
   return value.slice(1, -1).replaceAll(closing + closing, closing)
 }
 
-/** Each matches a field. A word before `=`, `:` or `>` is a name, and so is a string for which the second group matches. */
+/**
+ * Patterns for the fields of a line in an unknown format. A word before `=`, `:` or `>` is a name, and so is a string
+ * for which the second group matches.
+ */
 const fields: ReadonlyArray<RegExp> = [
   /(?<![^\s"'=:,;<>@&{}[\]])([^\s"'=:,;<>@&{}[\]]{8,})(?=$|[\s"'=:,;<>@&{}[\]])(?!["']?\s*(?:[:>]|=\s*["']?\w))/g,
   /"((?:[^"\\]|\\.)*)(?:"\s*[:=]()|"?)/g,

@@ -3,10 +3,10 @@ import { isHiddenName } from "../secret-name.ts"
 import { credentialsInSetting } from "./credentials.ts"
 import { connectionSettings, fieldsOf, jsonSettings, lineSettings, type Setting } from "./settings.ts"
 
-/** Shorter values would match ordinary words and numbers. */
+/** The shortest value that is hidden. Shorter ones would match ordinary words and numbers. */
 export const secretLength_min = 4
 
-/** Within a secret, any value of this length may be the password, whatever its name. */
+/** The length from which any value within a secret is hidden, whatever its name, because it may be the password. */
 export const unnamedLength_min = 8
 
 /** The length from which a text is hidden, by what is known about it. */
@@ -14,19 +14,28 @@ const length_min = { secret: secretLength_min, partOfSecret: unnamedLength_min, 
 
 type Secrecy = keyof typeof length_min
 
-/** Enough for a connection string in JSON in an env file. It keeps the work linear. */
+/**
+ * How deeply nested formats are parsed: enough for a connection string in JSON in an env file. The limit keeps the work
+ * linear.
+ */
 const depth_max = 4
 
-/** The settings of a connection string that say where it leads. An error is of little use without them. */
+/**
+ * The settings of a connection string that give its address. They stay visible, because an error is of little use
+ * without them.
+ */
 const addressName = "host|hostname|server|data source|port|dbname|database|initial catalog|driver|sslmode"
 const isAddressName = new RegExp(`^(${addressName})$`, "i")
 const addresses = new RegExp(String.raw`://[^\s"'<>,;]*|@\w*\([^()]*\)/\S*|\b(${addressName}) ?= ?[^\s;,]*`, "gi")
 const hostAndPort = /^[^=:]*:\d{2,5}(?:\/|$)/
 
-/** What a secret consists of: itself, its lines, and the values in it. */
+/** The texts to hide for a secret: itself, its lines, and the values in it. */
 export const valuesOfSecret = (text: string): Iterable<string> => valuesIn(text, "secret", depth_max)
 
-/** The same for a variable or an option with a secret name. Of others, only the passwords within. */
+/**
+ * The texts to hide for a variable or an option: all of it if its name is secret, and otherwise only the passwords
+ * within.
+ */
 export const valuesOfSetting = (setting: Setting): Iterable<string> =>
   valuesIn(setting.value, secrecyOf(setting, "ordinary"), depth_max)
 
@@ -69,7 +78,10 @@ function* valuesInLine(line: string, secrecy: Secrecy, depth: number): Generator
   if (secrecy !== "ordinary") for (const field of unnamedValuesIn(line)) yield* ifHidden(field, "partOfSecret")
 }
 
-/** A URL parser takes what is before a slash for the port, and what is after an `@` for the host. Its error quotes that. */
+/**
+ * A password, and the parts of it that a URL parser's error may quote. The parser takes what is before a slash for the
+ * port, and what is after an `@` for the host.
+ */
 const partsOfPassword = (password: string): ReadonlyArray<string> => [
   password,
   /^[^/?#]*/.exec(password)?.[0] ?? "",
@@ -89,6 +101,9 @@ function unnamedValuesIn(line: string): ReadonlyArray<string> {
   ]
 }
 
-/** `COOKIE_SECURE=true` has a secret name, but is only a switch. */
+/**
+ * The value in a list if it is to be hidden, and otherwise an empty list. A switch such as `COOKIE_SECURE=true` is
+ * never hidden.
+ */
 const ifHidden = (value: string, secrecy: Secrecy): ReadonlyArray<string> =>
   value.length >= length_min[secrecy] && !/^(true|false|null|none)$/i.test(value) ? [value] : []

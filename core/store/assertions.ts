@@ -11,14 +11,16 @@ import type { AssertionSubject } from "../model/cluster.ts"
 import type { Work } from "../work.ts"
 import type { Savepoint, Transaction } from "./transaction.ts"
 
-/** For a rule that a write must keep. `message` says what is wrong, and is shown to users: it must not have secrets. */
+/**
+ * Asserts a rule that a write must keep. `message` says what is wrong. Users see it, so it must not contain secrets.
+ */
 export function checkInvariant(tx: Transaction, holds: boolean, message: string, state?: unknown): void {
   if (!holds) tx.failAssertion(message, state)
 }
 
 /**
- * If an assertion fails in the work, its writes are discarded and the result is undefined. What it has changed in memory
- * stays. That also holds inside `unstoppable` work, which can go on without it.
+ * Runs work so that a failed assertion discards only its writes, and makes the result undefined. Its changes in memory
+ * stay. This also holds inside `unstoppable` work, which can continue without it.
  */
 export function* isolated<A>(
   tx: Transaction,
@@ -37,7 +39,7 @@ export function* isolated<A>(
   }
 }
 
-/** The same for a plain function. */
+/** Like `isolated`, for a plain function. */
 export function isolatedCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
   const before = tx.savepoint()
   const outer = swapUnstoppable(tx, undefined)
@@ -56,7 +58,10 @@ function discard(tx: Transaction, before: Savepoint, subject: AssertionSubject, 
   tx.assertions.note(subject, error)
 }
 
-/** For a user's way out of trouble: a rollback, or the cancelling of a move. `checkInvariant` only notes a failure in it. */
+/**
+ * Runs work in which `checkInvariant` only notes a failure. It is for a user's way out of trouble: a rollback, or
+ * cancelling a move.
+ */
 export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work: Work<A>): Work<A> {
   const outer = swapUnstoppable(tx, subject)
   try {
@@ -66,7 +71,7 @@ export function* unstoppable<A>(tx: Transaction, subject: AssertionSubject, work
   }
 }
 
-/** The same for a plain function. */
+/** Like `unstoppable`, for a plain function. */
 export function unstoppableCall(tx: Transaction, subject: AssertionSubject, act: () => void): void {
   const outer = swapUnstoppable(tx, subject)
   try {

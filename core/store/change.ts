@@ -83,6 +83,9 @@ const isPayload = (
   "changes" in value &&
   Array.isArray(value.changes)
 
-/** Objects are not checked: whoever wrote the log has done so. */
+/**
+ * Whether a stored change names a known table, and has its object or ID. The object itself was checked by whoever wrote
+ * the log.
+ */
 const isChange = (change: StoredChange | Change): change is Change =>
   tableNames.some((table) => table === change.table) && (change.op === "put" ? "object" in change : "id" in change)

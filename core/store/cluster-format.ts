@@ -16,5 +16,5 @@ export const recordsVolumes = (reader: Reader): boolean => hasFormatOf(reader, "
 /** Whether the tables "releases" and "images" may be written. */
 export const keepsReleases = (reader: Reader): boolean => hasFormatOf(reader, "releases")
 
-/** A cluster gets this format only with its first compressed layer. */
+/** Whether compressed layers may be stored. A cluster gets this format only with its first one. */
 export const storesCompressedLayers = (reader: Reader): boolean => hasFormatOf(reader, "compressed-layers")

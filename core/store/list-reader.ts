@@ -6,7 +6,7 @@ type Lists = { readonly [T in TableName]?: ReadonlyArray<Tables[T]> }
 /** Reads plain lists as a store. An index is built when it is first used. */
 export function listReader(lists: Lists): Reader {
   const all = <T extends TableName>(table: T): ReadonlyArray<Tables[T]> => lists[table] ?? []
-  /** By table and index, and then by key: the positions in the list. */
+  /** The positions in the list, by table and index, and then by key. */
   const indexes = new Map<string, Map<string, Array<number>>>()
 
   function find<T extends TableName>(table: T, index: string, key: string): ReadonlyArray<Tables[T]> {

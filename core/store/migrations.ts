@@ -7,10 +7,10 @@ export interface StoredChange {
 }
 
 /**
- * The newest format of change sets, in log entries and snapshots. What managers of the release before cannot read needs
- * a new number here, a migration below, and an example in test/releases/. Formats 2 to 4 only add tables. The control
- * loops fill that of format 3 from the tasks, once a cluster has switched to it. Format 5 adds a kind of layer,
- * and the layers of format 4 keep their meaning.
+ * The newest format of change sets, in log entries and snapshots. Anything that managers of the previous release cannot
+ * read needs a new number here, a migration below, and an example in test/releases/. Formats 2 to 4 only add tables.
+ * The control loops fill that of format 3 from the tasks, once a cluster has switched to it. Format 5 adds a kind of
+ * layer, and the layers of format 4 keep their meaning.
  */
 export const storeFormat = 5
 
@@ -26,7 +26,10 @@ export function migrate(change: StoredChange, format: number): StoredChange {
   return migrated
 }
 
-/** 0.1.0 and 0.2.0 both wrote format 1. What 0.1.0 called otherwise is told by its name. */
+/**
+ * Renames what 0.1.0 called differently. 0.1.0 and 0.2.0 both wrote format 1, so only the old names show which one
+ * wrote a change.
+ */
 function fromFirstRelease(change: StoredChange): StoredChange {
   if (change.table === "answers") return { ...change, table: "requests" }
   if (change.table !== "nodes" || change.object?.Wish === undefined) return change
@@ -34,7 +37,7 @@ function fromFirstRelease(change: StoredChange): StoredChange {
   return { ...change, object: { ...node, JoinID } }
 }
 
-/** The inverse, for a manager that runs 0.1.0; undefined: it has no such object. */
+/** The inverse of `fromFirstRelease`, for a manager that runs 0.1.0. Undefined if that release has no such object. */
 export function toFirstRelease(change: StoredChange): StoredChange | undefined {
   if (change.table === "attachments") return undefined
   if (change.table === "requests") return { ...change, table: "answers" }

@@ -16,7 +16,7 @@ export const policies: Readonly<Record<Orchestrator, Policy>> = {
   swarm: policyFor("swarm"),
 }
 
-/** For code that reads the store. The rest of a node has the same from its `Platform`. */
+/** The policy of the cluster in this store. Code without a store gets the same from the node's `Platform`. */
 export function policyOf(reader: Reader): Policy {
   for (const cluster of reader.all("clusters")) return policies[cluster.Imitates ?? "drydock"]
   return policies.drydock

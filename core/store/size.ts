@@ -19,7 +19,7 @@ export function sizeOf(value: unknown): number {
 
 const sizes = new WeakMap<object, number>()
 
-/** As sizeOf(), for a value that never changes and is in many messages. It is counted once. */
+/** Like sizeOf(), for a value that never changes and is in many messages. It is counted once. */
 export function sizeOfShared(value: unknown): number {
   if (typeof value !== "object" || value === null) return sizeOf(value)
   const size = sizes.get(value) ?? sizeOf(value)
@@ -30,7 +30,7 @@ export function sizeOfShared(value: unknown): number {
 /** About how many bytes an object takes in a change set. */
 export const storedSizeOf = (object: object | undefined): number => (object ? sizeOf(object) + change_bytes : 0)
 
-/** By how many bytes a snapshot of the store grows when an object replaces another; undefined: there is none. */
+/** By how many bytes a snapshot of the store grows when an object replaces another. Either may be undefined. */
 export const growthOf = (before: object | undefined, after: object | undefined): number =>
   storedSizeOf(after) - storedSizeOf(before)
 

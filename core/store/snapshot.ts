@@ -10,7 +10,7 @@ import { tableNames } from "./tables.ts"
 
 const index_bytes = 8
 
-/** JSON is made of so many changes at a time, unless they are large. */
+/** How many changes are encoded as JSON at a time, unless they are large. */
 const changesPerText = 100
 
 /** Characters of JSON that are read at a time. */
@@ -26,7 +26,7 @@ export class SnapshotWriter {
   #length = index_bytes
   #next = 0
 
-  /** `expected_bytes`: about how many it will be. */
+  /** `expected_bytes` is an estimate of the snapshot's size. */
   constructor(store: Reader, index: number, expected_bytes: number) {
     const changes: Array<Change> = []
     for (const table of tableNames)
@@ -96,7 +96,7 @@ export class SnapshotReader {
     this.#head = decoder.decode(bytes.subarray(index_bytes, this.#next))
   }
 
-  /** Nothing was read yet. */
+  /** Whether nothing has been read yet. */
   get isUnread(): boolean {
     return this.#next === this.#first
   }

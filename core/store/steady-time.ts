@@ -10,7 +10,7 @@ import { fromRfc3339, type Instant, type Millis } from "../instant.ts"
 export interface SteadyTimes {
   readonly CreatedAt: string
   readonly UpdatedAt: string
-  /** The cluster's `ClockStepSum` at these two times. Absent: both were 0. Not shown by the Engine API. */
+  /** The cluster's `ClockStepSum` at these two times. Absent if both were 0. Not shown by the Engine API. */
   readonly ClockSteps?: { readonly Created: Millis; readonly Updated: Millis }
 }
 

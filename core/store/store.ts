@@ -35,7 +35,7 @@ export class ClusterStore implements Reader {
   #index = 0
   #meter = new WorkMeter()
 
-  /** From now on, reads and writes are counted there. */
+  /** Counts all later reads and writes on this meter. */
   chargeTo(meter: WorkMeter): void {
     this.#meter = meter
   }
@@ -45,7 +45,7 @@ export class ClusterStore implements Reader {
     return this.#index
   }
 
-  /** About how many bytes a snapshot of it has, as sizeOf() counts them. */
+  /** About how many bytes a snapshot of the store has, as sizeOf() counts them. */
   get bytes(): number {
     return Object.values(this.#tables).reduce((sum, { bytes }) => sum + bytes, 0)
   }
@@ -77,7 +77,7 @@ export class ClusterStore implements Reader {
     return new Transaction(this, now)
   }
 
-  /** Applies a change set. Written objects get the entry's index as their version, unless they have it. */
+  /** Applies a change set. Written objects get the entry's index as their version, unless they already have it. */
   apply(changes: ChangeSet, index: number): ReadonlyArray<Applied> {
     const version = { Index: index }
     this.#meter.units += changes.length * write_units
@@ -133,7 +133,7 @@ export class SnapshotLoader {
     this.#reader = new SnapshotReader(bytes)
   }
 
-  /** Reads on, about so many bytes. Returns the store once it is complete. */
+  /** Reads about this many more bytes. Returns the store once it is complete. */
   load(bytes: number): ClusterStore | undefined {
     const until = this.#store.bytes + bytes
     while (this.#store.bytes < until) {

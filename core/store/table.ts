@@ -3,7 +3,9 @@ import { KeyIndex } from "./key-index.ts"
 import { storedSizeOf } from "./size.ts"
 import { indexNames, keysOf, sameKeysOf, type TableName, type Tables } from "./tables.ts"
 
-/** The place of an object. Indexes refer to it instead of the ID, because a lookup in a large map is slow. */
+/**
+ * The slot that holds an object. Indexes refer to the row instead of the ID, because a lookup in a large map is slow.
+ */
 interface Row<T extends TableName> {
   object: Tables[T]
   bytes: number
@@ -48,7 +50,7 @@ export class Table<T extends TableName> {
     return this.#rows.has(id)
   }
 
-  /** `meter` counts the objects as they are read: callers may stop early, or pause. */
+  /** Iterates over the objects. `meter` counts them as they are read, because callers may stop early or pause. */
   values(meter = new WorkMeter()): Iterable<Tables[T]> {
     return new RowIterator(this.#rows.values(), meter)
   }

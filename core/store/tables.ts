@@ -43,7 +43,7 @@ export interface Tables {
 
 export type TableName = keyof Tables
 
-/** In the order of snapshots: references point to earlier tables. */
+/** The tables in the order of snapshots, in which references point only to earlier tables. */
 export const tableNames: ReadonlyArray<TableName> = [
   "clusters",
   "nodes",
@@ -93,9 +93,9 @@ export const indexes = {
   nodes: {
     name: (node: Node) => node.Description.Hostname || undefined,
     role: (node: Node) => node.Spec.Role,
-    /** Under "member": nodes with a present or future Raft member. */
+    /** Lists the nodes with a current or future Raft member, under the key "member". */
     group: (node: Node) => (node.RaftID === undefined ? undefined : "member"),
-    /** Its labels that tie a replica to it. */
+    /** The node's labels that tie a replica to it. */
     slot: (node: Node) => Object.keys(node.Spec.Labels ?? {}).filter((key) => key.startsWith(slotLabelPrefix)),
     network: (node: Node) => node.Attachments?.map(({ NetworkID }) => NetworkID),
   },
@@ -108,7 +108,7 @@ export const indexes = {
     attached: (service: Service) => attachedNetworks(service),
     secret: (service: Service) => ids(service.Spec.TaskTemplate.ContainerSpec?.Secrets?.map((s) => s.SecretID)),
     config: (service: Service) => ids(service.Spec.TaskTemplate.ContainerSpec?.Configs?.map((c) => c.ConfigID)),
-    /** The nodes that may have to look at its host folders. Those of a database concern "all". */
+    /** The nodes that may have to inspect the service's host folders. For a database, the key is "all". */
     folder: ({ Spec, FolderHomes }: Service) =>
       FolderHomes && (isKnownDatabase(Spec) ? "all" : ids(Object.values(FolderHomes).map(({ Node }) => Node))),
     /** The names of the services that it depends on. */

@@ -40,9 +40,9 @@ export class Transaction implements Reader {
   readonly #store: Reader
   /** The leader's wall clock. Not for deadlines: it can jump. */
   readonly wallTime: Instant
-  /** The same, as objects have it. */
+  /** The wall time as a timestamp for objects. */
   readonly timestamp: string
-  /** Only on a real manager. Without it, a failed assertion is not caught. */
+  /** The handler of failed assertions, which only a real manager has. Without it, they are not caught. */
   assertions: AssertionHandler | undefined
   #clockSteps: Millis = 0
   readonly #overlays = new Map<TableName, Overlay>()
@@ -60,7 +60,7 @@ export class Transaction implements Reader {
     return this.wallTime - this.#clockSteps
   }
 
-  /** The leader's wall clock was set by so much. Call it before any other write. */
+  /** Records that the leader's wall clock was set by this much. Call it before any other write. */
   recordClockStep(step: Millis): void {
     for (const cluster of [...this.all("clusters")]) {
       this.#clockSteps += step
@@ -182,7 +182,7 @@ export class Transaction implements Reader {
     return complete(this.collectChanges())
   }
 
-  /** The same in portions. */
+  /** Like changeSet(), in portions. */
   *collectChanges(): Work<ChangeSet> {
     const changes: Array<Change> = []
     for (const [table, overlay] of this.#overlays) {

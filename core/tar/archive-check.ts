@@ -4,10 +4,10 @@ import { hasRightChecksum, headerNumber, headerPath, headerText } from "./tar-he
 import { block, path_max } from "./tar-reader.ts"
 import { checksumBlock, factsIn } from "./volume-archive.ts"
 
-/** Of an entry with long names or extended attributes. */
+/** The largest extension header, which carries long names or extended attributes. */
 const extension_bytes_max = 2 ** 20
 
-/** What the next blocks are. "sparse map": more of a header in GNU's old format. */
+/** What the next blocks are. A "sparse map" continues a header in GNU's old format. */
 type Expected = "header" | "sparse map" | "padding" | "nothing" | { readonly kind: string; readonly size: number }
 
 const padded = (size: number): number => Math.ceil(size / block) * block
@@ -15,8 +15,8 @@ const namesOf = (path: string): Array<string> => path.split("/").filter((name) =
 const quoted = (path: string): string => JSON.stringify(textOf(path.slice(0, 200)))
 
 /**
- * Checks a tar archive of any size as it passes: it is whole, and all of it stays within the folder that it is unpacked
- * to. Tar and tar-stream both accept an archive that was cut between two files.
+ * Checks a tar archive of any size as it streams by: it must be complete, and all of it must stay within the folder
+ * that it is unpacked to. Tar and tar-stream both accept an archive that was cut between two files.
  */
 export class ArchiveCheck {
   readonly #hash = createHash("sha256")
@@ -31,7 +31,7 @@ export class ArchiveCheck {
   #hasChecksum = false
   #error: string | undefined
 
-  /** Returns what is wrong with the archive so far. */
+  /** Checks the next bytes. Returns what is wrong with the archive so far, if anything. */
   push(chunk: Uint8Array): string | undefined {
     for (let rest = chunk; rest.length > 0 && this.#error === undefined; ) rest = rest.subarray(this.#take(rest))
     return this.#error
@@ -44,7 +44,7 @@ export class ArchiveCheck {
     return this.#hasBegun ? "it is incomplete" : notAnArchive
   }
 
-  /** Returns how many of the bytes it has used. */
+  /** Consumes the start of the bytes, and returns how many it has used. */
   #take(bytes: Uint8Array): number {
     if (this.#content > 0 && this.#expected === "header") {
       const content = bytes.subarray(0, this.#content)
@@ -116,7 +116,7 @@ export class ArchiveCheck {
     return undefined
   }
 
-  /** Each is "LENGTH KEY=VALUE\n". */
+  /** Reads the records of a pax header. Each is "LENGTH KEY=VALUE\n". */
   #readRecords(text: string): string | undefined {
     for (let rest = text; rest !== ""; ) {
       const [head = "", length = "0", key = ""] = /^(\d+) ([^=]+)=/.exec(rest) ?? []
@@ -127,7 +127,10 @@ export class ArchiveCheck {
     return undefined
   }
 
-  /** A symbolic link may point anywhere, as long as nothing is unpacked through it. */
+  /**
+   * Whether a path would be unpacked outside the folder. A symbolic link may point anywhere, as long as nothing is
+   * unpacked through it.
+   */
   #leadsOutside(path: string): boolean {
     const names = namesOf(path)
     if (path.startsWith("/") || names.includes("..") || path.length > path_max) return true

@@ -6,9 +6,9 @@ export function headerText(header: Buffer, offset: number, length: number): stri
   return header.toString("latin1", offset, end)
 }
 
-/** NaN if the field has no number. */
+/** Reads a numeric field, or returns NaN if it holds no number. */
 export function headerNumber(header: Buffer, offset: number, length: number): number {
-  // GNU tar writes in base 256 what octal digits have no room for. Negative times are taken as 1970.
+  // GNU tar uses base 256 for numbers that do not fit in octal. Negative times are read as 1970.
   if (header[offset] === 0xff) return offset === 136 ? 0 : Number.NaN
   if (header[offset] === 0x80)
     return header.subarray(offset + 1, offset + length).reduce((sum, byte) => sum * 256 + byte, 0)
@@ -22,7 +22,10 @@ export function headerPath(header: Buffer): string {
   return `${above && `${above}/`}${headerText(header, 0, 100)}`
 }
 
-/** The sum of the header's bytes, with spaces for the checksum itself. Old programs summed them as signed. */
+/**
+ * Whether the header's checksum is the sum of its bytes, with spaces for the checksum itself. Old programs summed them
+ * as signed.
+ */
 export function hasRightChecksum(header: Buffer): boolean {
   let unsigned = 0
   let high = 0

@@ -16,15 +16,15 @@ const cutShort = "unexpected EOF"
 /** What an archive has at a path. */
 export interface Member {
   readonly path: string
-  /** Without the data of a file. */
+  /** The entry without a file's data. */
   readonly head: Entry
-  /** The data of a file, as a part of the archive. */
+  /** The data of a file, as a view of the archive. */
   readonly bytes: Buffer
-  /** With its data, which are copied once for all hard links. */
+  /** Returns the entry with its data, which is copied once for all hard links. */
   readonly entry: () => Entry
 }
 
-/** `begun`: the first of its bytes, as far as they are copied already. */
+/** Makes a member. `begun` holds the start of its bytes, as far as they are already copied. */
 function memberOf(path: string, head: Entry, bytes: Buffer, begun: ReadonlyArray<string> = []): Member {
   let whole: Entry | undefined
   const entry = (): Entry =>

@@ -7,10 +7,10 @@ import { block, TarReader } from "./tar-reader.ts"
 /** An entry of an archive, by its path as it stands there. */
 export type ArchiveEntry = readonly [path: string, entry: Entry]
 
-/** A tar archive of entries; folders stand before what is in them. */
+/** Packs entries into a tar archive. Folders must come before their contents. */
 export const pack = (entries: Iterable<ArchiveEntry>): Buffer => Buffer.concat([...blocksOf(entries)])
 
-/** The same archive in pieces, for whoever must not be busy with it for long. */
+/** Like `pack`, but yields the archive in pieces, for callers that must not block for long. */
 export function* packPieces(entries: Iterable<ArchiveEntry>): Generator<Buffer> {
   const parts: Array<Buffer> = []
   let length = 0
@@ -24,13 +24,13 @@ export function* packPieces(entries: Iterable<ArchiveEntry>): Generator<Buffer> 
   yield Buffer.concat(parts)
 }
 
-/** A file whose data are at hand in pieces, to stand before the pieces of an archive. Its name is short. */
+/** The header, data and padding of one file, to put before the pieces of an archive. Its name must be short. */
 export function filePieces(name: string, data: ReadonlyArray<Buffer>): ReadonlyArray<Buffer> {
   const length = lengthOf(data)
   return [fileHeader(name, length), ...data, padding(length)]
 }
 
-/** What stands before and after the data of such a file. */
+/** The header that precedes such a file's data. `padding` follows the data. */
 export const fileHeader = (name: string, length: number): Buffer => header(name, "0", length, {})
 export const padding = (length: number): Buffer => Buffer.alloc(-length & (block - 1))
 
@@ -45,7 +45,7 @@ function* blocksOf(entries: Iterable<ArchiveEntry>): Generator<Buffer> {
     if (entry.type === "device") continue
     const name = `${path}${entry.type === "folder" && !path.endsWith("/") ? "/" : ""}`
     const target = entry.type === "symlink" ? entry.target : ""
-    // Names that a header has no room for stand in an entry of their own before it.
+    // A name that does not fit into the header goes into an entry of its own before it.
     for (const [kind, text] of [
       ["L", name],
       ["K", target],
@@ -89,7 +89,10 @@ function header(
   return buffer
 }
 
-/** The path of an entry from the folder that it is unpacked to; undefined if its name leads out of it, which engines refuse. */
+/**
+ * The path of an entry within the folder that it is unpacked to; undefined if its name leads out of it, which engines
+ * refuse.
+ */
 export function placeOf(name: string): string | undefined {
   const places: Array<string> = []
   for (const part of partsOf(name))

@@ -7,9 +7,9 @@ import { globalHeader } from "./tar.ts"
 import { block } from "./tar-reader.ts"
 
 export interface ExportFacts {
-  /** About as many bytes as the archive has. */
+  /** The archive's approximate size in bytes. */
   readonly size: number
-  /** How long its writers were paused. */
+  /** How long the volume's writers were paused. */
   readonly paused_ms: number
 }
 
@@ -21,7 +21,7 @@ export function prologue({ size, paused_ms }: ExportFacts): Buffer {
   return Buffer.concat([globalHeader(block), Buffer.from(`${record}\n`)])
 }
 
-/** Undefined if the text is not from the prologue of an export. */
+/** Parses the prologue of an export. Returns undefined for any other text. */
 export function factsIn(text: string): ExportFacts | undefined {
   const found = /comment=drydock-volume format=1 size=(\d+) paused_ms=(\d+)/.exec(text)
   return found ? { size: Number(found[1]), paused_ms: Number(found[2]) } : undefined

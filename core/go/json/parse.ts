@@ -1,6 +1,9 @@
 import * as Result from "effect/Result"
 
-/** A number as the text has it, where it is no whole number that JavaScript holds exactly: Go takes 3.0 for no integer. */
+/**
+ * A JSON number kept as text, unless it is an integer that JavaScript holds exactly. Go does not accept 3.0 as an
+ * integer.
+ */
 export class Numeral {
   readonly text: string
   constructor(text: string) {
@@ -22,8 +25,8 @@ export interface Parsed {
 }
 
 /**
- * Reads the first JSON value of a text. The failure is what is wrong with it in the words of Go's encoding/json, which clients of Docker
- * are used to.
+ * Reads the first JSON value of a text. Errors have the wording of Go's encoding/json, which Docker's clients are used
+ * to.
  */
 export const parseValue = (text: string, options: ParseOptions): Result.Result<Parsed, string> =>
   Result.try({
@@ -31,7 +34,7 @@ export const parseValue = (text: string, options: ParseOptions): Result.Result<P
     catch: (error) => (error instanceof Problem ? error.words : String(error)),
   })
 
-/** Deeper bodies are nobody's spec. */
+/** The deepest nesting that is accepted. No real spec comes near it. */
 const depth_max = 1_000
 
 class Problem {
@@ -41,7 +44,7 @@ class Problem {
   }
 }
 
-/** All but quotes, backslashes and control characters. */
+/** Matches a run of characters other than quotes, backslashes and control characters. */
 const plainString = /[ !#-[\]-\uffff]*/y
 const escaped = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y
 const numeral = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
@@ -169,7 +172,7 @@ class Parser {
     return value
   }
 
-  /** Whether the pattern, which is sticky, stands here; then it is behind. */
+  /** Consumes a match of the sticky pattern at the current position. Returns whether there was one. */
   #skip(pattern: RegExp): boolean {
     pattern.lastIndex = this.#at
     if (!pattern.test(this.#text)) return false

@@ -1,7 +1,10 @@
 import * as Schema from "effect/Schema"
 import type { GoType, Shape } from "./types.ts"
 
-/** The schema of what is kept under a type: own members included, of any API level, and not only what Go would print. */
+/**
+ * The schema of a type's stored values. It includes `own` members and those of every API level, not only what Go would
+ * print.
+ */
 // The cast holds because the shape is that of A.
 export const schemaOf = <A>(type: GoType<A>): Schema.Codec<A> => schemaFor(type.shape) as Schema.Codec<A>
 

@@ -6,22 +6,23 @@ import { base64Error } from "../base64.ts"
 import { Numeral } from "./parse.ts"
 
 /**
- * Types of the Engine API as Go's encoding/json reads them: names of members in any case, null for nothing said, integers written as such. What
- * is read has the members that Go would print again and no others. The tables of members follow moby's api/types.
+ * Types of the Engine API, read as Go's encoding/json reads them: member names match in any case, null counts as
+ * absent, and integers must be written as integers. The result has only the members that Go would print again. The
+ * tables of members follow moby's api/types.
  */
 export interface GoType<A> {
   /** The type's name in errors: "uint64", "mount.Type". */
   readonly name: string
-  /** Undefined: as if nothing had been said. Throws `Unlike` for a value of another type. */
+  /** Reads a JSON value. Returns undefined if it counts as absent, and throws `Unlike` for a value of another type. */
   readonly read: (value: unknown, path: JsonPath) => A | undefined
   /** Go's zero value. */
   readonly zero: unknown
   readonly shape: Shape
-  /** Whether an empty value is printed; those of other members are left out. */
+  /** Whether the member is kept when its value is empty. Other members are then left out. */
   readonly kept?: boolean
-  /** Whether the member is there, whatever was said. */
+  /** Whether the member is always present, with its zero value if the client sent none. */
   readonly printed?: boolean
-  /** Whether the member is the cluster's own: no client can say it. */
+  /** Whether only the cluster writes the member, so that no client can set it. */
   readonly own?: boolean
   /** Whether a spec with an empty value differs from one without the member. */
   readonly explicit?: boolean
@@ -60,7 +61,7 @@ export interface GoStruct<M extends Members> extends GoType<StructOf<M>> {
 interface Reading {
   /** The API level of the client. */
   readonly level: string
-  /** The first refusal of a well-typed value. */
+  /** The first error about a value that has the right type, but is not allowed. */
   refusal?: ApiError
   /** Paths of members that no type knows. */
   readonly unknown: Array<string>
@@ -94,13 +95,13 @@ class Unlike {
   }
 }
 
-/** A body, and the members in it that mean nothing to anybody. */
+/** A decoded body, and the paths of its unknown members. */
 export interface Read<A> {
   readonly value: A
   readonly unknown: ReadonlyArray<string>
 }
 
-/** Reads a whole body. Errors: 400 with Go's words. */
+/** Reads a whole body. An error has status 400 and Go's wording. */
 export function readAs<A>(type: GoType<A>, value: unknown, level: string): Answer<Read<A>> {
   const reading: Reading = { level, unknown: [] }
   try {
@@ -176,7 +177,7 @@ export const float32: GoType<number> = {
   },
 }
 
-/** Bytes in base 64; as a list of numbers they are taken, too. */
+/** Go's []byte: a base64 string, or a list of numbers. */
 export const bytes: GoType<string> = {
   name: "[]uint8",
   zero: "",
@@ -192,7 +193,10 @@ export const bytes: GoType<string> = {
 
 const uint8 = integer("uint8", 0, 256)
 
-/** One of a few words, in any case if `anyCase`. Others are refused or, without words for that, taken for nothing said. */
+/**
+ * A type for one of a few words, case-insensitive with `anyCase`. Other words are refused if there is a `refusal`, and
+ * otherwise count as absent.
+ */
 export const word = <const W extends string>(
   name: string,
   words: ReadonlyArray<W>,
@@ -219,7 +223,7 @@ export const word = <const W extends string>(
   },
 })
 
-/** `of`: "*" for a list of pointers. */
+/** A list type. Pass "*" as `of` if Go's items are pointers. */
 export const listOf = <A>(item: GoType<A>, of: "" | "*" = ""): GoType<ReadonlyArray<A>> => {
   const name = `[]${of}${item.name}`
   return {
@@ -238,7 +242,7 @@ export const listOf = <A>(item: GoType<A>, of: "" | "*" = ""): GoType<ReadonlyAr
   }
 }
 
-/** A map of texts. Its keys are the client's own. */
+/** A map of strings, whose keys the client chooses. */
 export const texts: GoType<Readonly<Record<string, string>>> = {
   name: "map[string]string",
   zero: {},
@@ -285,13 +289,13 @@ export function struct<M extends Members>(name: string, members: M): GoStruct<M>
 export const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === "object" && Object.keys(value).length === 0)
 
-/** A member that tells "nothing said" from an empty value. */
+/** A pointer member, which distinguishes an absent value from an empty one. */
 export const pointer = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true })
 
 /** A member whose absence means a default. An update that only adds it, empty, restarts tasks (seen on Docker 28.5). */
 export const explicit = <A>(type: GoType<A>): GoType<A> => ({ ...type, explicit: true })
 
-/** A member without omitempty: once read it is there, whatever was said. Who makes an object here may leave it out. */
+/** A member without omitempty: it is always present after reading. Its TypeScript type is still optional. */
 export const printed = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true, printed: true })
 
 /** A member without omitempty that the TypeScript type requires, too. */
@@ -300,16 +304,19 @@ export const always = <A>(type: GoType<A>): Always<A> => ({ ...printed(type), al
 /** A member that only the cluster itself writes, and that the API does not have. */
 export const own = <A>(type: GoType<A>): GoType<A> => ({ ...type, own: true })
 
-/** A word that is stored as any text: only requests are checked against the known ones. */
+/** Lets a word be stored as any string. Only requests are checked against the known words. */
 export const open = (type: GoType<string>): GoType<string> => ({ ...type, shape: text.shape })
 
-/** For a word that is refused. */
+/** Makes the error message for a word that is refused. */
 export const invalid =
   (what: string) =>
   (given: string): string =>
     `invalid ${what}: "${given}"`
 
-/** A member that clients below an API level cannot mean. It is left out, or refused. */
+/**
+ * A member that exists only from this API level on. For older clients it is dropped, or refused if there is a
+ * `refusal`.
+ */
 export const since = <A>(
   level: string,
   type: GoType<A> & { readonly always?: never },
@@ -326,7 +333,10 @@ export const since = <A>(
   },
 })
 
-/** A type with the engine's conversion for Swarm, which returns another value, nothing, or a refusal. */
+/**
+ * Applies the engine's conversion for Swarm after reading. `change` returns the value to keep, undefined to drop it, or
+ * an error.
+ */
 export const made = <A>(type: GoType<A>, change: (value: A) => A | ApiError | undefined): GoType<A> => ({
   ...type,
   read: (value, path) => {

@@ -4,7 +4,7 @@ import { goJson } from "./go-json.ts"
 /** Marks an object that is printed as Go's structs are: its values in their order, without names. */
 export class GoStruct {}
 
-/** A value as Go's %v shows it; objects as Go's maps, nothing as "<no value>". */
+/** Formats a value as Go's %v does. Objects are printed as maps, and undefined as "<no value>". */
 export function goPrint(value: unknown): string {
   if (value === undefined) return "<no value>"
   if (value === null) return "<nil>"
@@ -16,7 +16,7 @@ export function goPrint(value: unknown): string {
   return `map[${entries.map(([key, inner]) => `${key}:${goPrint(inner)}`).join(" ")}]`
 }
 
-/** Whole numbers in full, others as %v of a float64. */
+/** Formats a number: an integer in full, and any other as Go's %v of a float64. */
 function goNumber(value: number): string {
   if (Number.isInteger(value)) return BigInt(value).toString()
   const exponent = Math.floor(Math.log10(Math.abs(value)))
@@ -24,7 +24,7 @@ function goNumber(value: number): string {
   return value.toExponential().replace(/e([+-])(\d)$/, "e$10$2")
 }
 
-/** Whether Go's `if` takes it: not zero, not empty, not nil. */
+/** Whether Go's `if` counts the value as true: not zero, not empty and not nil. */
 export function isTrue(value: unknown): boolean {
   if (Array.isArray(value)) return value.length > 0
   if (typeof value === "object" && value !== null) return Object.keys(value).length > 0
@@ -33,7 +33,7 @@ export function isTrue(value: unknown): boolean {
 
 export type TemplateFunction = (...args: ReadonlyArray<unknown>) => unknown
 
-/** Ends the run of a template with an error of its data. `isPlaced`: the message tells where. */
+/** An error while running a template. `isPlaced` says whether the message already has its position. */
 export class TemplateError extends Error {
   readonly isPlaced: boolean
   constructor(message: string, isPlaced = false) {
@@ -42,7 +42,7 @@ export class TemplateError extends Error {
   }
 }
 
-/** A function got something else where it takes a string. Go reports that at the argument. */
+/** A function expected a string, and got something else. Go reports this at the argument's position. */
 export class NotAString extends TemplateError {
   readonly position: number
   constructor(position: number, value: unknown) {
@@ -162,7 +162,7 @@ export const functions: ReadonlyMap<string, TemplateFunction> = new Map<string, 
   ["truncate", (value, size) => asText(value).slice(0, asNumber(size))],
 ])
 
-/** In the header of a table, functions that would change a column's name leave it alone. */
+/** The functions for a table's header row. They leave a column's name unchanged. */
 export const headerFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
   ["json", "split", "join", "title", "lower", "upper", "truncate"].map(
     (name) => [name, (value: unknown) => value] as const,

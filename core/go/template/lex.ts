@@ -4,22 +4,25 @@ import { parseNumber, unquote } from "./literals.ts"
 /** A piece of a template: text, or an action with its tokens. */
 export type Piece = { readonly text: string } | { readonly action: ReadonlyArray<Token> }
 
-/** `left` is how many characters of the template are left where the token begins: it tells the token's place. */
+/** A token with its position. `left` counts the template's characters from the token's start to the end. */
 export type Token = TokenKind & { readonly left: number }
 
 type TokenKind =
   | { readonly kind: "variable" | "word" | "string" | "punctuation"; readonly text: string }
-  /** `attached`: with no blank before it, so that it is a field of what stands there. */
+  /** `attached` means that no space precedes the field, so it belongs to the expression before it. */
   | { readonly kind: "field"; readonly text: string; readonly attached: boolean }
   | { readonly kind: "number"; readonly value: number }
 
-/** An error of syntax as Go reports it. `left` is its place, as in a token. */
+/** Formats a syntax error as Go does. `left` is its position, as in a token. */
 export function syntaxError(source: string, name: string, left: number, message: string): string {
   const line = source.slice(0, source.length - left).split("\n").length
   return `template: ${name}:${line}: ${message}`
 }
 
-/** Cuts a Go template into texts and actions. `{{-` and `-}}` take the blanks beside them away, comments vanish. */
+/**
+ * Splits a Go template into texts and actions. `{{-` and `-}}` trim the white space beside them, and comments are
+ * dropped.
+ */
 export function lex(source: string, name = ""): Result.Result<ReadonlyArray<Piece>, string> {
   const pieces: Piece[] = []
   let rest = source
@@ -70,7 +73,10 @@ interface Action {
 
 type Maker = (text: string, left: number, attached: boolean) => Token | undefined | "bad"
 
-/** The first that matches holds. A config may have thousands of actions, so the most frequent come first. */
+/**
+ * The pattern of each kind of token. The first match wins. A config may have thousands of actions, so the most frequent
+ * come first.
+ */
 const rules: ReadonlyArray<readonly [RegExp, Maker]> = [
   [/\s+/y, () => undefined],
   [/\.[\p{L}_][\p{L}\p{N}_]*/uy, (text, left, attached) => ({ kind: "field", text: text.slice(1), attached, left })],
@@ -86,7 +92,7 @@ const rules: ReadonlyArray<readonly [RegExp, Maker]> = [
   [/:=|[()|,=.]/y, (text, left) => ({ kind: "punctuation", text, left })],
 ]
 
-/** Leaves the end of a match in the pattern's `lastIndex`. */
+/** Whether a sticky pattern matches at this index. The end of the match is left in its `lastIndex`. */
 function matchesAt(pattern: RegExp, text: string, at: number): boolean {
   pattern.lastIndex = at
   return pattern.test(text)

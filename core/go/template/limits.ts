@@ -1,4 +1,6 @@
-/** Go's limits are far higher or absent. Managers run templates on their only thread, so these must be small. */
+/**
+ * Limits on a template's size and work. Go's are far higher or absent, but managers run templates on their only thread.
+ */
 export const templateLimits = {
   /** Nested parentheses, blocks and template calls. Well below what overflows JavaScript's stack. */
   depth: 300,

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { lex, type Piece, syntaxError, type Token } from "./lex.ts"
 import { templateLimits } from "./limits.ts"
 
-/** Something with a value. `path` are the fields taken from it, `left` tells its place (see Token). */
+/** An expression with a value. `path` lists the fields taken from it, and `left` is its position (see Token). */
 export type Expression = ExpressionKind & { readonly left: number }
 
 type ExpressionKind =
@@ -44,7 +44,7 @@ export interface Parsed {
   readonly templates: ReadonlyMap<string, Nodes>
 }
 
-/** Reads a Go template (text/template). The errors have Go's words where they are common. */
+/** Parses a Go template (text/template). Common errors have Go's wording. */
 export function parse(source: string, knows: (name: string) => boolean, name = ""): Result.Result<Parsed, string> {
   const pieces = lex(source, name)
   if (Result.isFailure(pieces)) return Result.fail(pieces.failure)
@@ -70,7 +70,7 @@ interface Scope {
 
 class Parser {
   readonly templates = new Map<string, Nodes>()
-  /** The place of the action that is being read (see Token). */
+  /** The position of the action that is being read (see Token). */
   left = 0
   /** The word that ended the last list of nodes, and what followed it. */
   #end: { readonly word: string; readonly rest: ReadonlyArray<Token> } | undefined

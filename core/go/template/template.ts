@@ -17,18 +17,18 @@ export { functions, headerFunctions }
 export interface RunOptions {
   /** Go's name of the data's type, for messages. */
   readonly type: string
-  /** Whether a field that the data does not have is an error; else it is no value. Only the data's own fields are held to it. */
+  /** Whether a missing field is an error instead of "<no value>". This applies only to the data's top-level fields. */
   readonly strict?: boolean
   /** The wording of that error: for a Go struct ("type", the default) or for a map. */
   readonly missing?: "type" | "key"
-  /** Objects inside the data that are held to it too, with Go's names of their types. */
+  /** Nested objects whose missing fields are errors too, each with the name of its Go type. */
   readonly types?: ReadonlyMap<unknown, string>
   /**
-   * The data has exactly Go's types, with structs as GoStruct. What Go refuses is then an error: a missing key of a map
-   * (`missingkey=error`), a range over a string or struct, arguments for a field.
+   * Whether the data has exactly Go's types, with structs as GoStruct. What Go refuses is then an error: a missing key
+   * of a map (`missingkey=error`), a range over a string or struct, arguments for a field.
    */
   readonly isTyped?: boolean
-  /** Take the place of functions of the same name. */
+  /** Functions that replace the built-in ones of the same name. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
 }
 
@@ -37,7 +37,7 @@ export interface Template {
 }
 
 export interface CompileOptions {
-  /** Shown in messages; docker's formats have none. */
+  /** The template's name in messages. docker's formats have none. */
   readonly name?: string
   /** The functions that the template may use; by default all. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
@@ -78,7 +78,7 @@ class Run {
   readonly #parsed: Parsed
   readonly #source: string
   readonly #name: string
-  /** Innermost last. */
+  /** The variables in scope, innermost last. */
   #variables: Array<Variable> = []
   #text = ""
   #depth = 0
@@ -102,7 +102,7 @@ class Run {
     return this.#text
   }
 
-  /** A template sees none of its caller's variables. */
+  /** Runs a template in a new scope, so that it sees none of its caller's variables. */
   #template(nodes: Nodes, dot: unknown): void {
     const outer = this.#variables
     this.#variables = [{ name: "$", value: dot }]
@@ -255,7 +255,7 @@ class Run {
     return new TemplateError(`${this.#name}: ${message}`, true)
   }
 
-  /** ":LINE:COLUMN" as Go counts: lines from 1, columns from 0. */
+  /** An expression's position as ":LINE:COLUMN". As in Go, lines count from 1 and columns from 0. */
   #place(expression: Expression): string {
     const before = this.#source.slice(0, this.#source.length - expression.left + chained(expression)).split("\n")
     return `:${before.length}:${before.at(-1)?.length ?? 0}`
@@ -299,11 +299,11 @@ class Run {
   }
 }
 
-/** Go takes a chain of fields to begin at its second one. */
+/** The offset to add to an expression's position: Go reports a chain of fields at its second one. */
 const chained = ({ kind, path }: Expression): number =>
   kind === "dot" && path[0] !== undefined && path.length > 1 ? path[0].length + 1 : 0
 
-/** A function with its arguments; of anything else, what it is called on. */
+/** A call as an error message quotes it: a function with its arguments, or otherwise only the head. */
 const textOf = ({ head, args }: Call): string =>
   head.kind === "function" ? [head, ...args].map(nameOf).join(" ") : nameOf(head)
 

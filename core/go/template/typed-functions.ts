@@ -20,7 +20,7 @@ function fail(name: string, reason: string): never {
   throw new TemplateError(`error calling ${name}: ${reason}`)
 }
 
-/** Negative, zero or positive. Only `eq` and `ne` take booleans. */
+/** Compares two values, and returns a negative number, zero or a positive one. Only `eq` and `ne` accept booleans. */
 function compare(name: string, a: unknown, b: unknown): number {
   const isEquality = name === "eq" || name === "ne"
   if (isEquality && (a === undefined || b === undefined)) return a === b ? 0 : 1
@@ -72,7 +72,7 @@ interface Directive {
 
 const radixes: Readonly<Record<string, number>> = { b: 2, o: 8, d: 10, v: 10, x: 16, X: 16 }
 
-/** A value as a directive prints it, before padding. Undefined: the verb does not fit its type. */
+/** Formats a value for a printf directive, before padding. Returns undefined if the verb does not fit its type. */
 function formatValue({ flags, precision, verb }: Directive, value: unknown): string | undefined {
   if (verb === "T") return typeName(value)
   if (typeof value === "boolean") return verb === "t" || verb === "v" ? String(value) : undefined

@@ -7,12 +7,12 @@ export interface Call {
 }
 
 const shell = /^(ba|a|da|z)?sh$/
-/** Words after which the real program follows. */
+/** Matches a word that is followed by the real program, such as `exec` or `nohup`. */
 const wrapper = /^(exec|env|nohup|nice|time|tini|dumb-init|busybox|xargs|if|then|elif|else|while|until|do|!|\{)$/
 const wrapperWithArgument = /^(gosu|su-exec|su|runuser|timeout)$/
 const usualEntrypoint = /^docker-entrypoint(\.sh)?$/
 
-/** Programs of the shell and its toolbox, which start no server. */
+/** Matches shell builtins and common tools, which start no server. */
 export const plainTools = new RegExp(
   `^(${[
     /sleep|true|false|test|\[\[?|set|export|cd|exit|wait|trap|break|continue|for|fi|done|\}|:/,
@@ -25,7 +25,7 @@ export const plainTools = new RegExp(
 
 const nameOf = (word: string): string => word.replace(/^.*\//, "")
 
-/** A call without a program passes its flags to the image's own server. */
+/** The programs that a command runs. A call with an empty `program` passes its flags to the image's own server. */
 export function callsOf(words: ReadonlyArray<string>): ReadonlyArray<Call> {
   const [first = "", ...args] = words
   const program = nameOf(first)

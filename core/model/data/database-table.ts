@@ -3,21 +3,21 @@
 export interface DatabaseRow {
   /** Servers of one family use the same files. */
   readonly family: string
-  /** The end of its images' names, without a tag. */
+  /** Matches the names of the database's images, without a tag. */
   readonly images: RegExp
   /** The mount points that hold its data. Folders for dumps, logs and settings are not among them. */
   readonly folders: RegExp
   /** A writable mount here shows that an image of any name is this database, such as one that a project builds. */
   readonly recognizedAt?: RegExp
-  /** Its usual data directories, where they are below such a mount point. */
+  /** The usual data directories, if they are below such a mount point. */
   readonly directories?: ReadonlyArray<string>
   /** The variable and the flag that choose another data directory. */
   readonly variable?: string
   readonly flag?: RegExp
-  /** The programs that run its server, and those that never do. */
+  /** The programs that run the database's server. `clients` are those that never do. */
   readonly servers: RegExp
   readonly clients?: RegExp
-  /** Two servers on one folder replace each other's dumps, but do not corrupt them. */
+  /** Set if two servers on one folder only replace each other's dumps, and do not corrupt them. */
   readonly canShare?: true
 }
 
@@ -28,7 +28,7 @@ const mysql = {
   clients: /^(mysql|mariadb)(-?(admin|dump|pump|check|import|binlog|sh|backup))?$|^(maria|xtra)backup$|^mydumper$/,
 }
 
-/** The first row that matches applies. */
+/** The known databases. The first row that matches applies. */
 export const databaseTable: ReadonlyArray<DatabaseRow> = [
   {
     family: "postgres",
@@ -58,7 +58,7 @@ export const databaseTable: ReadonlyArray<DatabaseRow> = [
   },
   {
     family: "mssql",
-    // Its image is called "server".
+    // Matches nothing: the image is called "server", which is too common a name.
     images: /(?!)/,
     folders: /^\/var\/opt\/mssql(\/data)?$/,
     recognizedAt: /^\/var\/opt\/mssql(\/|$)/,

@@ -26,7 +26,7 @@ export function rowOfImage(image: string): DatabaseRow | undefined {
   return databaseTable.find(({ images }) => images.test(repository))
 }
 
-/** `targets`: the mount points to which a container can write. */
+/** The database that these writable mount points show a container to be. */
 export const rowOfFolders = (targets: ReadonlyArray<string>): DatabaseRow | undefined =>
   databaseTable.find(({ recognizedAt }) => targets.some((target) => recognizedAt?.test(target)))
 
@@ -53,7 +53,7 @@ export function chosenFolder(
   return path && cleanPath(path)
 }
 
-/** Bitnami's images keep each database in a folder below /bitnami. */
+/** Whether the database usually keeps its data at this mount point. Bitnami's images use a folder below /bitnami. */
 export const isUsualFolder = ({ folders }: DatabaseRow, target: string): boolean =>
   folders.test(target) || target === "/bitnami"
 
@@ -70,7 +70,10 @@ export const initFolder = "/docker-entrypoint-initdb.d"
 /** The databases whose images run the scripts in that folder. */
 const importers = databaseTable.filter(({ family }) => /^(postgres|mysql|mongo|clickhouse|influxdb|solr)$/.test(family))
 
-/** Where a container's init scripts would put their data. `targets`: those of its mounts, and of its image's volumes. */
+/**
+ * The folder in which a container's init scripts would put their data. `targets` are the mount points of its mounts and
+ * its image's volumes.
+ */
 export function importFolderOf(container: ContainerSpec, targets: ReadonlyArray<string>): string | undefined {
   const paths = targets.map(cleanPath).filter((path) => path !== "/config")
   const own = importers.find(({ folders }) => paths.some((path) => folders.test(path)))
@@ -78,12 +81,15 @@ export function importFolderOf(container: ContainerSpec, targets: ReadonlyArray<
   return chosen ?? paths.find((path) => own?.folders.test(path))
 }
 
-/** During its first import a database listens only on its socket, so a health check that uses TCP waits for the end. */
+/**
+ * Whether a database's health check connects over TCP. During its first import a database listens only on its socket,
+ * so such a check passes only after the import.
+ */
 export function checksOverTcp({ Healthcheck }: ContainerSpec = {}): boolean {
   const test = Healthcheck?.Test?.join(" ") ?? ""
   const host = /\s(?:-h\s*|--host[= ])["']?([^\s"']+)/.exec(test)?.[1]
   if (host === undefined) return /postgres(ql)?:\/\/[^/]|--protocol[= ]tcp|healthcheck\.sh.* --connect/i.test(test)
-  // Mongo listens on the loopback address even then.
+  // Mongo listens on the loopback address even during its import.
   if (/\bmongo(sh)?\b/.test(test) && /^(localhost|127\.)/.test(host)) return false
   // To MySQL's clients, localhost means the socket.
   return !host.startsWith("/") && (host !== "localhost" || /pg_isready|psql/.test(test))

@@ -1,8 +1,8 @@
-// The times of shipped files. Caches compare them with their own, so each change of a file has to give it a later one.
-// They are kept beside a files image, because a rollback returns to the same image with other times.
+// The modification times of shipped files. Caches compare them with their own, so each change must give a file a later
+// time. They are stored beside a files image, because a rollback returns to the same image with other times.
 import { createHash } from "../../platform/crypto.ts"
 
-/** Neighbours in a listing that have the same time, in seconds. */
+/** A run of consecutive entries in a listing that have the same time, in seconds. */
 export interface TimeRun {
   readonly Count: number
   readonly Time: number
@@ -12,11 +12,11 @@ export interface TimeRun {
 export interface FileListing {
   /** For each entry, `digest_chars` characters of a hash of its name and content. */
   readonly Digests: string
-  /** Those in the image, which come from the checkout. */
+  /** The entries' times in the image, which come from the checkout. */
   readonly Times: ReadonlyArray<TimeRun>
 }
 
-/** In the order of the listing. Entries with `ownTime` keep the time that they have in the image. */
+/** The times of a listing's entries, in its order. An entry with `ownTime` keeps the time that it has in the image. */
 export type FileTimes = ReadonlyArray<TimeRun>
 
 export interface MountTimes {
@@ -27,11 +27,11 @@ export interface MountTimes {
 export const ownTime = 0
 export const digest_chars = 8
 
-/** Many programs compare whole seconds. */
+/** The next whole second after this time. Many programs compare only whole seconds. */
 export const secondAfter = (time_ms: number): number => Math.floor(time_ms / 1_000) + 1
 
 export interface ListedEntry {
-  /** Bytes, as latin1. */
+  /** The entry's name, as bytes in latin1. */
   readonly name: string
   readonly type: string
   /** The data of a file, the target of a link, or the names in a folder. */
@@ -72,9 +72,9 @@ export function timesIn(runs: FileTimes, count: number): ReadonlyArray<number> {
 }
 
 export interface TimedFiles {
-  /** Releases before 0.7.0 shipped none. */
+  /** The image's listing. Releases before 0.7.0 shipped none. */
   readonly listing: FileListing | undefined
-  /** Undefined if all files have their own. */
+  /** The times that containers see, or undefined if all files have the image's. */
   readonly times: FileTimes | undefined
 }
 
@@ -89,7 +89,9 @@ function entriesIn(listing: FileListing, times: FileTimes = []) {
   }))
 }
 
-/** The times of `next` when it replaces `previous`. What differs, or is not known to be the same, gets `now`. */
+/**
+ * The times of `next` when it replaces `previous`. An entry that differs, or is not known to be the same, gets `now`.
+ */
 export function timesAfter(previous: TimedFiles, next: TimedFiles, now: number): FileTimes {
   if (previous.listing === undefined || next.listing === undefined) return [{ Count: 2 ** 31, Time: now }]
   const before = new Map(entriesIn(previous.listing, previous.times).map(({ digest, seen }) => [digest, seen]))

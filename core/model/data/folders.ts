@@ -1,16 +1,22 @@
 // What the cluster knows of the host folders that a project mounts. The rules are in scheduler/folders/rules.ts.
 
-/** "unknown": the node cannot see its engine's files, or the folder does not respond. */
+/**
+ * The states of a host folder. "unknown" means that the node cannot see its engine's files, or that the folder does not
+ * respond.
+ */
 export const folderStates = ["missing", "empty", "filled", "unknown"] as const
 
 export type FolderState = (typeof folderStates)[number]
 
 export const isBlank = (state: FolderState | undefined): boolean => state === "missing" || state === "empty"
 
-/** A folder with only these, sockets and empty folders is empty. */
+/** Names that do not count as content. A folder with only these, sockets and empty folders is empty. */
 export const placeholderNames: ReadonlyArray<string> = ["lost+found", ".gitkeep", ".gitignore", ".keep"]
 
-/** A folder is inspected like a volume, with its path as the name. No volume's name has a slash. */
+/**
+ * Whether a name in an order is a host folder's path. A folder is inspected like a volume, and no volume's name has a
+ * slash.
+ */
 export const isFolderName = (name: string): boolean => name.startsWith("/")
 
 /** Whether a path fits into a node's report. */
@@ -18,23 +24,25 @@ export const isReportablePath = (path: string): boolean => path.length <= 255 &&
 
 export const folderStorages = ["local", "network", "memory"] as const
 
-/** What tells a folder from a copy of it. A node leaves out what it does not know. */
+/** The facts that distinguish a folder from a copy of it. A node leaves out those that it does not know. */
 export interface FolderFacts {
-  /** Without symbolic links. */
+  /** The folder's path with symbolic links resolved. */
   readonly RealPath?: string
   readonly Inode?: string
-  /** In nanoseconds. Some file systems have none, and most NFS clients do not pass it on. */
+  /** The folder's birth time, in nanoseconds. Some file systems have none, and most NFS clients do not pass it on. */
   readonly Birth?: string
   readonly Storage?: (typeof folderStorages)[number]
 }
 
-/** "twin": both are local and have one identity, so the disk was either moved or cloned. */
+/**
+ * How two nodes' folders are related. "twin" means that both are local and have the same identity, so the disk was
+ * moved or cloned.
+ */
 export type FolderRelation = "shared" | "twin" | "copy" | "unknown"
 
 export const haveSameIdentity = (a: FolderFacts = {}, b: FolderFacts = {}): boolean =>
   a.Inode !== undefined && a.Inode === b.Inode && (!a.Birth || !b.Birth || a.Birth === b.Birth)
 
-/** How the folders of two nodes are related. */
 export function compareFolders(a: FolderFacts = {}, b: FolderFacts = {}): FolderRelation {
   const onNetwork = [a, b].filter(({ Storage }) => Storage === "network").length
   if (onNetwork === 2) return "shared"
@@ -43,67 +51,73 @@ export function compareFolders(a: FolderFacts = {}, b: FolderFacts = {}): Folder
   return onNetwork === 1 ? "shared" : "twin"
 }
 
-/** A node's answer about a folder. It has facts if it has files, or is an empty share. */
+/** A node's report about a folder. It has `Facts` if the folder has files, or is an empty share. */
 export interface FolderLook {
   readonly State: FolderState
   readonly Facts?: FolderFacts
 }
 
-/** A database's server that is no task of a project, as its node lists it. */
+/** A database server that is not a task of a project, as its node reports it. */
 export interface StandaloneServer {
   readonly Container: string
   readonly Family: string
-  /** Its data directory, below the share or folder that the node was asked about. It starts with a slash. */
+  /** The server's data directory, below the share or folder that the node was asked about. It starts with a slash. */
   readonly Directory: string
-  /** How to get it off the data. */
+  /** Advice on how to stop the server from using the data. */
   readonly Remedy: string
 }
 
-/** The most of them in one report. */
+/** The most standalone servers in one report. */
 export const standaloneServers_max = 20
 
 type ByPath<A> = Readonly<Record<string, A>>
 type ByPathAndNode<A> = ByPath<Readonly<Record<string, A>>>
 
-/** The question to all nodes what they have in a task's folders. */
+/** A survey that asks all nodes what they have in a task's host folders, with the answers so far. */
 export interface FolderSurvey {
   readonly Answers: ByPathAndNode<FolderState>
   readonly Facts?: ByPathAndNode<FolderFacts>
-  /** The folders that are empty at its home, and still the same ones that had files. */
+  /** The folders that are now empty at the replica's home, but are still the same ones that had files. */
   readonly Emptied?: ReadonlyArray<string>
-  /** By share or shared folder (scheduler/folders/standalone-servers.ts). */
+  /** The standalone servers, by share or shared folder and by node (scheduler/folders/standalone-servers.ts). */
   readonly Servers?: ByPathAndNode<ReadonlyArray<StandaloneServer>>
-  /** The task still waits for answers. */
+  /** Set while the task waits for more answers. */
   readonly IsOpen?: true
 }
 
 /** Why the folder on which a replica has started may not have its data. */
 export type FolderDoubt =
-  /** `Node` has the folder on which it ran before. */
+  /** `Node` has the folder on which the replica ran before. */
   | { readonly Kind: "copy" | "twin"; readonly Node: string }
-  /** The folder on its own node had files, and was empty at a restart. */
+  /** The folder on the replica's own node had files, but was empty at a restart. */
   | { readonly Kind: "emptied"; readonly Former: FolderFacts }
 
-/** Where a replica has last run. */
+/** The node on which a replica last ran, and what is known of its host folders. */
 export interface FolderHome {
   readonly Node: string
-  /** Its folders that may have files there. */
+  /** The replica's folders that may have files on that node. */
   readonly Paths: ReadonlyArray<string>
-  /** Those that were seen to have some. */
+  /** The folders that were seen to have files. */
   readonly Filled?: ByPath<FolderFacts>
-  /** What other nodes had at a database's paths while it ran. Those that lack the path are left out. */
+  /** What other nodes had at a database's paths while it ran. Nodes that lack the path are left out. */
   readonly Elsewhere?: ByPathAndNode<FolderLook>
-  /** The folders that it has found empty, each with the node that has the files. */
+  /** The folders that were empty when the replica started here, each with the node that has the files. */
   readonly Left: ByPath<string>
   readonly Doubts?: ByPath<FolderDoubt>
-  /** The folders that were emptied while the user had stopped it, before its last start. */
+  /** The folders that were emptied while the user had stopped the replica, before its last start. */
   readonly Reset?: ReadonlyArray<string>
-  /** Of a database with a script: the folders that had files at its last start. */
+  /** For a database that is started by a script: the folders that had files at its last start. */
   readonly StartedOnFiles?: ReadonlyArray<string>
-  /** Those that its own script may have emptied since they last had files (scheduler/folders/emptied.ts). */
+  /**
+   * The folders that the database's own script may have emptied since they last had files
+   * (scheduler/folders/emptied.ts).
+   */
   readonly SelfEmptied?: ReadonlyArray<string>
-  /** Its service was removed since. Meanwhile the folder may have been moved, or given to another container. */
+  /**
+   * Set if the service was removed after that run. Meanwhile the folder may have been moved, or given to another
+   * container.
+   */
   readonly WasRemoved?: true
-  /** Its service was stopped or scaled to 0 since. */
+  /** Set if the service was stopped or scaled to 0 after that run. */
   readonly WasStopped?: true
 }

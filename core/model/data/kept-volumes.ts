@@ -12,20 +12,26 @@ export const sharedPathLabel = "drydock.shared-path"
 
 export const sharedPathOf = (mount: Mount): string | undefined => mount.VolumeOptions?.Labels?.[sharedPathLabel]
 
-/** With a mount's target, the label of a service whose user gets that folder while it is empty. */
+/**
+ * The prefix of a service label, followed by a mount's target. The service's user is given that folder while it is
+ * empty.
+ */
 export const dataFolderLabel = "drydock.data-folder."
 
 /** A service label with the ID of the user who owned the checkout at the first deploy. */
 export const checkoutOwnerLabel = "drydock.checkout-owner"
 
-/** A volume of a task that its spec does not name. It has either a `Target` or a `Path`. */
+/** A task's volume that the spec does not name. It has either a `Target` or a `Path`. */
 export interface TaskVolume {
   readonly Name: string
   /** Where an anonymous volume is mounted. */
   readonly Target?: string
-  /** The shared path of which it is a copy. */
+  /** The shared path of which the volume is a copy. */
   readonly Path?: string
-  /** The first file that was written to that copy, or "." for the copy as a whole. From then on it is data. */
+  /**
+   * The first file that was written to that copy, or "." for the copy as a whole. From then on, the copy counts as
+   * data.
+   */
   readonly Written?: string
   /** Where containers have written: folders without shipped files, each with a final slash, and other entries. */
   readonly Places?: ReadonlyArray<string>
@@ -37,7 +43,10 @@ export const taskVolumes_max = 100
 export const places_max = 8
 export const volumeText_max = 500
 
-/** What a node knows about a task's volumes only grows, so the report with more facts is the later one. */
+/**
+ * Counts the facts in a report about a task's volumes. A node only ever learns more, so the report with more facts is
+ * the later one.
+ */
 export const factsIn = (volumes: ReadonlyArray<TaskVolume> = []): number =>
   volumes.reduce((count, volume) => count + Object.keys(volume).length + (volume.Places?.length ?? 0), 0)
 
@@ -48,11 +57,14 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
       readonly Service: string
       readonly Slot: number
       readonly Target: string
-      /** The last images whose tasks have mounted it. Leaders before 0.7.0 do not note them. */
+      /** The last images whose tasks have mounted the volume. Leaders before 0.7.0 do not note them. */
       readonly Images?: ReadonlyArray<string> | undefined
     }
   | {
-      /** "path": the path's data. "stray": another written copy, whose changes it still lacks. "merged": it has them. */
+      /**
+       * "path" holds the path's data. "stray" is another written copy, whose changes are not merged into that yet.
+       * "merged" is one whose changes are.
+       */
       readonly Kind: "path" | "stray" | "merged"
       readonly Path: string
       readonly Written: string
@@ -66,11 +78,11 @@ export type VolumeOrigin = { readonly Stack?: string | undefined } & (
 export const originKey = (origin: VolumeOrigin): string =>
   origin.Kind === "anonymous" ? origin.Service : `/${origin.Path}`
 
-/** Whether an engine has made up this name. */
+/** Whether this is a random name that an engine gave to an anonymous volume. */
 export const isRandomName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
 
-/** On the mount of an anonymous volume that has got a name. */
+/** The label on the mount of an anonymous volume that has been given a name. */
 export const namedAnonymousLabel = "drydock.anonymous"
 
-/** An engine gives such volumes this label, and a prune goes by it. */
+/** The label that an engine gives to anonymous volumes, and by which a prune selects them. */
 export const anonymousLabel = "com.docker.volume.anonymous"

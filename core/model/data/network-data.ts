@@ -8,7 +8,7 @@ export interface NetworkData {
   readonly Name: string
   /** Where the data directory is: below a volume's share, or below the folder's real path. */
   readonly Directory: string
-  /** Of a host folder, on the server's node. */
+  /** For a host folder: its facts on the server's node. */
   readonly Facts?: FolderFacts
 }
 
@@ -22,7 +22,7 @@ export const isNetworkFileSystem = (type: string): boolean => networkTypes.some(
 /** The longest share in a node's report. */
 export const share_max = 255
 
-/** What a volume of the driver `local` mounts over the network, as "nas:/export/db". It has no credentials. */
+/** The network share that a volume of the driver `local` mounts, such as "nas:/export/db", without credentials. */
 export function shareOf(
   driver: string | undefined,
   options: Readonly<Record<string, string>> = {},

@@ -15,13 +15,16 @@ export const filesFolder = "files"
 /** Files that a task's replacement will mount. */
 export interface UpcomingFiles {
   readonly Image: string
-  /** The shared path that they are for. Without one, each task has its own copy. */
+  /** The shared path that the files are for. Without one, each task has its own copy. */
   readonly Path?: string
 }
 
 export const filesImageOf = (mount: Mount): string | undefined => mount.VolumeOptions?.Labels?.[filesLabel]
 
-/** Names a path's volume and image. Changing this would separate deployed services from their data. */
+/**
+ * The part of a volume's and an image's name that stands for a project path. Changing it would separate deployed
+ * services from their data.
+ */
 export function pathKey(name: string): string {
   const words = name
     .toLowerCase()
@@ -30,10 +33,13 @@ export function pathKey(name: string): string {
   return [...words, createHash("sha256").update(name).digest("hex").slice(0, 6)].join("-")
 }
 
-/** With a path's name, the service label that has its treatment. Release 0.5.0 takes it for an answer. */
+/**
+ * The prefix of a service label, followed by a path's name, that says what the path became. Release 0.5.0 reads it as
+ * an answer to `--path`.
+ */
 export const treatmentLabel = "drydock.path:"
 
-/** The volumes that a service has in the place of folders of its project. */
+/** The volumes that a service mounts in place of its project's folders. */
 export const dataFoldersOf = (spec: ServiceSpec): ReadonlyArray<string> =>
   Object.entries(spec.Labels ?? {})
     .filter(([key, treatment]) => key.startsWith(treatmentLabel) && treatment !== "ship")

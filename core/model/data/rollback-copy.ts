@@ -1,20 +1,20 @@
-// No rule can tell every dump from a copy of assets. So before a rollback runs a job by its own judgement, the job's
-// node copies what the job will overwrite into a new volume.
+// No rule can always tell a dump from a copy of assets. So before a rollback reruns a job without being told to, the
+// job's node copies what the job will overwrite into a new volume.
 
 import { shellWord } from "../../shell-word.ts"
 
-/** The rollback's own release. The cluster keeps a copy for as long as that. */
+/** The release that a rollback creates. The cluster keeps the copy for as long as that release. */
 export interface CopyKeeper {
   readonly Stack: string
   readonly Release: number
 }
 
 export interface RollbackCopy {
-  /** Of the new volume. */
+  /** The name of the new volume. */
   readonly Name: string
   /** The volume, host folder or project path that the job writes to. */
   readonly Of: string
-  /** `Of` is the name of a volume. */
+  /** Set if `Of` is the name of a volume. */
   readonly IsVolume?: true
   /** Where the job mounts it. */
   readonly Target: string
@@ -24,6 +24,6 @@ export interface RollbackCopy {
 export const describeCopy = ({ Name, Of }: RollbackCopy): string =>
   `${Of} is first copied to the volume ${Name}. To get those files: drydock volume export -o copy.tar ${shellWord(Name)}`
 
-/** How the error of a task begins whose copy could not be made. */
+/** The start of the error of a task whose copy could not be made. */
 export const copyFailure = ({ Of }: RollbackCopy): string =>
   `the job did not run, because ${Of} could not be copied first`

@@ -1,10 +1,10 @@
 /*
- * Which containers run a database's server, on which directory, and which two must not run on one.
+ * Decides which containers run a database server, on which directory, and which two must not share one.
  *
- * 1. A server has its image's own command, or one that names the server.
- * 2. Known clients, backup programs and the shell's tools are none.
- * 3. Any other command leaves it open. It counts as a server only outside its own project. So does the own command of an
- *    unknown image, except beside another container of that very image.
+ * 1. A container is a server if it runs its image's own command, or one that names the server.
+ * 2. Known clients, backup programs and shell tools are not servers.
+ * 3. Any other command is uncertain, and counts as a server only against containers outside its own project. The same
+ *    holds for an unknown image's own command, except beside another container of that same image.
  * 4. The label drydock.share allows any two.
  */
 
@@ -27,7 +27,7 @@ import {
 } from "./databases.ts"
 import { shareOf } from "./network-data.ts"
 
-/** A mount, with the place that it shows: see `placeOfVolume`. */
+/** A mount, with the place where its files really are: see `placeOfVolume`. */
 export interface PlacedMount {
   readonly target: string
   readonly place: string
@@ -36,13 +36,13 @@ export interface PlacedMount {
 
 /** What is known of a container, from its service or from its engine. */
 export interface Program<Mount extends PlacedMount = PlacedMount> {
-  /** The name by which its image is recognized. */
+  /** The name by which the container's image is recognized. */
   readonly image: string
-  /** Equal for two containers of one image. */
+  /** An identifier that is equal for two containers of one image. */
   readonly imageId: string
-  /** Empty if it has its image's own. */
+  /** The container's command, or empty if it runs its image's own. */
   readonly command: ReadonlyArray<string>
-  /** That of its image, which only an engine knows. */
+  /** The image's command, which only an engine knows. */
   readonly imageCommand?: ReadonlyArray<string>
   readonly env: ReadonlyArray<string>
   readonly mounts: ReadonlyArray<Mount>
@@ -52,24 +52,24 @@ export interface Program<Mount extends PlacedMount = PlacedMount> {
 
 export interface Server {
   readonly family: string
-  /** False if its command leaves it open. */
+  /** Whether its command shows for certain that it is a server. */
   readonly isCertain: boolean
-  /** Redis and its kin. */
+  /** Whether two servers on one directory do not corrupt it, as with Redis and its forks. */
   readonly canShare: boolean
-  /** Its data directory, as a place. Two nodes have the same one only on network storage. */
+  /** The place of the server's data directory. Two nodes have the same one only on network storage. */
   readonly directory: string
   readonly project: string | undefined
   readonly hasShareLabel: boolean
-  /** Its image, if it runs that image's own command. */
+  /** The server's image, if it runs that image's own command. */
   readonly ownImage: string | undefined
 }
 
-/** `mount`: the one with its data. */
+/** A server, with the mount that holds its data. */
 export type MountedServer<Mount extends PlacedMount = PlacedMount> = Server & { readonly mount: Mount }
 
 /**
- * A place is a path on a node, or an address on network storage. Two volumes with the same device have the same place.
- * `folder`: where the engine keeps the volume's files.
+ * The place where a volume's files really are: a path on a node, or an address on network storage. Two volumes with the
+ * same device have the same place. `folder` is where the engine keeps the volume's files.
  */
 export function placeOfVolume(
   name: string,
@@ -83,7 +83,10 @@ export const placeBelow = (place: string, path = ""): string => cleanPath(`${pla
 
 export type PlacedUse = MountUse & PlacedMount
 
-/** The place is empty if each container has its own, as with a tmpfs. Templates are not expanded. */
+/**
+ * Adds its place to a mount. The place is empty if each container has its own, as with a tmpfs. Templates are not
+ * expanded.
+ */
 function placed(use: MountUse): PlacedUse {
   const { Subpath, DriverConfig } = use.mount.VolumeOptions ?? {}
   const root = use.hostPath ?? (use.volume && placeOfVolume(use.volume, DriverConfig?.Options))
@@ -103,7 +106,10 @@ export function programOf(spec: ServiceSpec): Program<PlacedUse> {
   }
 }
 
-/** Undefined if the service is no server, or keeps its data in no mount that another container could have. */
+/**
+ * The database server that a service runs. Undefined if it runs none, or if its data is in no mount that another
+ * container could share.
+ */
 export const serverOfService = (spec: ServiceSpec): MountedServer<PlacedUse> | undefined =>
   spec.TaskTemplate.ContainerSpec?.Mounts?.length ? serverOf(programOf(spec)) : undefined
 
@@ -124,7 +130,10 @@ export function serverOf<Mount extends PlacedMount>(program: Program<Mount>): Mo
   return { family, isCertain: role === "server", canShare, directory, project, hasShareLabel, ownImage, mount }
 }
 
-/** Whether two count as servers of one data directory, if they see the same disk. Ask `canShare` too. */
+/**
+ * Whether two servers would use one data directory, provided that they see the same disk. Callers must also check
+ * `canShare`.
+ */
 export function areRivalServers(a: Server, b: Server): boolean {
   if (a.family !== b.family || a.directory !== b.directory) return false
   if (a.hasShareLabel || b.hasShareLabel) return false
@@ -133,7 +142,7 @@ export function areRivalServers(a: Server, b: Server): boolean {
   return !isOneProject || (a.isCertain && b.isCertain) || isOneProgram
 }
 
-/** Whether it is a database's client, or a program such as restic that works on the files of others. */
+/** Whether the program is a database's client, or a program such as restic that works on the files of others. */
 export function isKnownClient(program: Program): boolean {
   const row = rowOf(program)
   const calls = callsIn(program)
@@ -154,7 +163,7 @@ const isPlain = ({ program, args }: Call): boolean => plainTools.test(program) &
 
 const isToolImage = ({ image }: Program): boolean => !rowOfImage(image) && fileTools.test(repositoryOf(image))
 
-/** Flags alone go to the image's own command. */
+/** The programs that a container runs. If its command has only flags, they are passed to the image's own command. */
 function callsIn({ command, imageCommand = [] }: Outline): ReadonlyArray<Call> {
   return callsOf(command).flatMap((call) => (call.program === "" ? callsOf([...imageCommand, ...call.args]) : call))
 }
@@ -163,7 +172,7 @@ type Outline = Pick<Program, "image" | "command" | "imageCommand"> & {
   readonly mounts: ReadonlyArray<Omit<PlacedMount, "place">>
 }
 
-/** False rules out that it is a server, whatever else is true of it. */
+/** Whether a container may be a database server. If not, nothing else about it can make it one. */
 export const mayBeDatabase = (outline: Outline): boolean => rowOf(outline) !== undefined
 
 function rowOf(program: Outline): DatabaseRow | undefined {

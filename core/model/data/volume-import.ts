@@ -1,9 +1,9 @@
 /** The replacement of a volume's data. The home changes only when the node has reported that it is done. */
 export interface VolumeImport {
-  /** Also the identity of the new copy. */
+  /** The import's ID, which also becomes the identity of the new copy. */
   readonly ID: string
   readonly To: string
-  /** There is no archive: the volume is to be empty. */
+  /** Set if there is no archive, and the volume is to be emptied. */
   readonly IsEmpty?: true | undefined
 }
 
@@ -11,13 +11,13 @@ export interface ImportOutcome {
   readonly ID: string
   readonly EndedAt: string
   readonly Error?: string | undefined
-  /** The volume with the files that the node had before. */
+  /** The volume that now holds the files which the node had before. */
   readonly SetAside?: string | undefined
 }
 
-/** The volume in which an unpacked archive waits for the tasks to stop. */
+/** The name of the volume that holds an unpacked archive until the tasks have stopped. */
 export const stagedName = (name: string, importId: string): string =>
   `${name.slice(0, 239)}.import-${importId.slice(0, 8)}`
 
-/** The volume whose files a staged one will replace. */
+/** The inverse of `stagedName`: the volume whose files a staged one will replace. */
 export const replacedName = (staged: string): string => staged.slice(0, staged.lastIndexOf(".import-"))

@@ -1,16 +1,22 @@
 /** Says which data a copy of a volume holds. Its node keeps it beside the files, and it is removed with the volume. */
 export interface CopyMark {
-  /** Shared by copies that descend from each other by moves. Choosing a copy by hand starts a new identity. */
+  /**
+   * The data's identity, shared by copies that descend from each other by moves. Choosing a copy by hand starts a new
+   * one.
+   */
   readonly id: string
-  /** Grows whenever a copy becomes the home. */
+  /** A counter that grows whenever a copy becomes the home. */
   readonly generation: number
-  /** Grows while tasks write. It is on disk before the managers learn of it, so only an older disk is behind them. */
+  /**
+   * A counter that grows while tasks write. It is on disk before the managers learn of it, so only an outdated disk is
+   * behind them.
+   */
   readonly revision?: number
-  /** A move has taken the data from here. `digest` shows whether the files have changed since. */
+  /** Set once a move has taken the data from here. `digest` shows whether the files have changed since. */
   readonly left?: { readonly at: string; readonly digest: string }
 }
 
-/** What a node has found beside a volume. Undefined: the node cannot read marks. */
+/** The mark that a node has found beside a volume, or undefined if the node cannot read marks. */
 export type FoundMark = CopyMark | "none" | undefined
 
 /**
@@ -22,14 +28,20 @@ export type Adoption = "any" | "new" | "own"
 /** What the managers expect at a volume's home. */
 export interface ExpectedCopy {
   readonly mark: CopyMark
-  /** Set until the home has reported that it carries the mark. */
+  /** Which copy the home may give the mark to. Set until the home has reported that it carries the mark. */
   readonly adopts?: Adoption | undefined
 }
 
-/** "superseded": the disk knows of a later move than the managers do. */
+/**
+ * How a copy compares with the expected one. "superseded" means that the disk knows of a later move than the managers
+ * do.
+ */
 export type CopyVerdict = "current" | "adoptable" | "superseded" | "other"
 
-/** Whether the volume at a home is its data. Without marks, a volume is known only by its name. */
+/**
+ * Judges whether the volume at a home holds the expected data. On a node without marks, a volume is known only by its
+ * name.
+ */
 export function judgeCopy(found: FoundMark, { mark, adopts }: ExpectedCopy): CopyVerdict {
   if (found === undefined) return "current"
   if (found === "none" || found.id !== mark.id) return adopts === "any" || adopts === "new" ? "adoptable" : "other"
@@ -38,11 +50,11 @@ export function judgeCopy(found: FoundMark, { mark, adopts }: ExpectedCopy): Cop
   return found.generation > mark.generation || found.left ? "superseded" : "current"
 }
 
-/** Whether a copy is from before writes that `mark` counts. */
+/** Whether a copy lacks writes that the revision of `mark` includes. */
 export const isBehind = (found: FoundMark, mark: CopyMark): boolean =>
   leadsTo(found, mark) && (found.revision ?? 0) < (mark.revision ?? 0)
 
-/** The mark that a home writes before it reports on its copy, if any. `advances`: tasks write to the copy. */
+/** The mark that a home writes before it reports on its copy, if any. `advances` says that tasks write to the copy. */
 export function markToWrite(found: FoundMark, expected: ExpectedCopy, advances: boolean): CopyMark | undefined {
   const verdict = judgeCopy(found, expected)
   const advanced = (mark: CopyMark): CopyMark => ({ ...mark, revision: (mark.revision ?? 0) + 1 })
@@ -50,7 +62,7 @@ export function markToWrite(found: FoundMark, expected: ExpectedCopy, advances: 
   return advances && verdict === "current" && typeof found === "object" ? advanced(found) : undefined
 }
 
-/** A node reports these after each registration. */
+/** A volume with its mark. A node reports these after each registration. */
 export interface MarkedVolume {
   readonly name: string
   readonly mark: CopyMark
@@ -62,7 +74,9 @@ export const markedVolumes_max = 1_000
 export const leadsTo = (found: FoundMark, mark: CopyMark | undefined): found is CopyMark =>
   typeof found === "object" && found.id === mark?.id && found.generation <= mark.generation
 
-/** The digest that a copy must still have if the copy with `mark` is to replace it. Undefined if it is no ancestor. */
+/**
+ * The digest that a copy must still have if the copy with `mark` is to replace it. Undefined if it is not an ancestor.
+ */
 export const ancestorDigest = (found: FoundMark, mark: CopyMark | undefined): string | undefined =>
   leadsTo(found, mark) && found.generation !== mark?.generation ? found.left?.digest : undefined
 

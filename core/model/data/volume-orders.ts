@@ -5,9 +5,9 @@ import type { CopyMark, ExpectedCopy } from "./volume-mark.ts"
 /** The other node of a move. */
 export interface MovePeer {
   readonly nodeId: string
-  /** Its IP address. */
+  /** The node's IP address. */
   readonly addr: string
-  /** "ip:port", if it is a manager. */
+  /** The node's "ip:port", if it is a manager. */
   readonly managerAddr?: string
 }
 
@@ -16,19 +16,24 @@ export interface ImageToPull {
   readonly auth?: string
 }
 
-/** Who may write to a volume at the same time. Tasks may, and other containers may not, except for these. */
+/**
+ * Who may write to a volume at the same time. By default, tasks may and other containers may not. These are the
+ * exceptions.
+ */
 export interface Sharing {
-  /** Pairs of services that must not. */
+  /** Pairs of services that must not write at the same time. */
   readonly rivals: ReadonlyArray<readonly [string, string]>
-  /** Services that start beside any container. */
+  /** Services that may start beside any container. */
   readonly open: ReadonlyArray<string>
-  /** See `VolumeRecord.Sharers`. Absent: the node is to report them. */
+  /**
+   * The standalone containers that may write too: see `VolumeRecord.Sharers`. If absent, the node is to report them.
+   */
   readonly containers?: ReadonlyArray<string>
 }
 
 export const sharers_max = 20
 
-/** What a node has to do about a volume. An order stands until its report is committed; `id` ties the two together. */
+/** What a node has to do about a volume. An order stands until its report, which has the same `id`, is committed. */
 export type VolumeOrder = {
   readonly name: string
   readonly id: string
@@ -36,13 +41,13 @@ export type VolumeOrder = {
   | {
       /** The node has the volume: report if somebody removes it. */
       readonly type: "watch"
-      /** No service mounts it. */
+      /** Set if no service mounts the volume. */
       readonly isUnused?: true
       /** For a former home: the host name of the present one. */
       readonly home?: string
-      /** A service names the volume, and this copy may be the last. Or a release keeps it. */
+      /** Set if a service names the volume and this copy may be the last, or if a release keeps it. */
       readonly isNeeded?: true
-      /** It is needed because it stands for a folder of a project. */
+      /** Set if the volume is needed because it stands for a project's folder. */
       readonly isFolder?: true
     }
   /** The node is the home: start tasks of these services only on the expected copy. Without one, start none. */
@@ -50,16 +55,16 @@ export type VolumeOrder = {
       readonly type: "guard"
       readonly services: ReadonlyArray<string>
       readonly expected?: ExpectedCopy
-      /** Leaders before 0.6.0 do not send it, and do not record revisions either. */
+      /** Who may write at the same time. Leaders before 0.6.0 do not send this, and do not record revisions either. */
       readonly sharing?: Sharing
-      /** Another host has a copy of this node's disk. A new revision tells the two apart. */
+      /** Set if another host has a copy of this node's disk. A new revision tells the two apart. */
       readonly isCloned?: true
     }
   /** Report whether the volume or host folder exists, and its mark. `repeats`: look again while the order stands. */
   | {
       readonly type: "look"
       readonly repeats: boolean
-      /** That of a folder, if no report could have it as its name. */
+      /** The folder's path, if it would not fit into a report as `name`. */
       readonly path?: string
       /** Somebody may be copying files into the folder, so report them only once they have stopped changing. */
       readonly awaitsRest?: true
@@ -71,7 +76,7 @@ export type VolumeOrder = {
       readonly to: MovePeer
       /** The services that will be stopped for the last pass. No other container may use the volume. */
       readonly services: ReadonlyArray<string>
-      /** That of the copy to send. Absent if it has none yet. */
+      /** The mark of the copy to send, if it has one. */
       readonly mark?: CopyMark
       /** Make the last pass, once these tasks have ended. */
       readonly last?: { readonly tasks: ReadonlyArray<string>; readonly verify: boolean }
@@ -79,11 +84,13 @@ export type VolumeOrder = {
   | {
       readonly type: "receive"
       readonly from: MovePeer
-      /** The node's own volume of that name is a kept copy, from which the new one can start. */
+      /** Whether the node's own volume of that name is a kept copy, from which the new one can start. */
       readonly reuse: boolean
       readonly images: ReadonlyArray<ImageToPull>
     }
-  /** Merge what was written to this copy of a path into another. "installed" answers it, with a note as `error`. */
+  /**
+   * Merge what was written to this copy of a path into another. The node reports "installed", with any note in `error`.
+   */
   | { readonly type: "merge"; readonly into: string }
   /** Once these tasks have ended, set the files aside, and put an unpacked archive or nothing in their place. */
   | {
@@ -121,25 +128,28 @@ export interface VolumeReport {
   readonly name: string
   readonly id: string
   readonly state: (typeof volumeReportStates)[number]
-  /** With "plain": identifies the engine, which several nodes may share. */
+  /** With "plain": an identifier of the engine, which several nodes may share. */
   readonly engine?: string
-  /** With "plain", from a node that can read them. */
+  /** With "plain": the volume's mark, if the node can read marks. */
   readonly mark?: CopyMark | "none"
   readonly isEmpty?: boolean
-  /** Of a host folder that exists. Nodes before 0.12.0 send none if it is empty. */
+  /** The facts of a host folder that exists. Nodes before 0.12.0 send none if it is empty. */
   readonly facts?: FolderFacts
   /** With "not-local": what the volume mounts over the network. */
   readonly share?: string
-  /** For "list-servers". */
+  /** For a "list-servers" order: the servers found. */
   readonly servers?: ReadonlyArray<StandaloneServer>
-  /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
+  /**
+   * For a "guard" order: whether the mark is behind the order's. The leader could not tell that from a report that is
+   * only late.
+   */
   readonly isOlder?: boolean
-  /** From a guard: see `VolumeRecord.Sharers`. */
+  /** For a "guard" order: see `VolumeRecord.Sharers`. */
   readonly sharers?: ReadonlyArray<string>
   /** With "removed": no service mounted it at that moment. */
   readonly wasUnused?: boolean
   readonly progress?: MoveProgress
-  /** With "finished": of the listing of all files. */
+  /** With "finished": the digest of the listing of all files. */
   readonly digest?: string
   /** With "installed": another volume was in the way. */
   readonly isSetAside?: boolean

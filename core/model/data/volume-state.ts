@@ -1,7 +1,7 @@
 import type { MoveState, VolumeRecord } from "../volume.ts"
 import { originKey } from "./kept-volumes.ts"
 
-/** Where a volume stands. Every record is in exactly one of these states. */
+/** The state of a volume. Every record is in exactly one. */
 export type VolumeState =
   /** The record is from before a recovery. */
   | "unconfirmed"
@@ -39,7 +39,7 @@ const statesWith: ReadonlyArray<readonly [keyof VolumeRecord, ReadonlyArray<Volu
   ["Doubt", ["unconfirmed"]],
 ]
 
-/** Why a record contradicts itself. */
+/** Describes how a record contradicts itself, or returns undefined if it is consistent. */
 export function contradictionIn(record: VolumeRecord): string | undefined {
   const state = volumeState(record)
   const [field] = statesWith.find(([name, states]) => record[name] !== undefined && !states.includes(state)) ?? []
@@ -51,7 +51,7 @@ export function contradictionIn(record: VolumeRecord): string | undefined {
 }
 
 const stateAfter: Readonly<Record<MoveState, MoveState | undefined>> = {
-  // Copying begins a new attempt.
+  // A waiting move has no next state: copying begins a new attempt, with a new ID.
   waiting: undefined,
   copying: "stopping",
   stopping: "finishing",
@@ -59,9 +59,9 @@ const stateAfter: Readonly<Record<MoveState, MoveState | undefined>> = {
   installing: undefined,
 }
 
-/** Why a record must not be changed like this. */
+/** Describes why a record must not be changed like this, or returns undefined if it may. */
 export function wrongChange(before: VolumeRecord, after: VolumeRecord): string | undefined {
-  // Nodes tell the orders for the present home from late ones by the epoch.
+  // Nodes use the epoch to tell orders for the current home from late ones.
   if (after.Epoch < before.Epoch) return "has an earlier epoch than before"
   const hasNewHome = before.Home !== undefined && after.Home !== undefined && after.Home !== before.Home
   if (hasNewHome && after.Epoch === before.Epoch) return "has a new home in the same epoch"

@@ -18,14 +18,17 @@ const unsupported: ReadonlyMap<string, string> = new Map([
 
 const looksLikeOverlap = (key: string): boolean => /^\s*drydock[._-]overlap/i.test(key)
 
-/** Also true for near misses such as "drydock.volumes", which would otherwise protect nothing in silence. */
+/**
+ * Whether a label is meant as a volume policy. That includes near misses such as "drydock.volumes", which would
+ * otherwise silently protect nothing.
+ */
 const looksLikePolicy = (key: string, value: string): boolean =>
   /^drydock[._-]vol/i.test(key) || (/^drydock\b/i.test(key) && isVolumePolicy(value))
 
 const unsupportedFeature = (key: string): string | undefined => unsupported.get(key.split(".", 2).join("."))
 
 /**
- * Why the volume labels of a spec cannot be accepted. Those that the service had before are not judged: an earlier
+ * Why the volume labels of a spec cannot be accepted. Labels that the service already had are not checked: an earlier
  * release may have stored them, and the service can still be scaled.
  */
 export function volumeLabelError(spec: ServiceSpec, before?: ServiceSpec): string | undefined {
@@ -70,11 +73,17 @@ function misplacedLabel(place: string, labels: Labels, earlier: Labels): string 
   return undefined
 }
 
-/** A misspelt label would protect nothing. The value tells it from a user's own label with a similar name. */
+/**
+ * Whether a label is a misspelling of the rollback label, which would protect nothing. Its value tells it from a user's
+ * own label with a similar name.
+ */
 const isMisspelt = (key: string, value: string): boolean =>
   key !== rollbackLabel && isRollbackChoice(value) && editDistance(key.toLowerCase(), rollbackLabel) <= 2
 
-/** Why the label cannot be accepted. What the service had before is not judged, so that it can still be updated. */
+/**
+ * Why a spec's rollback label cannot be accepted. Labels that the service already had are not checked, so that it can
+ * still be updated.
+ */
 export function rollbackLabelError(spec: ServiceSpec, before?: ServiceSpec): string | undefined {
   const earlier = allLabelsOf(before)
   for (const [key, value] of Object.entries(allLabelsOf(spec))) {

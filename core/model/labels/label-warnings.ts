@@ -6,10 +6,10 @@ import type { Labels } from "../common.ts"
 import type { ServiceSpec } from "../service.ts"
 import { type LabelPlace, labelValueError, spellingOf, type UserLabel, userLabelOf, userLabels } from "./user-labels.ts"
 
-/** A deploy writes these itself. */
+/** Labels that a deploy writes itself, and that get no warning. */
 const generated: ReadonlyArray<string> = [checkKindLabel, checkActionLabel]
 
-/** Far longer than any name in the table. It bounds the comparisons. */
+/** How much of a key is compared, to bound the work. It is far longer than any name in the table. */
 const compared_max = 80
 
 export function labelWarnings({ Labels = {}, TaskTemplate }: ServiceSpec): ReadonlyArray<string> {
@@ -34,7 +34,7 @@ function warningFor(key: string, value: string, place: LabelPlace, ofService: La
   return labelValueError(key, value)
 }
 
-/** What follows "drydock" in a key, whatever its case and punctuation, and with a typing error in that word. */
+/** The words that follow "drydock" in a key, ignoring case, punctuation and one typing error in that word. */
 function wordsOf(key: string): ReadonlyArray<string> {
   const text = key
     .slice(0, compared_max)
@@ -55,7 +55,7 @@ function meantBy(key: string): UserLabel | undefined {
   const mistyped = stems.find(({ stem }) => editDistance(whole, stem) <= 2)
   if (mistyped) return mistyped.label
 
-  // With a word too many or too few, as in "check.enabled", "healthcheck" and "timeout".
+  // Allow a word too many or too few, as in "check.enabled", "healthcheck" and "timeout".
   const [first = ""] = words
   return stems.find(
     ({ label, stem }) =>

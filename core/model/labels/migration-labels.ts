@@ -1,6 +1,6 @@
 /**
- * On a migrated service that writes data, and on its containers. While such a container runs, its node removes the
- * containers that Docker's own swarm makes for a service of that name on the same data.
+ * The label of a migrated service that writes data, and of its containers. While such a container runs, its node
+ * removes the containers that Docker's own swarm makes for a service of that name on the same data.
  */
 export const movedLabel = "drydock.migrate.moved"
 

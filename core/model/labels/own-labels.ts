@@ -12,19 +12,22 @@ import {
   rotateLogsLabel,
 } from "./project-labels.ts"
 
-/** The umask of the checkout from which a project was deployed. */
+/** The label with the umask of the checkout from which a project was deployed. */
 export const umaskLabel = "drydock.umask"
 
-/** The keys without effect that a deploy has pointed out. */
+/** The label that lists the compose keys without effect which a deploy has already pointed out. */
 export const ignoredLabel = "drydock.ignored"
 
 /**
- * Marks a service that its policy has pulled since it was new. Its image cannot show that: a service that is usually
- * built has a pulled one too, after --no-build or `service update --image`.
+ * Marks a service with a `build` whose pull policy has pulled its image instead, ever since it was created. The image
+ * cannot show that: a service that is usually built has a pulled one too, after --no-build or `service update --image`.
  */
 export const pulledLabel = "drydock.pulled"
 
-/** The builder's copy of this image was shipped, because its registry did not answer. With the digest, if that is known. */
+/**
+ * Marks a service whose image was shipped from the builder's copy, because its registry did not respond. The value
+ * names the image, with its digest if that is known.
+ */
 export const copiedLabel = "drydock.copied"
 
 const descriptiveLabels: ReadonlySet<string> = new Set([
@@ -42,7 +45,10 @@ const descriptiveLabels: ReadonlySet<string> = new Set([
   umaskLabel,
 ])
 
-/** An upgrade of Drydock can add such labels to the services of an unchanged file. Nobody rolls back to undo them. */
+/**
+ * Removes the labels that only describe a service. An upgrade of Drydock can add them to the services of an unchanged
+ * file, and nobody rolls back to undo that.
+ */
 export function withoutDescriptiveLabels(spec: ServiceSpec): ServiceSpec {
   const isDescriptive = (key: string): boolean => descriptiveLabels.has(key) || key.startsWith(dataFolderLabel)
   return {

@@ -1,4 +1,4 @@
-// Service labels by which `drydock deploy` asks for compose's behaviour. To add one restarts no task.
+// Service labels by which `drydock deploy` asks for compose's behaviour. Adding one restarts no task.
 import type { Labels } from "../common.ts"
 import type { ContainerSpec, Mount } from "../container-spec.ts"
 import { oneOffLabel } from "../lifecycle.ts"
@@ -6,10 +6,12 @@ import type { NetworkCreate } from "../network.ts"
 import type { ServiceSpec } from "../service.ts"
 import { stackNameOf } from "../stack.ts"
 
-/** The service's name resolves to a task's own address for that task, and to starting tasks while none is healthy. */
+/**
+ * Makes the service's name resolve to a task's own address for that task, and to starting tasks while none is healthy.
+ */
 export const earlyNamesLabel = "drydock.early-names"
 
-/** With the name of a network for which the project's file says `attachable: false`. */
+/** The prefix of a label, followed by the name of a network for which the project's file says `attachable: false`. */
 export const closedNetworkLabel = "drydock.closed-network:"
 
 /**
@@ -22,17 +24,26 @@ export function opensNetwork({ Labels = {} }: ServiceSpec, network: NetworkCreat
   return Labels[closedNetworkLabel + network.Name] === undefined
 }
 
-/** One service closes a network, since others may be left from an earlier file. `answers`: those of `opensNetwork`. */
+/**
+ * Whether a network is open, given each service's answer from `opensNetwork`. One "no" closes it, because the other
+ * services may be left from an earlier file.
+ */
 export const isOpenNetwork = (answers: ReadonlyArray<boolean | undefined>): boolean =>
   answers.includes(true) && !answers.includes(false)
 
-/** With the target of a bind mount: a node creates its source as a folder if it is missing. */
+/**
+ * The prefix of a label, followed by a bind mount's target. The node creates the mount's source as a folder if it is
+ * missing.
+ */
 export const createPathLabel = "drydock.create-path:"
 
 /** Paths that only describe their host, and that some distributions lack. */
 export const optionalPath = /^\/(etc\/(timezone|localtime|machine-id)|usr\/share\/zoneinfo|lib\/modules)(\/|$)/
 
-/** On the container of a project. Compose would put an empty folder at such a path, which harms the host. */
+/**
+ * The label of a project's container that may start without its optional paths. Compose would create an empty folder at
+ * such a path, which harms the host.
+ */
 const optionalPathsLabel = "drydock.optional-paths"
 
 /** Whether a container is created without this mount if its node lacks the source. */
@@ -45,7 +56,7 @@ function withOptionalPaths(spec: ContainerSpec, labels: Labels = {}): ContainerS
   return { ...spec, Labels: { ...spec.Labels, [optionalPathsLabel]: "true" } }
 }
 
-/** Tells the engine what to do about paths that its host lacks. */
+/** Adds the settings that tell the engine to create or to skip mounted paths which its host lacks. */
 export function withCreatedPaths(given: ContainerSpec, labels: Labels | undefined): ContainerSpec {
   const spec = withOptionalPaths(given, labels)
   if (!spec.Mounts?.some(({ Target }) => labels?.[createPathLabel + Target])) return spec
@@ -57,16 +68,18 @@ export function withCreatedPaths(given: ContainerSpec, labels: Labels | undefine
   return { ...spec, Mounts }
 }
 
-/** What the project's file calls an image that was shipped under another name. */
+/** The label with the name that the project's file gives to an image which was shipped under another. */
 export const imageNameLabel = "drydock.image-name"
 
-/** The `container_name` in the project's file, by which `exec` and `logs` find the service. */
+/** The label with the `container_name` from the project's file, by which `exec` and `logs` find the service. */
 export const containerNameLabel = "drydock.container-name"
 
-/** The order `start-first` is only a default: an old task stops first if there is no room for both. */
+/**
+ * Marks a service whose order `start-first` is only a default: an old task stops first if there is no room for both.
+ */
 export const mayStopFirstLabel = "drydock.may-stop-first"
 
-/** New containers get `rotatedLog`, unless the service, the cluster or the node's engine has its own setting. */
+/** Gives new containers `rotatedLog`, unless the service, the cluster or the node's engine has its own setting. */
 export const rotateLogsLabel = "drydock.rotate-logs"
 
 export const rotatedLog = { Name: "json-file", Options: { "max-size": "10m", "max-file": "3" } } as const

@@ -8,13 +8,16 @@ export type RollbackChoice = "rerun" | "skip"
 
 export const isRollbackChoice = (value: string): value is RollbackChoice => value === "rerun" || value === "skip"
 
-/** Those of the service come last, and win. */
+/** The labels of the container and the service. The service's take precedence. */
 export const allLabelsOf = (spec: ServiceSpec | undefined): Labels => ({
   ...spec?.TaskTemplate.ContainerSpec?.Labels,
   ...spec?.Labels,
 })
 
-/** Leaders before 0.8.0 store any value. One that is unknown counts as "skip", which overwrites nothing. */
+/**
+ * The value of a job's rollback label. Leaders before 0.8.0 store any value, and an unknown one counts as "skip", which
+ * overwrites nothing.
+ */
 export function rollbackChoiceOf(spec: ServiceSpec | undefined): RollbackChoice | undefined {
   const value = allLabelsOf(spec)[rollbackLabel]
   if (value === undefined) return undefined

@@ -7,24 +7,24 @@ import { earlyNamesLabel, rotateLogsLabel } from "./project-labels.ts"
 import { isRollbackChoice, rollbackLabel } from "./rollback-label.ts"
 import { overlapLabel, shareLabel, volumeLabel } from "./volume-labels.ts"
 
-/** The key of a compose file: for the service, or for its containers. */
+/** The compose key under which a label is written: that of the service, or that of its containers. */
 export type LabelPlace = "deploy.labels" | "labels"
 
 interface Values {
-  /** Follows "must be". */
+  /** The allowed values in words, to follow "must be" in an error. */
   readonly text: string
   readonly accepts: (value: string) => boolean
 }
 
 export interface UserLabel {
   readonly name: string
-  /** Stands for what the user appends to the name. */
+  /** A placeholder for what the user appends to the name, such as "/PATH". */
   readonly suffix?: string
   readonly values: Values
   readonly places: ReadonlyArray<LabelPlace>
-  /** A label without which it has no effect. */
+  /** Another label without which this one has no effect. */
   readonly needs?: string
-  /** In Markdown. */
+  /** What the label does, in Markdown. */
   readonly meaning: string
 }
 
@@ -98,7 +98,7 @@ export const spellingOf = ({ name, suffix = "" }: UserLabel): string => name + s
 export const userLabelOf = (key: string): UserLabel | undefined =>
   userLabels.find(({ name, suffix }) => (suffix ? key.startsWith(name) : key === name))
 
-/** Undefined if the value is right, or the label is not in the table. */
+/** The error for a label's invalid value. Undefined if the value is valid, or if the label is not in the table. */
 export function labelValueError(key: string, value: string): string | undefined {
   const values = userLabelOf(key)?.values
   return values && !values.accepts(value)

@@ -78,7 +78,10 @@ const ContainerKeys = struct("ContainerKeys", {
 })
 export interface ContainerKeys extends TypeOf<typeof ContainerKeys> {}
 
-/** A label of a service's containers, so that a change replaces its tasks and a rollback restores it. */
+/**
+ * The label that carries the container keys. It is on a service's containers, so that a change replaces its tasks and a
+ * rollback restores it.
+ */
 export const containerLabel: JsonLabel<ContainerKeys> = new JsonLabel("drydock.container", ContainerKeys, {}, keysError)
 
 export const containerKeysOf = (spec: TaskSpec | undefined): ContainerKeys =>
@@ -98,7 +101,10 @@ export const isAddressOf = (address: HostAddress, port: PortConfig): boolean =>
 const bindingOf = ({ PublishedPort = 0, TargetPort, Protocol = "tcp" }: HostAddress | PortConfig): string =>
   `${PublishedPort}:${TargetPort}/${Protocol}`
 
-/** A range has an entry for each of its ports, and each port is looked up. */
+/**
+ * A cache of each spec's host addresses by port. A range has an entry for each of its ports, and each port is looked
+ * up.
+ */
 const hostIps = new WeakMap<TaskSpec, Map<string, ReadonlyArray<string>>>()
 
 /** The addresses at which a port in host mode is published; none means all. */
@@ -113,7 +119,10 @@ export function hostIpsOf(spec: TaskSpec, port: PortConfig): ReadonlyArray<strin
   return byBinding.size === 0 ? [] : (byBinding.get(bindingOf(port)) ?? [])
 }
 
-/** Namespaces of other containers are left out: a task must not reach into a container that happens to share its node. */
+/**
+ * Validates the container keys. Joining another container's namespace is refused: a task must not reach into a
+ * container that happens to share its node.
+ */
 function keysError(keys: ContainerKeys): string | undefined {
   const { CpusetCpus, Devices = [], HostAddresses = [] } = keys
   const device = Devices.find(({ PathOnHost }) => !PathOnHost.startsWith("/"))

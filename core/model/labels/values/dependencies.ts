@@ -16,10 +16,16 @@ const Dependency = struct("Dependency", {
 })
 export interface Dependency extends TypeOf<typeof Dependency> {}
 
-/** Every change of a dependency's tasks checks all dependencies of those that wait for it. */
+/**
+ * The most dependencies of one service. Every change of a dependency's tasks checks all dependencies of the services
+ * that wait for it.
+ */
 const dependencies_max = 200
 
-/** A label of a service, and not of its containers: a change of it alone replaces no task. */
+/**
+ * The label that carries `depends_on`. It is on the service and not on its containers, so changing only this replaces
+ * no task.
+ */
 export const dependsOnLabel: JsonLabel<ReadonlyArray<Dependency>> = new JsonLabel(
   "drydock.depends-on",
   listOf(Dependency),
@@ -55,25 +61,25 @@ export const reportStartLabel = "drydock.report-start"
 /** A condition that is not met yet. */
 export interface Wait {
   readonly Service: string
-  /** "earlier_run_stopped": a job is still at work for an earlier release. */
+  /** The awaited condition. "earlier_run_stopped" means that a job is still running for an earlier release. */
   readonly Condition: Condition | "earlier_run_stopped"
-  /** The end of a sentence that begins with "but". */
+  /** What stands in the way, worded to follow "but". */
   readonly Problem?: string
-  /** The condition will not be met unless somebody changes something. */
+  /** Whether the condition will not be met unless somebody changes something. */
   readonly HasFailed?: boolean
-  /** The dependency was being updated during this wait, so a rollback of it belongs to this release. */
+  /** Whether the dependency was being updated during this wait, so a rollback of it belongs to this release. */
   readonly SawUpdate?: boolean
 }
 
 /** What a check waits for. It has no condition of its own, so that older clients can describe it too. */
 export const otherServices: Wait = { Service: "the other services", Condition: "service_healthy" }
 
-/** A service's latest spec is held back until its dependencies meet their conditions. */
+/** Why a service's latest spec is held back: its dependencies have yet to meet their conditions. */
 export interface Hold {
   readonly For: ReadonlyArray<Wait>
-  /** The version that serves meanwhile, from which failed tasks are replaced. Absent: new tasks wait. */
+  /** The version that serves meanwhile, from which failed tasks are replaced. Without one, new tasks wait. */
   readonly Serving?: Version
-  /** A user's rollback is what waits. */
+  /** Whether the held spec is a user's rollback. */
   readonly IsRollback?: boolean
 }
 
@@ -87,7 +93,9 @@ const goals: Readonly<Record<Wait["Condition"], string>> = {
 const waitingPrefix = "waiting for "
 const named_max = 3
 
-/** "waiting for shop_db to be healthy". A failure is all that matters, if there is one. */
+/**
+ * Describes a hold, as in "waiting for shop_db to be healthy". If any wait has failed, only the failed ones are named.
+ */
 export function describeHold({ For }: Hold): string {
   const failed = For.filter(({ HasFailed }) => HasFailed)
   const waits = failed.length > 0 ? failed : For

@@ -4,7 +4,7 @@ import { JsonLabel } from "./json-label.ts"
 
 const process = { Cmd: listOf(text), User: text, Privileged: bool, WorkingDir: text, Env: listOf(text) }
 
-/** A command in a task's container, with the names of POST /containers/ID/exec. */
+/** A command in a task's container, with the field names of POST /containers/ID/exec. */
 const Hook = struct("Hook", process)
 export interface Hook extends TypeOf<typeof Hook> {}
 
@@ -15,7 +15,7 @@ export interface InitStep extends TypeOf<typeof InitStep> {}
 const Hooks = struct("Hooks", { PreStart: listOf(InitStep), PostStart: listOf(Hook), PreStop: listOf(Hook) })
 export interface Hooks extends TypeOf<typeof Hooks> {}
 
-/** A label of a service's containers: what the agent runs for each task. */
+/** The container label with the hooks that the agent runs for each task. */
 export const hooksLabel: JsonLabel<Hooks> = new JsonLabel("drydock.hooks", Hooks, {}, hooksError)
 
 export const hooksOf = (spec: TaskSpec | undefined): Hooks => hooksLabel.value(spec?.ContainerSpec?.Labels)

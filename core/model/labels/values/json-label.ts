@@ -11,7 +11,7 @@ import type { Labels } from "../../common.ts"
 /** Longest value of such a label. A seccomp profile has about 15,000 characters. */
 const length_max = 100_000
 
-/** No member of a label depends on the API level. */
+/** An API level above all real ones, because no member of a label depends on the level. */
 const anyLevel = "9.99"
 
 /** A label whose value is JSON of one type. */
@@ -20,7 +20,7 @@ export class JsonLabel<A> {
   readonly #type: GoType<A>
   readonly #check: (value: A) => string | undefined
   readonly #absent: Result.Result<A, string>
-  /** Specs are immutable and shared by their tasks, so each is parsed once. */
+  /** A cache of parsed values. Specs are immutable and shared by their tasks, so each is parsed once. */
   readonly #parsed = new WeakMap<Labels, Result.Result<A, string>>()
 
   /** `empty`: the value without the label. `check` returns what is wrong with a value of the right type. */
@@ -46,12 +46,12 @@ export class JsonLabel<A> {
     return parsed
   }
 
-  /** The value; the empty one if the label is malformed. Whoever starts a task must use `read`. */
+  /** The label's value, or the empty one if it is malformed. Code that starts a task must use `read` instead. */
   value(labels: Labels | undefined): A {
     return Result.getOrElse(this.read(labels), () => Result.getOrThrow(this.#absent))
   }
 
-  /** The labels with this value. An empty value needs no label. */
+  /** A copy of the labels with this value set. An empty value removes the label. */
   written(labels: Labels | undefined, value: A): Labels {
     const { [this.name]: _, ...others } = labels ?? {}
     const text = JSON.stringify(value)

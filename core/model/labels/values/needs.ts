@@ -16,7 +16,7 @@ export type Need =
   | { readonly kind: "allowance"; readonly name: Allowance }
   | { readonly kind: "device" | "device driver" | "runtime" | "address"; readonly name: string }
   | { readonly kind: "CPUs"; readonly count: number }
-  /** Without a driver, those of any vendor will do. */
+  /** Without a driver, GPUs of any vendor will do. */
   | { readonly kind: "GPUs"; readonly count: number; readonly driver?: string }
   /** No node meets this. Managers refuse such labels, but those of an earlier release may have stored one. */
   | { readonly kind: "valid label"; readonly error: string }
@@ -27,7 +27,7 @@ const known = new WeakMap<Labels, ReadonlyArray<Need>>()
 export function needsOf(spec: TaskSpec | undefined): ReadonlyArray<Need> {
   let needs = needsOfLabels(spec?.ContainerSpec?.Labels)
   if (shippedImagesOf(spec).length > 0) needs = [...needs, { kind: "feature", name: "shipped-images" }]
-  // An older agent would stop it when it fails.
+  // An older agent would stop a watching check when it fails.
   if (checkKindOfTask(spec) === "watching") needs = [...needs, { kind: "feature", name: "checks" }]
   return needs
 }
@@ -70,13 +70,19 @@ export function needsOfKeys(keys: ContainerKeys): ReadonlyArray<Need> {
   return needs
 }
 
-/** Anybody can set these through Privileges in a service's spec. Any other option may give more, now or in a later engine. */
+/**
+ * Matches the security options that anybody can set through Privileges in a service's spec. Any other option may grant
+ * more, now or in a later engine.
+ */
 const ordinarySecurityOption = /^(no-new-privileges|seccomp|apparmor|label)([=:]|$)/
 
-/** The runtime acts on these: runc passes the first kind to systemd, and crun can run programs for the second. */
+/**
+ * Matches the annotations that a runtime acts on: runc passes the first kind to systemd, and crun can run programs for
+ * the second.
+ */
 const runtimeAnnotation = /^(org\.systemd\.|run\.oci\.|module\.wasm\.|io\.(katacontainers|containerd)\.|dev\.gvisor\.)/
 
-/** These runtimes add the devices that a container's environment asks for. */
+/** Matches the runtimes that add the devices which a container's environment asks for. */
 const deviceRuntime = /nvidia|amd/
 
 function allowancesFor(keys: ContainerKeys): ReadonlyArray<Allowance> {
@@ -106,7 +112,10 @@ function devicePaths(keys: ContainerKeys): ReadonlySet<string> {
   return new Set([...(keys.Devices ?? []).map(({ PathOnHost }) => PathOnHost), ...limited])
 }
 
-/** The engine's GPU drivers with their capabilities. A request that names no driver gets one that has all of a list. */
+/**
+ * The engine's GPU drivers with their capabilities. A request that names no driver gets one that has all capabilities
+ * in one of its lists.
+ */
 const gpuDrivers: ReadonlyArray<readonly [name: string, capabilities: ReadonlyArray<string>]> = [
   ["nvidia", ["gpu", "nvidia", "compute", "compat32", "graphics", "utility", "video", "display"]],
   ["amd", ["gpu", "amd"]],
@@ -162,7 +171,10 @@ export function isMet(need: Need, offer: Offer): boolean {
   }
 }
 
-/** The engine takes a folder, such as /dev/dri, for all devices in it. */
+/**
+ * Whether a node's reported device satisfies a wanted one. The engine takes a folder, such as /dev/dri, to mean all
+ * devices in it.
+ */
 const coversDevice = (reported: string, wanted: string): boolean =>
   reported === wanted ||
   reported.startsWith(`${wanted}/`) ||
@@ -175,7 +187,7 @@ const coversDevice = (reported: string, wanted: string): boolean =>
 export const isLasting = ({ kind }: Need): boolean =>
   kind === "feature" || kind === "allowance" || kind === "valid label"
 
-/** The need as the object of "needs". */
+/** Describes a need, worded to follow "needs". */
 export function describeNeed(need: Need): string {
   switch (need.kind) {
     case "feature":

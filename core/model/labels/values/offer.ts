@@ -1,15 +1,20 @@
 import type { NodeDescription } from "../../node.ts"
 
-/* What a node can do for the keys in labels. It reports this in engine labels, which managers of any release store. */
+/*
+ * What a node offers for the compose keys that travel in labels. It reports this in engine labels, which managers of
+ * any release store.
+ */
 
 /** Kinds of access to the host that a daemon can allow with `--allow`. */
 export const allowances = ["privileged", "devices", "host-namespaces"] as const
 export type Allowance = (typeof allowances)[number]
 
-/** In place of features: a simulated node of Docker's swarm, to which these labels mean nothing. */
+/**
+ * The feature that a simulated node of Docker's swarm reports instead of real ones, because it ignores these labels.
+ */
 export const ignoresLabels = "ignores-labels"
 
-/** Each is a list with commas. */
+/** The engine labels of an offer. Each value is a comma-separated list. */
 export const offerLabels = {
   features: "drydock.features",
   allowed: "drydock.allow",
@@ -21,7 +26,7 @@ export const offerLabels = {
   addresses: "drydock.addresses",
 } as const
 
-/** Among the devices of a node whose engine hands out GPUs with its AMD driver. */
+/** The entry in a node's devices which says that its engine hands out GPUs with the AMD driver. */
 export const amdDriver = "driver:amd"
 
 type ListName = keyof typeof offerLabels
@@ -69,7 +74,7 @@ const labelNames: ReadonlyArray<string> = Object.values(offerLabels)
 export const withoutOffer = (labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(labels).filter(([name]) => !labelNames.includes(name)))
 
-/** Among the features of a node whose engine is simulated. */
+/** The entry in a node's features which says that its engine is simulated. */
 export const simulatedMark = "simulated"
 
 /** The container keys that change what a simulated container sees. */

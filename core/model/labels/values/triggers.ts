@@ -8,7 +8,7 @@ import { JsonLabel, wordError } from "./json-label.ts"
 const Triggers = struct("Triggers", { Manual: bool, Cron: text, Timezone: text, Concurrency: text, MissedFires: text })
 export interface Triggers extends TypeOf<typeof Triggers> {}
 
-/** A label of the service. */
+/** The service label that carries a job's triggers. */
 export const triggersLabel: JsonLabel<Triggers> = new JsonLabel(
   "drydock.triggers",
   Triggers,
@@ -18,7 +18,7 @@ export const triggersLabel: JsonLabel<Triggers> = new JsonLabel(
     wordError("MissedFires", MissedFires, ["one", "skip"]),
 )
 
-/** On a job that the project's file no longer has. It is in the spec, so that each release remembers it. */
+/** The label of a job that the project's file no longer has. It is in the spec, so that each release remembers it. */
 export const retiredLabel = "drydock.retired"
 
 interface Labelled {
