@@ -25,13 +25,16 @@ export interface StackSpecs extends StackNetworks {
   readonly namespace: string
   readonly secrets: ReadonlyArray<SecretSpec>
   readonly configs: ReadonlyArray<ConfigSpec>
-  /** Those of a project are in the order of their dependencies. */
+  /** The services' specs. In a project, they are in the order of their dependencies. */
   readonly services: ReadonlyArray<ServiceSpec>
-  /** Names of the services that are left out: only some are deployed, or the cluster cannot judge checks. */
+  /**
+   * The names of the services that are left out, because only some are deployed, or because the cluster cannot run
+   * checks.
+   */
   readonly skipped?: ReadonlyArray<string>
   /** Names of deployed jobs with triggers that the files no longer have. */
   readonly retired?: ReadonlyArray<string>
-  /** The folder in which a project runs in place, and whether it leaves the one that it has had. */
+  /** The folder in which a project runs in place. `leavesCheckout` says that it stops using the one that it had. */
   readonly checkout?: Checkout
   readonly leavesCheckout?: boolean
   /** A project's keys that have no effect because of their value or of the cluster. The others are in `LoadedStack.ignored`. */
@@ -41,13 +44,16 @@ export interface StackSpecs extends StackNetworks {
 }
 
 export interface ConvertOptions {
-  /** the name of the stack */
+  /** The name of the stack. */
   readonly namespace: string
-  /** reads the files of secrets and configs, by absolute path */
+  /** Reads the file of a secret or config, by absolute path. */
   readonly readFile: ReadFile
-  /** by default a cluster of this release whose daemons allow nothing, for which nothing is refused: see `dropped` */
+  /**
+   * The cluster to deploy to. By default, one of this release whose daemons allow nothing. Keys are then never refused,
+   * but listed in `dropped`.
+   */
   readonly target?: StackTarget | undefined
-  /** The caller has replaced the mounts of the project's own files, so the remaining ones need no note. */
+  /** Whether the caller has replaced the mounts of the project's own files, so the remaining ones need no note. */
   readonly shipsFiles?: boolean
 }
 
@@ -58,7 +64,10 @@ export const stackNameError = (namespace: string): string | undefined =>
 const sorted = <T>(map: ReadonlyMap<string, T>): ReadonlyArray<readonly [string, T]> =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1))
 
-/** Runs before the other checks: a service without a valid image fails the whole deployment. */
+/**
+ * Checks that each service has a valid image. This comes before the other checks, and one failure fails the whole
+ * deploy.
+ */
 const checkImages = (context: ConvertContext, isProject: boolean): void => {
   for (const [key, { image, build }] of sorted(context.config.services)) {
     if (isProject && image === undefined && build !== undefined) {

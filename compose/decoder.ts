@@ -37,10 +37,10 @@ export interface LoadContext {
   readonly document: Document
   readonly workingDir: string
   readonly lookup: Lookup
-  /** contents of the file at an absolute path, or why not, as Go says it */
+  /** Reads the file at an absolute path, or returns Go's error message. */
   readonly readFile: (path: string) => Result.Result<Uint8Array, string>
   readonly errors: Array<ComposeError>
-  /** what Docker's logger says while loading */
+  /** The warnings that Docker would log while loading. */
   readonly warnings: Array<string>
   readonly widenedPorts?: Array<WidenedPort>
 }
@@ -62,7 +62,7 @@ export const fail = (cursor: Cursor, kind: "decode" | "file", message: string, a
   return undefined
 }
 
-/** Reports the decoding errors of a service under one heading. */
+/** Reports a decoding error under Docker's heading for such errors. */
 export const failDecoding = (cursor: Cursor, message: string): undefined =>
   fail(cursor, "decode", `decoding failed due to the following error(s):\n\n${message}`)
 
@@ -121,7 +121,7 @@ export const fieldOf = (mapping: Node | undefined, key: string): Node | undefine
 export const defined = <T extends object>(given: { readonly [K in keyof T]?: T[K] | undefined }): T =>
   Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T
 
-/** Undefined for an empty object or list. */
+/** The object or list itself, or undefined if it is empty. */
 export const orNone = <T extends object>(given: T | undefined): T | undefined =>
   given && Object.keys(given).length > 0 ? given : undefined
 

@@ -10,9 +10,9 @@ export class Float {
 
 /** A YAML date or timestamp, in both of Go's formats. */
 export class Timestamp {
-  /** fmt's %v, e.g. `2020-01-02 00:00:00 +0000 UTC`: what labels and environment show */
+  /** The text of Go's %v, such as `2020-01-02 00:00:00 +0000 UTC`, which labels and variables show. */
   readonly text: string
-  /** what encoding/json makes of it: what the schema sees */
+  /** The text of Go's encoding/json, which the schema sees. */
   readonly rfc3339: string
   constructor(text: string, rfc3339: string) {
     this.text = text
@@ -51,10 +51,10 @@ export interface MappingNode {
   readonly tag?: Tag
   readonly fields: ReadonlyMap<string, Field>
 }
-/** A mapping with a key that is not a string. Like Docker, it is only refused by the schema. */
+/** A mapping with a key that is not a string. As in Docker, only the schema check refuses it. */
 export interface OpaqueNode {
   readonly kind: "opaque"
-  /** that key, as Go writes it */
+  /** That key, as Go prints it. */
   readonly key: string
   readonly at: Position
   readonly tag?: undefined

@@ -2,7 +2,7 @@
 export interface Position {
   readonly line: number
   readonly column: number
-  /** the file, where it is not the one that is being looked at: a value may have come from another one */
+  /** The file of this position, if it may differ from the one being read, because the value came from another. */
   readonly source?: Source
 }
 

@@ -1,6 +1,6 @@
 import type { ComposeError } from "./errors.ts"
 
-/* YAML's traps, and how to get out of them. */
+/* Hints about YAML's traps, and how to fix them. */
 
 const old = /^(y|Y|yes|Yes|YES|n|N|no|No|NO|on|On|ON|off|Off|OFF)$/
 
@@ -58,10 +58,16 @@ const valueHint = ({ message, location }: ComposeError): string | undefined => {
   return `check the value of ${variables.join(" and ")}: an unset variable leaves a part of the image's name empty`
 }
 
-/** In a line's indentation, in its key, or right after the colon. Text that is copied from a web page often has one. */
+/**
+ * Matches a no-break space in a line's indentation, in its key, or right after the colon. Text that is copied from a
+ * web page often has one.
+ */
 const noBreakSpace = /^[^:#"']*:?[\u00a0\u2007\u202f]/
 
-/** The parser may notice such a space a line late, and the schema blames the line above it. */
+/**
+ * A hint about a no-break space on or next to this line. The parser may notice one a line late, and the schema blames
+ * the line above it.
+ */
 export function noBreakSpaceHint(lines: ReadonlyArray<string>, line: number): string | undefined {
   const found = [line, line - 1, line + 1].find((near) => noBreakSpace.test(lines[near - 1] ?? ""))
   return found === undefined ? undefined : describeNoBreakSpace(found)
@@ -78,7 +84,7 @@ export const hintFor = (error: ComposeError): string | undefined => {
   return error.kind === "schema" ? schemaHint(error) : valueHint(error)
 }
 
-/** Gives the first error, which is always shown, this hint. */
+/** Adds a hint to the first error, which is always shown. */
 export const withHint = (errors: ReadonlyArray<ComposeError>, hint: string | undefined): ReadonlyArray<ComposeError> =>
   errors.map((error, index) => {
     if (index > 0 || hint === undefined) return error

@@ -25,7 +25,7 @@ interface State {
 export interface Interpolated {
   readonly document: Document
   readonly errors: ReadonlyArray<ComposeError>
-  /** variables that are not set, where the dialect mentions them */
+  /** Warnings about unset variables, if the dialect reports them. */
   readonly warnings: ReadonlyArray<string>
 }
 
@@ -39,7 +39,10 @@ export const interpolate = (document: Document, lookup: Lookup, dialect: Dialect
   return { document: { ...document, root }, errors: state.errors, warnings: state.warnings }
 }
 
-/** Most of a file has no variable in it and stays the very same tree. By the specification any text may stand for a number. */
+/**
+ * Whether interpolation can change a node. Most of a file has no variable, and keeps its tree. Under the Compose
+ * Specification, any string may be cast to a number.
+ */
 const mayChange = (node: Node, dialect: Dialect): boolean => {
   if (node.kind === "scalar") return typeof node.value === "string" && (dialect === "spec" || node.value.includes("$"))
   if (node.kind === "sequence") return node.items.some((item) => mayChange(item, dialect))
@@ -62,7 +65,7 @@ const interpolateMapping = (state: State, node: MappingNode, path: ReadonlyArray
 }
 
 const interpolateNode = (state: State, node: Node, path: ReadonlyArray<string>): Node => {
-  // Compose drops such a value unread.
+  // Compose drops a value with `!reset` without reading it.
   if (state.dialect === "spec" && node.tag === "!reset") return node
   switch (node.kind) {
     case "mapping":

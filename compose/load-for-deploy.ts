@@ -30,7 +30,7 @@ export function loadForDeploy(input: LoadInput, peek: ReadFile = input.readFile)
   })
 }
 
-/** Empty if it is missing or cannot be parsed, which is no error for a stack. */
+/** The variables of `.env`. Empty if the file is missing or cannot be parsed, which is not an error for a stack. */
 export function readDotEnv({ workingDir, env }: LoadInput, readFile: ReadFile): ReadonlyMap<string, string> {
   const parsed = Result.flatMap(readFile(absolutePath(workingDir, ".env")), (bytes) =>
     parseDotEnv(decodeEnvFile(bytes), lookupIn(env), new Map()),

@@ -19,33 +19,33 @@ import { minorOf, versionMismatch } from "./version.ts"
 export type ReadFile = (path: string) => Result.Result<Uint8Array, string>
 
 export interface LoadInput {
-  /** in the order of the command line, named as the user named them */
+  /** The files in the order of the command line, named as the user named them. */
   readonly files: ReadonlyArray<SourceFile>
-  /** absolute: the directory of the first file, or the current one when the only file is "-" */
+  /** The absolute directory of the first file, or the current one if the only file is "-". */
   readonly workingDir: string
   readonly env: Environment
   readonly readFile: ReadFile
-  /** `stack config --skip-interpolation` */
+  /** Whether to leave variables alone, as `stack config --skip-interpolation` does. */
   readonly skipInterpolation?: boolean
-  /** ports keep their addresses, which Docker drops with a warning */
+  /** Whether ports keep their IP addresses, which Docker drops with a warning. */
   readonly keepsAddresses?: boolean
-  /** called for each use of a variable that `env` lacks */
+  /** Called for each use of a variable that `env` lacks. */
   readonly onUnset?: (name: string) => void
 }
 
 export interface LoadedStack {
   readonly config: StackConfig
-  /** the files as written, for source locations in messages */
+  /** The files as written, for source locations in messages. */
   readonly documents: ReadonlyArray<Document>
-  /** what Docker logs while loading (`level=warning`), in the order of the files */
+  /** The warnings that Docker logs while loading, in the order of the files. */
   readonly warnings: ReadonlyArray<string>
-  /** the ports that those warnings name */
+  /** The ports that those warnings name. */
   readonly widenedPorts?: ReadonlyArray<WidenedPort>
-  /** keys that deploy ignores; `ignoredText` formats them */
+  /** The keys that a deploy ignores. `ignoredText` formats them. */
   readonly ignored: Ignored
-  /** the project that it was made of, with the keys that `config` has no place for */
+  /** The project that the stack was made from, which has the keys that `config` has no place for. */
   readonly source?: ProjectSource
-  /** set by `loadForDeploy`; without it, a stack is converted exactly as by Docker */
+  /** Set by `loadForDeploy`. Without it, a stack is converted exactly as by Docker. */
   readonly forDeploy?: {
     readonly directory: string
     readonly notes: ReadonlyArray<string>
@@ -88,7 +88,9 @@ const withNew = (known: Errors, found: Errors): Errors => {
   return [...known, ...fresh]
 }
 
-/** One file on its own; the order of the checks decides which error comes first, and that is the one Docker shows. */
+/**
+ * Loads one file on its own. The order of the checks decides which error comes first, and Docker shows only that one.
+ */
 const loadDocument = (
   document: Document,
   first: Document,

@@ -9,7 +9,7 @@ import { printedPort } from "./stack/ports.ts"
 export const byName = (map: ReadonlyMap<string, Plain>): ReadonlyArray<[string, Printable]> =>
   [...map].sort(([a], [b]) => yamlKeyOrder(a, b))
 
-/** Maps are sorted; objects keep their order, with the `x-` keys at their end. */
+/** The entries in print order. Maps are sorted, and objects keep their order, with the `x-` keys at the end. */
 const entriesOf = (value: ReadonlyMap<string, Printable> | { readonly [key: string]: Printable }) => {
   if (value instanceof Map) return [...value].sort(([a], [b]) => yamlKeyOrder(a, b))
   const own = Object.entries(value).filter(
@@ -29,7 +29,7 @@ const printList = (items: ReadonlyArray<Printable>, indent: string): string =>
     })
     .join("")
 
-/** A block on lines of its own, or `{}` / `[]` with its line break. */
+/** Prints a list or mapping on lines of its own, or `{}` or `[]` with a line break if it is empty. */
 const printBlock = (value: Exclude<Printable, Scalar>, indent: string): string => {
   if (isList(value)) return value.length === 0 ? "[]\n" : printList(value, indent)
   const entries = entriesOf(value)

@@ -8,7 +8,10 @@ import { isStackKey, supportInSpec } from "./spec-support.ts"
 
 type Errors = ReadonlyArray<ComposeError>
 
-/** For the errors of `loadForDeploy`. It is apart from that, so that a valid stack does not load the other dialect. */
+/**
+ * Adds a hint to the errors of `loadForDeploy` if the file is meant for docker compose. This is a separate module, so
+ * that a valid stack does not load the other dialect.
+ */
 export function withProjectHint(errors: Errors, { files, workingDir: directory, env, readFile }: LoadInput): Errors {
   if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return errors
   const paths = files.map(({ path }) => absolutePath(directory, withSlashes(path).replace(/.*\//, "")))
@@ -39,12 +42,15 @@ function ignoredKeys(errors: Errors): ReadonlyArray<string> {
 /** Whether the Compose Specification allows what `docker stack` has refused. */
 function isProject(input: ProjectInput, errors: Errors): boolean {
   if (Result.isSuccess(loadModel(input))) return true
-  // A project is still one while a variable that it requires is unset.
+  // A file still counts as a project while a variable that it requires is unset.
   const isAboutKeys = errors.some(({ kind }) => kind === "schema" || kind === "forbidden" || kind === "version")
   return isAboutKeys && Result.isSuccess(loadModel({ ...input, interpolate: false }))
 }
 
-/** `loadModel` decodes no values, so it accepts one that both dialects refuse, such as `memory: 512Mi`. */
+/**
+ * Whether the errors are about values that both dialects refuse, such as `memory: 512Mi`. `loadModel` accepts those,
+ * because it decodes no values.
+ */
 function isValueInvalidInBoth(input: ProjectInput, errors: Errors): boolean {
   const invalid = Result.match(loadProject(input), { onSuccess: () => [], onFailure: (found) => found })
   // A missing file or variable is not the line's fault.

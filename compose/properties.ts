@@ -69,7 +69,7 @@ export function ignoredProperties(roots: ReadonlyArray<MappingNode>, syntax: "st
   }
 }
 
-/** The keys that `docker stack deploy` ignores without a word, with the services that have them. */
+/** The keys that `docker stack deploy` ignores without a warning, with the services that have them. */
 export function silentKeys(
   documents: ReadonlyArray<Document>,
 ): ReadonlyArray<{ readonly service: string; readonly key: string }> {

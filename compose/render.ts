@@ -19,17 +19,17 @@ export const renderError = (error: ComposeError, command: StackCommand = "config
   const head = `${place}${sentenceFor(error, command)}`
   if (source.trim() === "") return [head, ...notes].join("\n")
   const gutter = `  ${line} | `
-  // A long line is shown around its place.
+  // Show only the part of a long line around the error.
   const from = column - 1 > widthMax - 20 ? column - widthMax / 2 : 0
   const shown = source.slice(from, from + widthMax).replaceAll("\t", " ")
   const caret = column - 1 <= source.length ? [`${" ".repeat(gutter.length + column - 1 - from)}^`] : []
   return [head, "", `${gutter}${shown}`, ...caret, ...notes].join("\n")
 }
 
-/** More than this many errors at once help nobody. */
+/** The most errors that are shown at once. */
 const errorsShownMax = 20
 
-/** Each sentence once, at its first place. */
+/** Removes errors that repeat an earlier message. */
 const distinct = (errors: ReadonlyArray<ComposeError>, command: StackCommand): ReadonlyArray<ComposeError> => {
   const found = new Map<string, ComposeError>()
   for (const error of errors) {
@@ -39,7 +39,7 @@ const distinct = (errors: ReadonlyArray<ComposeError>, command: StackCommand): R
   return [...found.values()]
 }
 
-/** In the order of the files and the places in them; at one place the most specific first, which is how they come. */
+/** Sorts errors by file and position. At one position they keep their order, which has the most specific first. */
 const byPlace = (errors: ReadonlyArray<ComposeError>): ReadonlyArray<ComposeError> => {
   const files = [...new Set(errors.map((error) => error.location.file))]
   return [...errors].sort(
@@ -53,7 +53,7 @@ const byPlace = (errors: ReadonlyArray<ComposeError>): ReadonlyArray<ComposeErro
 /** Formats all errors, sorted by location. */
 export const renderErrors = (errors: ReadonlyArray<ComposeError>, command: StackCommand = "config"): string => {
   const all = distinct(errors, command)
-  // The one that Docker would show is always among those that are shown.
+  // Cut before sorting, so that the error that Docker would show is always included.
   const shown = byPlace(all.slice(0, errorsShownMax)).map((error) => renderError(error, command))
   const hidden = all.length - shown.length
   return [...shown, ...(hidden > 0 ? [`... and ${hidden} more errors`] : [])].join("\n\n")

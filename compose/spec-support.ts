@@ -1,7 +1,9 @@
 // What `--compat spec` makes of a service's key, so that it is advised only where it helps.
 import { service } from "./keys/service.ts"
 
-/** On any cluster. Without a value, the key alone decides. */
+/**
+ * Whether `--compat spec` honours, ignores or refuses a key, on any cluster. Without a value, the key alone decides.
+ */
 export function supportInSpec(key: string, value?: unknown): "honoured" | "ignored" | "refused" {
   const { spec, ignored, deprecated } = service.attributes.inner?.[key]?.attributes ?? {}
   const isShared = typeof value === "string" && /^(service|container):/.test(value)
@@ -10,7 +12,7 @@ export function supportInSpec(key: string, value?: unknown): "honoured" | "ignor
   return isDropped || ignored?.spec || deprecated ? "ignored" : "honoured"
 }
 
-/** For a key that a plain stack ignores. It follows "it", or the value. */
+/** The remedy for a key that a plain stack ignores, worded to follow "it" or the value. */
 export const describeRemedy = (key: string, value: unknown): string =>
   supportInSpec(key, value) === "honoured" ? "needs --compat spec" : "is not supported in any stack"
 

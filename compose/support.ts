@@ -7,16 +7,16 @@ import { asSchema } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
 import { formats, schemaOf } from "./schema/validators.ts"
 
-/* The table of keys in docs/reference/compose.md, made of the attributes that the commands themselves go by. */
+/* The table of keys in docs/reference/compose.md, generated from the same attributes that the commands use. */
 
 export interface Support {
-  /** `services.*.ports.[].target`: `*` is any name, `[]` any item */
+  /** The key's path, such as `services.*.ports.[].target`. `*` is any name, and `[]` any item. */
   readonly key: string
-  /** in `drydock stack` (3.x), as in `docker stack` */
+  /** The key's status in `drydock stack` (3.x), which is the same as in `docker stack`. */
   readonly stack: string
-  /** in `drydock stack --compat spec` */
+  /** The key's status in `drydock stack --compat spec`. */
   readonly spec: string
-  /** in `drydock compose`: `config` prints all that is not refused */
+  /** The key's status in `drydock compose`, whose `config` prints every key that is not refused. */
   readonly compose: string
 }
 
@@ -110,7 +110,10 @@ export function supportTable(): ReadonlyArray<Support> {
 
 const sincePart = / \(since (.*)\)$/
 
-/** The table in docs/reference/compose.md: a row for each combination of statuses. A key that is like the one around it is left out. */
+/**
+ * The table in docs/reference/compose.md: a row for each combination of statuses. A key with the same statuses as its
+ * parent is left out.
+ */
 export function supportMarkdown(inDeploy: (support: Support) => string): string {
   const statusesOf = (support: Support): string => {
     const stack = support.stack.replace(sincePart, "").replace(": forbidden", "")

@@ -32,7 +32,10 @@ const pathTo = (root: Node, target: Node): ReadonlyArray<string> | undefined => 
   return undefined
 }
 
-/** The document as JSON; what JSON cannot hold is reported in the words of Go's encoder, or of the specification's schema library. */
+/**
+ * Converts the document to JSON. What JSON cannot hold is reported in the words of Go's encoder, or of the
+ * specification's schema library.
+ */
 const toJson = (node: Node, unusable: Array<Unusable>, root: Node, format: Format): unknown => {
   switch (node.kind) {
     case "mapping": {
@@ -49,7 +52,7 @@ const toJson = (node: Node, unusable: Array<Unusable>, root: Node, format: Forma
       const { value } = node
       if (value instanceof Timestamp) {
         const path = format === "spec" ? (pathTo(root, node) ?? []) : []
-        // Extensions are not looked at.
+        // Values under `x-` keys are not checked.
         if (format === "spec" && !path.some((key) => key.startsWith("x-"))) {
           unusable.push({ message: `${path.join(".")} invalid jsonType time.Time`, at: node.at })
         }
@@ -84,7 +87,10 @@ const problemOf = (root: Schema, data: unknown, error: ErrorObject): Problem => 
 
 interface Finding {
   readonly error: ComposeError
-  /** Docker shows the error with the most dot-separated parts; dots inside names count. */
+  /**
+   * The number of dot-separated parts in the error's path, including dots inside names. Docker shows the error with the
+   * most.
+   */
   readonly parts: number
   readonly isType: boolean
 }
@@ -132,9 +138,10 @@ const findingOf = (document: Document, problem: Problem, format: Format): Findin
 }
 
 /**
- * Of alternatives that all fail, Docker's library shows the one that fits best, by points: an object has three, four more for each valid
- * entry, one for each required one, and loses two for each that is unknown, wrong or missing. One that is worse than the first
- * alternative is not mentioned: the answer is what that wants.
+ * The errors to report against a schema's first alternative. When all alternatives fail, Docker's library shows the one
+ * that fits best, by points: an object has three, four more for each valid entry, one for each required one, and loses
+ * two for each that is unknown, wrong or missing. If it scores below the first alternative, the error names that
+ * alternative's type instead.
  */
 const asFirstAlternative = (problems: ReadonlyArray<Problem>): ReadonlyArray<Problem> => {
   const byObject = new Map<string, Array<Problem>>()
@@ -158,7 +165,10 @@ const asFirstAlternative = (problems: ReadonlyArray<Problem>): ReadonlyArray<Pro
   })
 }
 
-/** The one Docker would show comes first; on a tie wrong types, then the order of the file. */
+/**
+ * Orders errors so that the one Docker would show comes first. On a tie, wrong types come first, and then the order of
+ * the file.
+ */
 const byWeight = (a: Finding, b: Finding): number =>
   b.parts - a.parts ||
   Number(b.isType) - Number(a.isType) ||

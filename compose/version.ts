@@ -13,7 +13,10 @@ const normalised = (version: Scalar): string => {
   return text === "" || text === "3" ? `3.${newestMinor}` : text
 }
 
-/** The version as Docker looks it up: before interpolation, numbers as text, `3` and nothing as the newest. */
+/**
+ * The version as Docker looks it up: before interpolation, and with numbers as text. `3` and a missing version mean the
+ * newest.
+ */
 const versionText = (document: Document): string => {
   const field = document.root.fields.get("version")
   if (field === undefined) return `3.${newestMinor}`

@@ -53,7 +53,10 @@ export function withChecks(
   return { services, skipped: [], dropped: [] }
 }
 
-/** A check that is silently not one would let every release pass. */
+/**
+ * Refuses mistakes in a service's check settings. A check that silently ran as an ordinary service would let every
+ * release pass.
+ */
 function refuseMistakes(context: ConvertContext, spec: ServiceSpec, checks: ReadonlyArray<string>): void {
   const key = descope(context.namespace, spec.Name)
   const refuseAt = (path: ReadonlyArray<string>, message: string): undefined =>
@@ -72,7 +75,10 @@ function refuseMistakes(context: ConvertContext, spec: ServiceSpec, checks: Read
     refuse(context, ["services", key, "depends_on"], dependsOnCheckError(key, descope(context.namespace, Service)))
 }
 
-/** A health check that only the image has is meant for the image's server. */
+/**
+ * Whether a check is a watching one: its compose file gives it a health check. One that only the image has is meant for
+ * the image's server.
+ */
 function isWatching({ TaskTemplate }: ServiceSpec): boolean {
   const health = TaskTemplate.ContainerSpec?.Healthcheck
   return health !== undefined && health.Test?.[0] !== "NONE"
@@ -101,14 +107,17 @@ function asScript(spec: ServiceSpec, service: ServiceConfig | undefined): Servic
 
 const defaultAttempts = 3
 
-/** A spec's `MaxAttempts` does not count the first attempt. With a window, a script could fail for ever. */
+/**
+ * The restart policy of a script check. A spec's `MaxAttempts` does not count the first attempt. `Window` is dropped,
+ * because with one a script could fail for ever.
+ */
 function retriesOf(policy: RestartPolicy | undefined, service: ServiceConfig | undefined): RestartPolicy {
   const { Condition, MaxAttempts, Delay } = policy ?? {}
   const hasOwnPolicy = service?.deploy?.restart_policy !== undefined
   if (Condition === "none" || (!hasOwnPolicy && service?.restart === "no")) return { Condition: "none" }
 
   let retries = defaultAttempts - 1
-  // `restart: on-failure:N` names the retries.
+  // `restart: on-failure:N` counts retries, while a check's `max_attempts` includes the first attempt.
   if (MaxAttempts) retries = hasOwnPolicy ? MaxAttempts - 1 : MaxAttempts
   if (retries === 0) return { Condition: "none" }
   return { Condition: "on-failure", MaxAttempts: retries, ...(Delay !== undefined && { Delay }) }

@@ -42,7 +42,7 @@ export const convertMode = (
 export const convertUpdate = (source: InStack<typeof keys.update> | undefined): UpdateConfig | undefined =>
   source && { Parallelism: 1, ...convertKeys(keys.update, source, UpdateConfig) }
 
-/** The `restart` of a single host, as far as it says something to Swarm. */
+/** Converts a service's `restart` key to a restart policy, where Swarm has an equivalent. */
 export const convertRestart = (restart: string): Result.Result<RestartPolicy | undefined, string> => {
   const cut = restart.indexOf(":")
   const name = cut < 0 ? restart : restart.slice(0, cut)
@@ -71,7 +71,7 @@ export const convertRestart = (restart: string): Result.Result<RestartPolicy | u
 export const convertEndpoint = (service: ServiceConfig): EndpointSpec => {
   const { Ports } = convertKeys(serviceKey, service, EndpointSpec)
   return {
-    // The manager validates the word.
+    // The cast is safe, because the manager validates the value.
     ...given("Mode", service.deploy?.endpoint_mode?.toLowerCase() as EndpointSpec["Mode"]),
     ...given(
       "Ports",
@@ -83,7 +83,10 @@ export const convertEndpoint = (service: ServiceConfig): EndpointSpec => {
 const convertCpus = (cpus: string | undefined): Result.Result<Pick<Limits, "NanoCPUs">, string> =>
   cpus === undefined ? Result.succeed({}) : Result.map(parseCpus(cpus), (NanoCPUs) => ({ NanoCPUs }))
 
-/** `memswap_limit` counts memory and swap together, and has no meaning without a memory limit. */
+/**
+ * The swap that `memswap_limit` allows. That key counts memory and swap together, and has no meaning without a memory
+ * limit.
+ */
 const convertSwap = (
   total: string | undefined,
   memory: string | undefined,

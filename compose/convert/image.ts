@@ -3,7 +3,7 @@ import { withoutHub } from "../../core/image-name.ts"
 
 export interface ImageReference {
   readonly familiar: string
-  /** with registry and path; absent for an image ID */
+  /** The full name, with registry and path. Absent for an image ID. */
   readonly name?: string
   readonly tag?: string
   readonly digest?: string

@@ -17,7 +17,7 @@ const plainMount = (volume: ServiceVolume): Mount => ({
   ...given("Consistency", volume.consistency),
 })
 
-/** Option blocks of other types are refused, in Docker's order of checking. */
+/** The error for an option block that belongs to another type of mount. Blocks are checked in Docker's order. */
 const wrongBlock = (
   volume: ServiceVolume,
   blocks: ReadonlyArray<Block>,
@@ -25,7 +25,7 @@ const wrongBlock = (
 ): Result.Result<never, string> | undefined => {
   const block = blocks.find((name) => volume[name] !== undefined)
   if (block === undefined) return undefined
-  // Docker's own plural for one pair of the two.
+  // Docker's message says "images" for this one combination.
   const named = block === "image" && type === "volume" ? "images" : block
   return Result.fail(`${named} options are incompatible with type ${type}`)
 }
@@ -87,7 +87,7 @@ const imageMount = (volume: ServiceVolume): Converted => {
   return Result.succeed({ ...plainMount(volume), ...given("ImageOptions", options) })
 }
 
-/** A volume of a CSI plug-in; a source `group:x` names no single volume and is not looked up. */
+/** Converts the mount of a CSI plugin's volume. A source `group:x` names no single volume, and is not looked up. */
 const clusterMount = (volume: ServiceVolume, volumes: Volumes, namespace: string): Converted => {
   if (volume.source === undefined) return noSource("cluster")
   const wrong = wrongBlock(volume, ["tmpfs", "bind", "volume"], "cluster")

@@ -9,7 +9,7 @@ import { convertKeys, recordOf } from "./values.ts"
 
 const defaultNetwork = "default"
 
-/** Networks of the engine itself take no aliases and are never looked up. */
+/** Whether a network is user-defined. The engine's own networks take no aliases, and are never looked up. */
 const isUserDefined = (name: string): boolean =>
   !["default", "bridge", "host", "none"].includes(name) && !name.startsWith("container:")
 
@@ -31,7 +31,7 @@ export const convertAttachments = (
     if (declared === undefined && name !== defaultNetwork) return Result.fail(`undefined network ${quote(name)}`)
     const own = service.networks?.get(name)
     const Target = clusterName(name, declared, namespace)
-    // The service's name is an alias of its own, even if it is already given as one.
+    // The service's name is always added as an alias, even if the file already lists it.
     const aliases = [...(own?.aliases ?? []), ...(isUserDefined(Target) ? [key] : [])]
     attachments.push({
       Target,
@@ -44,7 +44,7 @@ export const convertAttachments = (
 
 export interface StackNetworks {
   readonly networks: ReadonlyArray<{ readonly name: string; readonly body: NetworkCreate }>
-  /** must exist in the cluster, with swarm scope */
+  /** The networks that must already exist in the cluster, with swarm scope. */
   readonly externalNetworks: ReadonlyArray<string>
 }
 

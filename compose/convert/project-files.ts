@@ -1,7 +1,10 @@
 import { absolutePath, withSlashes } from "../../core/client-path.ts"
 import { type ConvertContext, placeOf } from "./context.ts"
 
-/** Names the bind mounts of files that lie with the compose file. Nodes do not report their files, so these are notes. */
+/**
+ * Notes about bind mounts of files beside the compose file. They are not errors, because nodes do not report which
+ * files they have.
+ */
 export function projectFileNotes({ config, documents }: ConvertContext, directory: string): ReadonlyArray<string> {
   return [...config.services].flatMap(([name, { volumes = [] }]) => {
     const own = volumes.filter(({ type, source = "" }, index) => {

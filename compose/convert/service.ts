@@ -14,7 +14,7 @@ import { convertAttachments } from "./networks.ts"
 import { convertConfigReferences, convertSecretReferences } from "./references.ts"
 import { convertKeys, recordOf } from "./values.ts"
 
-/** Unwraps one part, or reports under the part's place in the file. */
+/** Unwraps one converted part of a service, or reports its error at the part's location in the file. */
 type Take = <T>(part: string, converted: Result.Result<T, string>) => T | undefined
 
 const takeFor =
@@ -38,7 +38,7 @@ const labelsOf = (service: ServiceConfig, namespace: string) =>
 const imageOf = (service: ServiceConfig): string =>
   Result.getOrUndefined(parseImage(service.image ?? ""))?.familiar ?? ""
 
-/** Converts a service, its parts in Docker's order, so that the first error is Docker's. */
+/** Converts a service. Its parts are converted in Docker's order, so that the first error is Docker's. */
 export const convertService = (context: ConvertContext, key: string, service: ServiceConfig): ServiceSpec => {
   const { config, namespace } = context
   const { deploy } = service

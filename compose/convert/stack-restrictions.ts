@@ -47,7 +47,7 @@ function restrictionsOf(service: ServiceConfig): Service {
   return Object.assign({}, ...parts, { ports, security_opt: parts.flatMap((part) => part.security_opt ?? []) })
 }
 
-/** None of these keys refers to anything else in its project. */
+/** A stand-in project, which suffices because none of these keys refers to anything else in its project. */
 const emptyProject: Project = {
   name: "",
   services: new Map(),

@@ -5,7 +5,7 @@ import type { Ulimit } from "../../core/model/container-spec.ts"
 import type { OptionalTexts, Whole } from "../decoder.ts"
 import type { AnyKey, Key } from "../keys/key.ts"
 
-/* Values of a stack as those of the Engine API. */
+/* Converts the values of a stack to those of the Engine API. */
 
 /** Nanoseconds of a duration that has been validated before. */
 export const nanoseconds = (text: string | undefined): number | undefined =>
@@ -29,7 +29,7 @@ export const convertUlimits = (source: ReadonlyMap<string, Limit> | undefined): 
 export const convertEnvironment = (source: OptionalTexts | undefined): ReadonlyArray<string> | undefined =>
   source && [...source].map(([name, value]) => (value === null ? name : `${name}=${value}`)).sort()
 
-/** `host:ip` to the line of a hosts file. */
+/** Converts `host:ip` to a line of a hosts file. */
 export const hostsLine = (entry: string): string => {
   const cut = entry.indexOf(":")
   return `${entry.slice(cut + 1)} ${entry.slice(0, cut)}`
@@ -45,7 +45,7 @@ export function convertKeys<S extends object, A>(
   return convert(object, value ?? {}, type) as Partial<A>
 }
 
-/** Words are passed on unchecked: the manager validates them. */
+/** Converts one value by its API type. Enumerated words are passed on unchecked, because the manager validates them. */
 function convert(key: AnyKey | undefined, value: unknown, { name, shape }: GoType<unknown>): unknown {
   const inner = key?.attributes.inner ?? {}
   if (shape.of === "number") return name === duration.name ? nanoseconds(String(value)) : Number(value)
@@ -55,7 +55,7 @@ function convert(key: AnyKey | undefined, value: unknown, { name, shape }: GoTyp
   const members = new Map<string, unknown>()
   for (const [field, given] of Object.entries(value ?? {})) {
     const target = inner[field]?.attributes.target
-    // A pointer to a type has the very same shape.
+    // Compare shapes by identity, because a pointer to a type shares that type's shape.
     const type = target?.type.shape === shape ? shape.members[target.member] : undefined
     if (target && type)
       members.set(target.member, target.convert ? target.convert(given) : convert(inner[field], given, type))

@@ -10,7 +10,7 @@ import { mountsOf } from "./mounts.ts"
 import { networkName } from "./project.ts"
 import { type ContainersOf, linksOf, withContainerIds } from "./references.ts"
 
-/** A value, or nothing where there is none: absent keys leave the choice to the engine. */
+/** An object with this key, or an empty one if the value is empty. An absent key leaves the choice to the engine. */
 const given = (key: string, value: unknown): object => {
   const isEmpty = value === undefined || value === "" || (Array.isArray(value) && value.length === 0)
   return isEmpty ? {} : { [key]: value }
@@ -21,13 +21,13 @@ const bytes = (text: string | undefined): number | undefined => (text === undefi
 const record = (map: ReadonlyMap<string, string> | undefined) => map && Object.fromEntries(map)
 
 export interface ContainerOptions {
-  /** Its full name, e.g. shop-web-1. */
+  /** The container's full name, such as shop-web-1. */
   readonly name: string
   readonly image: string
   readonly labels: Readonly<Record<string, string>>
   /** Containers by service, for `network_mode: service:db` and the like. */
   readonly containersOf: ContainersOf
-  /** It does not answer to its service's names. */
+  /** Whether to leave out the service's names from the container's network aliases. */
   readonly noAliases?: boolean
 }
 
@@ -55,7 +55,7 @@ export function containerBody(
     ...given("Domainname", service.domainname),
     ...given("User", service.user),
     ...given("Env", convertEnvironment(service.environment)),
-    // An empty list clears what the image has.
+    // These are passed even when empty, because an empty list clears the image's.
     Cmd: service.command,
     Entrypoint: service.entrypoint,
     ...(service.network_mode === "disabled" && { NetworkDisabled: true }),
@@ -79,14 +79,14 @@ export function containerBody(
   }
 }
 
-/** "80", "53/udp", "8000-8010" */
+/** Expands an `expose` entry, such as "80", "53/udp" or "8000-8010", to single ports. */
 export function exposedPorts(text: string): ReadonlyArray<string> {
   const [, first, last = first, protocol = "tcp"] = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? []
   if (first === undefined) return [text]
   return Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => `${Number(first) + index}/${protocol}`)
 }
 
-/** The file that a security option names, if it does. */
+/** The path of the seccomp profile that a security option names, if any. */
 export const seccompProfilePath = (option: string): string | undefined =>
   /^seccomp[=:](?!(?:unconfined|builtin)$)(.+)$/.exec(option)?.[1]
 
@@ -201,7 +201,7 @@ function resources(service: Service, limits: Resource | undefined, reservations:
   }
 }
 
-/** `deploy.restart_policy` comes before `restart`. */
+/** A container's restart policy. `deploy.restart_policy` takes precedence over `restart`. */
 function restartPolicy({ restart = "no", deploy }: Service): object {
   const policy = deploy?.restart_policy
   const [name = "no", retries = 0] = policy ? [policy.condition, policy.max_attempts] : restart.split(":")
@@ -217,7 +217,7 @@ const portOf = ({ target, published = "", protocol = "tcp", host_ip = "" }: Port
 ]
 
 function devicesOf({ devices = [], gpus = [], deploy }: Service): object {
-  // Names of the Container Device Interface, such as nvidia.com/gpu=all, are no paths.
+  // Names of the Container Device Interface, such as nvidia.com/gpu=all, are not paths.
   const named = devices.filter(({ source = "", target = source }) => source === target && /^[^/]+\/[^/]+=/.test(source))
   const paths = devices.filter((device) => !named.includes(device))
   return {
@@ -267,14 +267,15 @@ function driverOptionsOf(own: Endpoint): object | undefined {
   return Object.keys(options).length === 0 ? undefined : options
 }
 
-/** The service's name and the container's are its names on each network. */
+/** A container's endpoint on each network. Its aliases there are the container's name and the service's. */
 export function endpoints(
   project: Project,
   key: string,
   service: Service,
   { name, containersOf, noAliases }: Omit<ContainerOptions, "image" | "labels">,
 ): Readonly<Record<string, object>> {
-  // The first one is the container's own: the others are connected afterwards.
+  // The service's `mac_address` applies to the first network, which the container is created on. The others are
+  // connected afterwards.
   const entries = byPriority(service).map(([network, own], index) => [
     networkName(project, network),
     {

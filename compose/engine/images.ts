@@ -4,9 +4,9 @@ import { type EngineProject, imageOf, mountSources, topologicalOrder } from "./p
 /** An image that the engine has. */
 export interface LocalImage {
   readonly id: string
-  /** "linux/arm64/v8" */
+  /** The image's platform, such as "linux/arm64/v8". */
   readonly platform: string
-  /** Since it was last pulled or tagged; infinite if the engine does not say. */
+  /** The time since the image was last pulled or tagged, or infinity if the engine does not say. */
   readonly age_ms: number
   /** Paths of its VOLUME instructions. */
   readonly volumes: ReadonlyArray<string>
@@ -69,7 +69,7 @@ export function mustPull(service: Service, image: LocalImage | undefined): boole
 export const mustBuild = (service: Service, image: LocalImage | undefined): boolean =>
   service.build !== undefined && (service.pull_policy === "build" || !isPresent(service, image))
 
-/** Services, and before each those whose images it has as `additional_contexts`. */
+/** The services in build order: each after those whose images it has as `additional_contexts`. */
 export const withBases = ({ services }: Project, keys: ReadonlyArray<string>): ReadonlyArray<string> =>
   topologicalOrder(keys, (key) =>
     [...(services.get(key)?.build?.additional_contexts?.values() ?? [])].flatMap(

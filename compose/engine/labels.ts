@@ -14,11 +14,11 @@ export const labels = {
   mountedDigests: "com.docker.compose.image-volume-digest",
   network: "com.docker.compose.network",
   volume: "com.docker.compose.volume",
-  /** The container whose place it took. */
+  /** The container that this one replaced. */
   replace: "com.docker.compose.replace",
-  /** Of the name of a container that `run` made. */
+  /** The random ID in the name of a container that `run` made. */
   slug: "com.docker.compose.slug",
   version: "com.docker.compose.version",
-  /** Ours alone: IDs of the images that a container mounts. */
+  /** Only Drydock writes this: the IDs of the images that a container mounts. */
   mountedImages: "drydock.compose.mounted-images",
 } as const

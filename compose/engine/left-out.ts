@@ -5,7 +5,7 @@ const unsupportedServiceKeys = Object.entries(service.attributes.inner ?? {})
   .flatMap(([name, key]) => (key.attributes.ignored?.compose === "warning" ? name : []))
   .sort()
 
-/** Warnings of what `up` leaves out of services. */
+/** Warnings about the services' keys that `up` ignores. */
 export const leftOut = ({ services }: Project): ReadonlyArray<string> =>
   [...services].flatMap(([name, given]) =>
     unsupportedServiceKeys

@@ -30,7 +30,10 @@ export function withInherited(
   return { ...service, volumes: [...mounts.values()] }
 }
 
-/** `Binds` and `Mounts` of a HostConfig. What both can say goes into `Binds`, which alone knows SELinux labels. */
+/**
+ * The `Binds` and `Mounts` of a HostConfig. A mount that both can express goes into `Binds`, because only that supports
+ * SELinux labels.
+ */
 export function mountsOf(project: Project, service: Service): object {
   const all = (service.volumes ?? []).map((mount) =>
     mount.type === "volume" && mount.source !== undefined
@@ -101,7 +104,7 @@ const mountBody = ({
     tmpfs && { TmpfsOptions: { SizeBytes: Number(tmpfs.size) || undefined, Mode: Number(tmpfs.mode) || undefined } }),
 })
 
-/** Secrets and configs that are files of this host are mounted as they are. */
+/** Read-only bind mounts for the secrets or configs that are files on this host. */
 const fileMounts = (
   known: Project["secrets"],
   references: Service["secrets"] = [],

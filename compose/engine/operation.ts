@@ -1,15 +1,15 @@
 import type { ProjectContainer } from "./state.ts"
 
-/** Something to ask the engine for. */
+/** One step of a plan, which the engine carries out. */
 export type Operation =
   | {
       readonly op: "create network"
       readonly key: string
       readonly name: string
-      /** Containers that were on its predecessor. */
+      /** The containers that were on the network that this one replaces. */
       readonly reconnect: ReadonlyArray<ProjectContainer>
     }
-  /** The removal before one is created anew, which must not fail. */
+  /** Removes a network or volume so that it can be recreated. This removal must not fail. */
   | { readonly op: "replace network" | "replace volume"; readonly name: string }
   | { readonly op: "create volume"; readonly key: string; readonly name: string }
   | {
@@ -18,10 +18,10 @@ export type Operation =
       readonly number: number
       readonly name: string
       readonly replaces?: ProjectContainer
-      /** The new one does not go on with the unnamed volumes of the old one. */
+      /** Whether the new container gets empty anonymous volumes instead of the old one's. */
       readonly renewVolumes?: boolean
     }
-  /** It is as it should be. */
+  /** The container is already up to date. */
   | { readonly op: "keep"; readonly name: string }
   | { readonly op: "start" | "restart"; readonly name: string; readonly service: string }
   /** Runs the steps of `pre_start` for those of these containers that have never been started. */
@@ -34,17 +34,20 @@ export type Operation =
       readonly isRunning: boolean
     }
   | { readonly op: "remove"; readonly name: string; readonly id: string; readonly volumes?: boolean }
-  /** Until a service's containers are healthy, or have ended with 0. "ready": healthy, or running without a health check. */
+  /**
+   * Waits until a service's containers are healthy, or have exited with 0. "ready" means healthy, or running without a
+   * health check.
+   */
   | {
       readonly op: "wait"
       readonly service: string
       readonly condition: "healthy" | "completed" | "ready"
-      /** false: others go on without it. */
+      /** If false, the dependants continue even if the wait fails. */
       readonly required: boolean
     }
   | { readonly op: "remove network" | "remove volume" | "remove image"; readonly name: string }
 
-/** An operation, and the keys of those that must be done before. */
+/** An operation, and the keys of those that must be done first. */
 export interface PlannedOperation {
   readonly key: string
   readonly operation: Operation
@@ -53,7 +56,7 @@ export interface PlannedOperation {
 
 export type Add = (key: string, operation: Operation, needs?: ReadonlyArray<string>) => string
 
-/** Collects a plan. An operation is added once, whoever needs it, and after all that it needs. */
+/** Collects a plan. Each operation is added once, however many need it, and after all those that it needs. */
 export function planned(fill: (add: Add) => unknown): ReadonlyArray<PlannedOperation> {
   const plan = new Map<string, PlannedOperation>()
   fill((key, operation, needs = []) => {

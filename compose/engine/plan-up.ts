@@ -27,11 +27,11 @@ export type RecreatePolicy = "always" | "changed" | "never"
 
 export interface UpOptions {
   readonly recreate: (service: string) => RecreatePolicy
-  /** Containers that replace others begin with empty anonymous volumes. */
+  /** Whether containers that replace others begin with empty anonymous volumes. */
   readonly renewVolumes?: boolean
-  /** Names of volumes that are created anew, with the user's consent. */
+  /** Names of volumes that are recreated, with the user's consent. */
   readonly replacedVolumes?: ReadonlyArray<string>
-  /** Orphans that are to go. */
+  /** The orphaned containers to remove. */
   readonly orphans?: ReadonlyArray<ProjectContainer>
   readonly hashOf: (service: Service) => string
   readonly networkHashOf: (network: Network) => string
@@ -56,7 +56,7 @@ export function upError(project: EngineProject, state: ProjectState): string | u
   return undefined
 }
 
-/** What `up` has to do once the images are there: nothing that is as the file says is touched. */
+/** Plans what `up` has to do once the images are there. Anything that already matches the file is left alone. */
 export function planUp(
   project: EngineProject,
   state: ProjectState,
@@ -106,7 +106,7 @@ export function planUp(
         else idle.push({ name, service: key, needs: isKept ? needs : [`create ${name}`] })
     }
     addStarts(add, project, idle)
-    // What was stopped for a network's sake goes on, also where it was not asked for.
+    // Restart what was stopped to replace a network, even if its service was not selected.
     for (const { name, service, isOneOff } of interrupted)
       if (!replicas.has(service) && !isOneOff) add(`start ${name}`, { op: "start", name, service }, ready)
   })
@@ -160,7 +160,10 @@ function replicasFor(
   })
 }
 
-/** What the config hash does not cover: the images, volumes and networks behind the names in the service. */
+/**
+ * Whether a container is current in what the config hash does not cover: the images, volumes and networks that the
+ * service names.
+ */
 function isCurrent({ project, state }: Scope, service: Service, container: ProjectContainer): boolean {
   const { service: key, number, name, mountedImages, mountedDigests } = container
   const image = state.images.get(imageOf(project, key))
@@ -180,7 +183,7 @@ function isCurrent({ project, state }: Scope, service: Service, container: Proje
   )
 }
 
-/** Names of the project's own networks that are not as the file says. One without a hash is left as it is. */
+/** Names of the project's own networks that differ from the file. One without a hash is left as it is. */
 const changedNetworks = ({ project, state, options }: Scope): ReadonlyArray<string> =>
   [...project.networks].flatMap(([key, network]) => {
     const { name = key, external } = network

@@ -13,7 +13,7 @@ export interface Startable {
   readonly needs?: ReadonlyArray<string>
 }
 
-/** The wait for a dependency's condition; none where its start is enough, or it has no containers. */
+/** Adds the wait for a dependency's condition, unless its start is enough or it has no containers. */
 function addWait(
   add: Add,
   project: Project,
@@ -38,7 +38,10 @@ function addWait(
   ]
 }
 
-/** Starts containers, each once its service's dependencies are as they have to be. Conditions are checked for running services, too. */
+/**
+ * Starts containers, each once its service's dependencies meet their conditions. Conditions are checked for running
+ * services, too.
+ */
 export function addStarts(
   add: Add,
   project: Project,
@@ -81,7 +84,10 @@ export const planDependencies = (project: Project, key: string): ReadonlyArray<P
       addWait(add, project, other, dependency, [])
   })
 
-/** What `up --wait` waits for. A service whose end others depend on is a job, which is not meant to go on. */
+/**
+ * What `up --wait` waits for. A service that others wait to complete is a job, so it must complete instead of keep
+ * running.
+ */
 export const planReadiness = ({ services }: Project): ReadonlyArray<PlannedOperation> =>
   planned((add) => {
     for (const [service, own] of services) {
@@ -136,9 +142,9 @@ export const planStop = (
 ): ReadonlyArray<PlannedOperation> => planned((add) => addStops(add, project, containers))
 
 export interface DownOptions {
-  /** Only these, and those of the project that depend on them; empty: all. */
+  /** The services to remove, together with those that depend on them. Empty means all. */
   readonly services: ReadonlyArray<string>
-  /** If given, these go too, and the services' containers of `run`. */
+  /** The orphans to remove too. If this is given, so are the services' one-off containers of `run`. */
   readonly orphans?: ReadonlyArray<ProjectContainer>
   readonly volumes: boolean
   readonly images?: ReadonlyArray<string>

@@ -2,11 +2,11 @@ import type { Dependency, Project, Service } from "../spec/types.ts"
 
 /** A project with the way in which its containers and images are named. */
 export interface EngineProject extends Project {
-  /** "_" with `--compatibility`, as docker-compose 1 had it; "-" otherwise. */
+  /** The separator in names: "-", or "_" with `--compatibility`, as in docker-compose 1. */
   readonly separator?: string
 }
 
-/** "shop-web-1" for "web" and 1. */
+/** Prefixes the parts with the project's name: "shop-web-1" for "web" and 1. */
 export const scopedName = (
   { name, separator = "-" }: EngineProject,
   ...parts: ReadonlyArray<string | number>
@@ -54,12 +54,12 @@ export function topologicalOrder(
 }
 
 export interface Selection {
-  /** Empty: all. */
+  /** The services that the user named. Empty means all. */
   readonly services: ReadonlyArray<string>
   readonly noDependencies: boolean
 }
 
-/** The services that are meant, each after what it depends on. */
+/** The selected services, each after those that it depends on. */
 export function selectedServices(
   project: Project,
   { services = [], noDependencies = false }: Partial<Selection> = {},

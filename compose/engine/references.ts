@@ -23,7 +23,7 @@ const sharedWith = (service: Service): ReadonlyArray<readonly [service: string, 
   }),
 ]
 
-/** Why a service cannot share what it wants to. */
+/** The error if a service shares a namespace or volumes with another that has no container. */
 export function sharingError(service: Service, hasContainer: (service: string) => boolean): string | undefined {
   const [other, what] = sharedWith(service).find(([one]) => !hasContainer(one)) ?? []
   return other === undefined ? undefined : `cannot share ${what} with service ${other}: container missing`
@@ -38,7 +38,7 @@ export const referencedServices = (service: Service): ReadonlyArray<string> => [
 /** A service's containers, in the order of their names. */
 export type ContainersOf = (service: string) => ReadonlyArray<{ readonly id: string; readonly name: string }>
 
-/** The service with IDs of containers in the place of services. */
+/** Replaces a service's references to other services with the IDs of their containers. */
 export function withContainerIds(service: Service, containersOf: ContainersOf): Service {
   const idOf = (other: string): string => containersOf(other)[0]?.id ?? other
   const modes = namespaces.flatMap(([key]) => {
@@ -51,7 +51,7 @@ export function withContainerIds(service: Service, containersOf: ContainersOf): 
   return { ...service, ...Object.fromEntries(modes), ...(volumes_from && { volumes_from }) }
 }
 
-/** The same as docker compose hashes it, which drops the `:ro` of `volumes_from`. */
+/** Like `withContainerIds`, in the form that docker compose hashes, which drops the `:ro` of `volumes_from`. */
 export function asHashed(service: Service, containersOf: ContainersOf): Service {
   const resolved = withContainerIds(service, containersOf)
   return resolved.volumes_from ? { ...resolved, volumes_from: resolved.volumes_from.map(nameIn) } : resolved

@@ -14,14 +14,14 @@ export interface ProjectContainer {
   readonly imageId: string
   /** IDs of the images that it mounts; docker compose does not record them. */
   readonly mountedImages?: string | undefined
-  /** What docker compose 5.5 records of them. */
+  /** The digests of those images, as docker compose 5.5 records them. */
   readonly mountedDigests?: string | undefined
-  /** Also while it is paused or restarting. */
+  /** Whether the container is running, paused or restarting. */
   readonly isRunning: boolean
   readonly isPaused?: boolean
-  /** Created, and not started yet. */
+  /** Whether it was created, but never started. */
   readonly isNew?: boolean
-  /** Made by `run`. */
+  /** Whether `run` made it. */
   readonly isOneOff: boolean
   /** Names of the networks that it is on. */
   readonly networks: ReadonlyArray<string>
@@ -36,12 +36,12 @@ export interface EngineResource {
 
 /** What an engine has of a project. */
 export interface ProjectState {
-  /** In the order of their names. */
+  /** The project's containers, sorted by name. */
   readonly containers: ReadonlyArray<ProjectContainer>
-  /** By name, whoever created them. */
+  /** The networks by name, whoever created them. */
   readonly networks: ReadonlyMap<string, EngineResource>
   readonly volumes: ReadonlyMap<string, EngineResource>
-  /** By the reference that a service has. */
+  /** The images, by the reference that a service uses. */
   readonly images: ReadonlyMap<string, LocalImage>
 }
 

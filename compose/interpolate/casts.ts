@@ -3,7 +3,7 @@ import { parseFloat64, parseInteger } from "../../core/go/strconv.ts"
 import { Float, type Scalar } from "../document.ts"
 import { integerScalar } from "../parse/scalar.ts"
 
-/** Makes a number or a boolean of a text after interpolation. */
+/** Converts a string to a number or a boolean after interpolation. */
 export type Cast = (text: string) => Result.Result<Scalar, string>
 
 const integerBy =

@@ -1,26 +1,37 @@
 /** A use of `$` in a template of the Compose Specification, from `start` to before `end`. */
 export type Expression = { readonly start: number; readonly end: number } & (
   | { readonly kind: "dollar" }
-  /** `$A`, or what is between the braces of `${A:-b}`. `reach`: with an operator, the end of its line's last brace. */
+  /**
+   * `$A`, or what is between the braces of `${A:-b}`. If it has an operator, `reach` is the index after the last
+   * closing brace of its line.
+   */
   | { readonly kind: "variable"; readonly text: string; readonly reach?: number }
-  /** `template`: what docker quotes. `text`: what follows the opening brace, if there are closing ones and none fits. */
+  /**
+   * `template` is what docker's error quotes. `text` is what follows the opening brace, if there are closing braces but
+   * none matches.
+   */
   | { readonly kind: "invalid"; readonly template: string; readonly text: string }
 )
 
-/** Expressions within expressions. More are no template of a person's, and each level reads the inner ones again. */
+/** The deepest nesting of expressions. No real template has more, and each level reads the inner ones again. */
 export const depth_max = 64
 
 const name = "[_a-zA-Z\\u017f\\u212a][_a-zA-Z0-9\\u017f\\u212a]*"
-/** Groups: an escaped dollar sign, a name, and what follows a name in braces. */
+/**
+ * The start of an expression. Its groups are an escaped dollar sign, a bare name, and what follows a name in braces.
+ */
 const opening = `\\$(?:(\\$)|(${name})|\\{(?:${name}(\\}|:?[-+?]))?)`
 
 /** The expressions of a template, without nested ones, in linear time. As in docker, one with an operator ends on its own line. */
 export function* expressionsIn(template: string): Generator<Expression> {
   const pattern = new RegExp(opening, "g")
   let lineEnd = -1
-  /** After the last closing brace of the line. */
+  /** The index after the last closing brace of the line. */
   let limit = 0
-  /** After the last expression with an operator: up to `limit`, docker reads on as in another template. */
+  /**
+   * The index after the last expression with an operator. Docker reads the text from there up to `limit` as a new
+   * template.
+   */
   let rest = template.length
   for (let found = pattern.exec(template); found !== null; found = pattern.exec(template)) {
     const { index: start, 1: escaped, 2: bare, 3: after } = found
@@ -49,7 +60,7 @@ export function* expressionsIn(template: string): Generator<Expression> {
   }
 }
 
-/** Docker skips the character after an opening brace. */
+/** The index of the matching closing brace. Like Docker, this skips the character after an opening brace. */
 function closingBrace(text: string, from: number, limit: number): number | undefined {
   let open = 0
   for (let i = from; i < limit; i++) {

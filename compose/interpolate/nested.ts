@@ -2,7 +2,10 @@ import * as Result from "effect/Result"
 import { depth_max, expressionsIn } from "./expressions.ts"
 import type { Lookup } from "./lookup.ts"
 
-/** `invalid`: a template that cannot be parsed. `missing`: the message of a required variable. */
+/**
+ * Why an expansion failed. `invalid` has a template that cannot be parsed, and `missing` the message for a required
+ * variable.
+ */
 export type ExpansionError = { readonly invalid: string } | { readonly missing: string }
 
 type Operator = ":?" | "?" | ":-" | "-" | ":+" | "+"
@@ -16,7 +19,7 @@ class Failure extends Error {
   }
 }
 
-/** The operator that comes first; of two that begin at one place the longer. */
+/** The first operator in an expression. If two begin at the same index, the longer one wins. */
 const operatorOf = (expression: string): Operator | undefined =>
   operators
     .map((operator) => ({ operator, index: expression.indexOf(operator) }))

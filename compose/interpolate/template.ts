@@ -4,9 +4,12 @@ import type { Lookup } from "./lookup.ts"
 // The long s and the Kelvin sign fold to s and k under Go's case-insensitive matching.
 const name = "[a-zA-Z_\\u017f\\u212a][a-zA-Z_0-9\\u017f\\u212a]*"
 const expression = `${name}(?::?[-?][^}]*)?`
-/** The operator forms are taken without braces too: `$A-rest` reaches to the next `}` or to the end. */
+/** Matches a variable. Operators work without braces too: `$A-rest` reaches to the next `}` or to the end. */
 const pattern = new RegExp(`\\$(?:(\\$)|(${expression})|\\{(${expression})\\}|())`, "g")
-/** For what follows the last closing brace: the search for one would begin anew at each opening one. */
+/**
+ * The pattern for the text after the last closing brace. With `pattern`, the search for one would restart at each
+ * opening brace.
+ */
 const withoutBraces = new RegExp(`\\$(?:(\\$)|(${expression}))?`, "g")
 
 const split = (text: string, operator: string): readonly [string, string] => {
@@ -14,7 +17,10 @@ const split = (text: string, operator: string): readonly [string, string] => {
   return [text.slice(0, index), text.slice(index + operator.length)]
 }
 
-/** Operators are tried in this order by containment, not by position: `${X:?not-set}` is a default, "set". */
+/**
+ * Evaluates one expression. Operators are tried in a fixed order, wherever they are in it, so `${X:?not-set}` has the
+ * default "set".
+ */
 const evaluate = (text: string, lookup: Lookup): Result.Result<string, string> => {
   for (const operator of [":-", "-", ":?", "?"]) {
     if (!text.includes(operator)) continue

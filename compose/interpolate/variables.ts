@@ -5,7 +5,7 @@ import { depth_max, expressionsIn } from "./expressions.ts"
 export interface Variable {
   readonly name: string
   readonly default: string
-  /** what stands there when it is set: `${A:+this}` */
+  /** The text that replaces the variable when it is set, as in `${A:+this}`. */
   readonly alternate: string
   readonly required: boolean
 }
@@ -13,7 +13,7 @@ export interface Variable {
 function variablesIn(template: string, depth = 0): ReadonlyArray<Variable> {
   if (depth > depth_max) return []
   const groups: Array<ReadonlyArray<Variable>> = []
-  /** Docker lists those with an operator after the others of their line, and backwards. */
+  /** Variables with an operator are held back, because Docker lists them after the others of their line, in reverse. */
   const held: Array<ReadonlyArray<Variable>> = []
   let reach = 0
   for (const found of expressionsIn(template)) {

@@ -79,7 +79,7 @@ export const networks = byName(serviceNetwork, null)
   .spec(namesOrMapping)
   .stack({
     decode: stack.namesOr(mapOf(stackDecoder(serviceNetwork), null)),
-    // The later file's aliases replace the earlier ones even by nothing; its driver options are lost.
+    // The later file's aliases replace the earlier ones, even if it has none. Its driver options are lost.
     merge: mergeEntries((base, over) => {
       if (base === null || over === null) return over ?? base
       const { aliases: _aliases, ...kept } = base
@@ -121,7 +121,7 @@ export const ports = listOf(port)
     }),
   )
 
-/** Stack files may have unknown keys among a mount's options. */
+/** An object of a mount's options, in which stack files may have unknown keys. */
 const options = <T extends Table>(table: T) => object(table).stackSchema(json.open)
 
 export const mount = object({

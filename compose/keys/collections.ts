@@ -4,7 +4,10 @@ import { shortFor } from "../spec/canonical.ts"
 import { append, mapping, mergeExtensions, structure } from "../stack/merge.ts"
 import { type AnyKey, type Attributes, Key, type Table } from "./key.ts"
 
-/* Keys that are made of other keys. Their schemas, decoders, types, merging and conversion follow from those of their parts. */
+/*
+ * Keys that are made of other keys. Their schemas, decoders, types, merging and conversion follow from those of their
+ * parts.
+ */
 
 export type Fields<T extends Table, In extends "stack" | "project"> = {
   readonly [K in keyof T as [T[K]["types"][In]] extends [never] ? never : K]?: T[K]["types"][In]
@@ -26,7 +29,9 @@ const column = <A>(
 interface ObjectOptions {
   /** The dialects in which an empty object is the same as none. */
   readonly omitEmpty?: "stack" | "both"
-  /** How far a project's `x-` keys are kept; by default in the project, but not in a stack that is made of it. */
+  /**
+   * Where a project's `x-` keys are kept. By default they are in the project, but not in a stack that is made from it.
+   */
   readonly extensions?: "nowhere" | "everywhere"
 }
 
@@ -59,7 +64,7 @@ export function object<T extends Table>(
         extensions: extensions === "everywhere" ? value.extensions : undefined,
       }),
   })
-  // Each field is made by the key of its name: the compiler cannot follow that.
+  // Each field comes from the key of the same name, which the compiler cannot infer.
   return key as Key<Fields<T, "stack">, Fields<T, "project">>
 }
 
@@ -84,7 +89,7 @@ export function listOf<S, P>(item: Key<S, P>): Key<ReadonlyArray<S>, ReadonlyArr
   })
 }
 
-/** Values by names of the user's, which must match the pattern. A name without a value has `empty`. */
+/** A mapping from user-chosen names, which must match the pattern, to values. A name without a value gets `empty`. */
 export function byName<S, P, E>(
   value: Key<S, P>,
   empty: E,
@@ -105,7 +110,7 @@ export function byName<S, P, E>(
   })
 }
 
-/** A key that is another thing in each dialect. */
+/** A key that has a different type in each dialect. */
 export const byDialect = <S, P>(
   stack: Key<S, unknown>,
   spec: Key<unknown, P>,
@@ -118,7 +123,7 @@ export const byDialect = <S, P>(
     ...(toStack && { toStack }),
   })
 
-/** An object for which a text may stand: the value of this one of its keys. */
+/** An object with a short syntax: a string stands for the value of its key `name`. */
 export const textOr = <S, P>(name: keyof P & string, long: Key<S, P>): Key<S, P> =>
   long
     .schema(json.orText)

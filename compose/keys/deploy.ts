@@ -57,7 +57,7 @@ const discrete = object(
   { kind: text.spec({ decode: (cursor) => spec.text(cursor) ?? "" }), value: truncated(integerOrZero) },
   { extensions: "nowhere" },
 )
-/** A stack prints both fields even when they are empty. */
+/** Fills in `kind` and `value`, because a stack prints both even when they are empty. */
 const complete = (given: InStack<typeof discrete> | undefined) => given && { kind: "", value: 0, ...given }
 
 const genericResource = object(
@@ -139,7 +139,7 @@ function ulimitOf(number: Key<Whole, Whole>) {
     .with({ toStack: (same) => same })
 }
 
-/** Names with capitals escape the schema. */
+/** A mapping of ulimits by name. The schema does not check names with capitals. */
 const named = (limit: ReturnType<typeof ulimitOf>) => byName(limit, null, "^[a-z]+$").schema(json.open)
 
 export const buildUlimits = named(ulimitOf(integerOrZero))

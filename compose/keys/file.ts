@@ -26,7 +26,7 @@ import {
 
 const externalName = object({ name: text })
 
-/** `true`, or the deprecated `{name: x}`. */
+/** The key `external`: `true`, or the deprecated `{name: x}`. */
 const external = castBoolean
   .stack({
     schema: () => ({ ...json.object({ name: json.text }), type: ["boolean", "object"] }),
@@ -107,7 +107,7 @@ export const volume = declared({
 export const fileObject = declared({
   name: text.since(5),
   file: text.spec({ path: path.unixPath }),
-  /** In a stack: the variable that it should hold, and that is not set. */
+  /** The variable that holds the content. A converted stack keeps this key only if that variable is unset. */
   environment: text.since("spec"),
   content: text.since("spec"),
   external: external.schema(json.inextensible).schema(json.open),

@@ -10,19 +10,22 @@ import type { Identity } from "../spec/unique.ts"
 
 /** How `docker stack` reads a key. It decodes each file, and merges the results. */
 export interface StackSyntax<S> {
-  /** The JSON Schema in format 3.minor; undefined if that has no such key. */
+  /** The key's JSON Schema in format 3.minor, or undefined if that format lacks the key. */
   readonly schema: (minor: number) => Schema | undefined
   readonly cast?: Cast
-  /** Undefined: the value is checked and dropped. */
+  /** Decodes the value. If undefined, the value is checked and then dropped. */
   readonly decode: Decoder<S> | undefined
-  /** Absent: the later file's value counts. */
+  /** Merges the values of two files. By default, the later one wins. */
   merge?(base: S, over: S): S
 }
 
 /** How `docker compose` reads a key, in the order of its passes. It merges the files' trees, and decodes the result. */
 export interface SpecSyntax<P> {
   readonly cast?: Cast
-  /** Absent: mappings are merged by key, lists appended, and other values replaced. */
+  /**
+   * Merges the values of two files. By default, mappings are merged by key, lists are appended, and other values are
+   * replaced.
+   */
   readonly merge?: MergeRule
   readonly unique?: Identity
   readonly schema: Schema
@@ -39,16 +42,16 @@ export type Runner = "stack" | "spec" | "compose"
 export interface Target<S> {
   readonly type: GoType<unknown>
   readonly member: string
-  /** Absent: the conversion follows from the member's type. */
+  /** Converts the value. By default, the conversion follows from the member's type. */
   convert?(value: S): unknown
 }
 
 export interface Attributes<S, P> {
   readonly stack?: StackSyntax<S> | undefined
   readonly spec?: SpecSyntax<P> | undefined
-  /** The keys within: by their names, `*` for any name, `[]` for the items of a list. */
+  /** The nested keys by name. `*` stands for any name, and `[]` for the items of a list. */
   readonly inner?: Table
-  /** A project's value as a stack's. Absent: a stack that is made of a project does not have it. */
+  /** Converts a project's value to a stack's. Without this, a stack that is made from a project lacks the key. */
   toStack?(value: P): S | undefined
   readonly target?: Target<S>
   readonly ignored?: { readonly [R in Runner]?: "warning" | "silent" }
@@ -117,7 +120,10 @@ export class Key<out S, out P> {
     return this.stack({ cast }).spec({ cast })
   }
 
-  /** Stack files have the key from format 3.minor on. "spec": none has, but a stack that is made of a project does. */
+  /**
+   * Stack files have the key from format 3.minor on. With "spec", no stack file has it, but a stack that is made from a
+   * project does.
+   */
   since(first: number | "spec"): Key<S, P> {
     if (first === "spec") return this.with({ stack: undefined })
     return this.stackSchema((schema, minor) => (minor >= first ? schema : undefined))
@@ -139,17 +145,20 @@ export class Key<out S, out P> {
     return this.with({ ignored: { ...this.attributes.ignored, ...by } })
   }
 
-  /** A swarm cannot do it, and deploying says so. */
+  /** Marks a key that a swarm does not support. A deploy warns about it. */
   unsupported(): Key<S, P> {
     return this.ignored({ stack: "warning", spec: "warning" })
   }
 
-  /** A plain stack ignores it with a warning. A project's stack carries it in a label: see convert/project/. */
+  /**
+   * Marks a key that a plain stack ignores with a warning, and that a project's stack carries in a label: see
+   * convert/project/.
+   */
   carried(): Key<S, P> {
     return this.ignored({ stack: "warning" })
   }
 
-  /** Only projects have the key, and a swarm cannot do it. */
+  /** Only projects have the key, and a swarm does not support it. */
   composeOnly(): Key<never, P> {
     return this.specOnly().unsupported()
   }
@@ -169,7 +178,7 @@ export class Key<out S, out P> {
     })
   }
 
-  /** The key sets this member when a stack is deployed. */
+  /** Names the member of an API type that the key sets when a stack is deployed. */
   to<A, K extends keyof A & string>(type: GoType<A>, member: K, convert?: (value: S) => A[K] | undefined): Key<S, P> {
     return this.with({ target: { type, member, ...(convert && { convert }) } })
   }

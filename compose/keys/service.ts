@@ -59,7 +59,9 @@ import {
   wholeSize,
 } from "./values.ts"
 
-/** Before 3.4 the schema takes any text, and the decoder refuses it. */
+/**
+ * A duration of a health check. Before format 3.4 the schema accepts any string, and the decoder refuses invalid ones.
+ */
 const period = givenDuration.stackSchema((checked, minor) => (minor >= 4 ? checked : json.text))
 
 export const healthcheck = object(
@@ -213,7 +215,7 @@ const keys = {
   ).composeOnly(),
   pull_refresh_after: text.spec({ decode: undefined }).specOnly().noEffectInCompose(),
   read_only: castBoolean.to(ContainerSpec, "ReadOnly"),
-  /** Docker warns of it, and yet makes a restart policy of it. */
+  /** Docker warns that it ignores this key, but still makes a restart policy from it. */
   restart: text.ignored({ stack: "warning" }),
   runtime: text.specOnly(),
   scale: givenInteger.cast(toInteger).specOnly(),
@@ -244,7 +246,7 @@ const keys = {
   working_dir: text.to(ContainerSpec, "Dir"),
 }
 
-/** These are about a service that keeps running. */
+/** The keys that apply only to a service that keeps running. */
 const lifecycleKeys = [
   "attach",
   "container_name",
@@ -258,13 +260,13 @@ const lifecycleKeys = [
   "scale",
 ] as const
 const hookKeys = ["pre_start", "post_start", "pre_stop"]
-/** Services and jobs have these, and a step does not. */
+/** The keys that services and jobs have, but a `pre_start` step does not. */
 const workloadKeys = ["build", "depends_on", "expose", "healthcheck", "ports", "profiles", "stdin_open", "tty"] as const
 
 const except = <T extends Table, K extends keyof T>(table: T, names: ReadonlyArray<K>) =>
   Object.fromEntries(Object.entries(table).filter(([name]) => !names.includes(name as K))) as Omit<T, K>
 
-/** The order of the first keys is part of a service's hash. */
+/** A `pre_start` step. The order of its first keys is part of a service's hash. */
 export const preStartHook = object({
   ...stepKeys,
   ...except(keys, [
@@ -291,7 +293,7 @@ const triggers = object({
   schedule: listOf(textOr("cron", schedule)).noEffectInCompose(),
 })
 
-/** A loaded project has its jobs among its services: see spec/jobs.ts. */
+/** The keys of a service or a job. A loaded project has its jobs among its services: see spec/jobs.ts. */
 const workload = object(
   {
     ...keys,

@@ -40,7 +40,7 @@ export const matching = (pattern: string): Key<string, string> => text.spec({ sc
 export const boolean = scalar(stack.boolean, spec.boolean, "boolean")
 export const givenBoolean = scalar(stack.givenBoolean, spec.givenBoolean, "boolean")
 export const castBoolean = boolean.cast(toBoolean)
-/** No text stands for it. */
+/** A boolean that cannot be written as a string. */
 export const strictBoolean = specValue(spec.boolean, json.type("boolean"))
 
 export const integer = scalar(stack.signed, spec.integer, "integer")
@@ -72,7 +72,7 @@ export const bytes = value(stack.bytes, spec.bytes, json.text)
 export const size = bytes.schema(() => json.numberOrText)
 export const wholeSize = bytes.schema(() => json.type("integer", "string"))
 
-/** In Go's format, such as "1m30s". */
+/** A duration in Go's format, such as "1m30s". */
 export const duration = value(stack.duration, spec.duration, json.duration, json.text)
 export const givenDuration = value(stack.givenDuration, spec.givenDuration, json.duration, json.text).stack({
   merge: optionalOverride,
@@ -83,10 +83,13 @@ export const textList = value(stack.lines, spec.lines, json.listOf(json.text)).s
 export const textSet = textList.schema(json.unique)
 export const textOrSet = textSet.schema(json.orText).stack({ decode: stack.lineOrLines })
 export const textOrNumberSet = textSet.schema((schema) => ({ ...schema, items: json.type("string", "number") }))
-/** A list that has no item twice after merging, either. */
+/** A list from which duplicates are also removed after merging. */
 export const nameSet = textSet.spec({ unique: unique.byName })
 
-/** For `{k: v}`, `[k=v]` and `k`, which files merge name by name whichever form each has. */
+/**
+ * The merge rules for a key written as `{k: v}`, `[k=v]` or `k`. Files are merged name by name, whichever form each
+ * uses.
+ */
 export const mergedByName = { merge: merge.asLists, unique: unique.byName }
 
 const pairsOf = (...types: Lines) => json.mappingOrList(json.type(...types))

@@ -62,7 +62,7 @@ export class Cursor {
     return this.text.charCodeAt(this.pos + ahead)
   }
 
-  /** Past one line break, giving it as it is kept in scalars: the two of Windows, and NEL, become one newline. */
+  /** Consumes one line break, and returns it as scalars keep it: CRLF and NEL become one newline. */
   takeBreak(): string {
     const char = this.at()
     this.pos += char === is.carriageReturn && this.at(1) === is.newline ? 2 : 1

@@ -5,7 +5,7 @@ import { Scanner } from "./scanner.ts"
 
 interface Common {
   readonly at: Position
-  /** as written out: `!reset`, `tag:yaml.org,2002:str` */
+  /** The node's resolved tag, such as `!reset` or `tag:yaml.org,2002:str`. */
   readonly tag?: string
 }
 export interface YamlScalar extends Common {
@@ -42,7 +42,7 @@ interface Properties {
 
 const emptyAt = (mark: Mark): YamlScalar => ({ kind: "scalar", at: positionOf(mark), value: "", plain: true })
 
-/** The token after this one. */
+/** Consumes the current token, and returns the next. */
 const advance = ({ scanner }: State): Token => {
   scanner.skip()
   return scanner.peek()
@@ -55,7 +55,7 @@ const tagOf = (state: State, token: Token, start: Mark): string => {
   return prefix + (token.more ?? "")
 }
 
-/** An anchor and a tag, in either order. */
+/** Consumes a node's anchor and tag, which may come in either order. */
 const takeProperties = (state: State): Properties => {
   let token = state.scanner.peek()
   const { start } = token
@@ -93,7 +93,7 @@ const parseNode = (state: State, context: Context): YamlNode => {
   const first = scanner.peek()
   if (first.kind === "alias") return parseAlias(state, first)
   if (first.kind === "scalar") {
-    // By far the most frequent: nothing stands before it.
+    // By far the most frequent case: a scalar without an anchor or a tag.
     scanner.skip()
     return { kind: "scalar", at: positionOf(first.start), value: first.value ?? "", plain: first.plain ?? false }
   }
@@ -206,7 +206,7 @@ const fillFlowSequence = (state: State, items: Array<YamlNode>): void => {
   state.scanner.skip()
 }
 
-/** `[a: b]` is a list of one mapping. */
+/** Parses a pair in a flow sequence: `[a: b]` is a list of one mapping. */
 const parseSinglePair = (state: State, opened: Token): YamlMapping => {
   let token = advance(state)
   const key = isOneOf(token, "value", "flow-entry", "flow-sequence-end")
@@ -270,7 +270,7 @@ const takeDirectives = (state: State): void => {
   if (!handles.has("!!")) handles.set("!!", "tag:yaml.org,2002:")
 }
 
-/** One document after the other; `undefined` at the end of the stream. */
+/** Parses the next document, or returns undefined at the end of the stream. */
 const parseDocument = (state: State, isFirst: boolean): YamlNode | undefined => {
   const { scanner } = state
   let token = scanner.peek()

@@ -4,7 +4,10 @@ import { type Mark, scannerFailure } from "./failure.ts"
 
 const c = is.code
 
-/** Line breaks within a folded text: one becomes a blank, of several the first vanishes; the rarer kinds of break stay. */
+/**
+ * Folds line breaks. A single newline becomes a space, and of several the first is dropped. The rarer kinds of break
+ * stay.
+ */
 const folded = (first: string, others: string): string => {
   if (first !== "\n") return first + others
   return others === "" ? " " : others
@@ -171,7 +174,7 @@ export const scanQuotedScalar = (scanner: Cursor, single: boolean): Token => {
         }
       } else break
     }
-    // After an escaped break `first` is empty: nothing stands for it.
+    // After an escaped line break, `first` is empty and adds nothing.
     value += leadingBlanks ? (first === "" ? others : folded(first, others)) : whitespace
   }
   scanner.pos++
@@ -212,7 +215,10 @@ const takeHeader = (scanner: Cursor, start: Mark): BlockHeader => {
   return { chomping, increment }
 }
 
-/** The empty lines before a line of the text, and the indentation, found by the first line when it is not given (0). */
+/**
+ * Consumes the empty lines and the indentation before a line of a block scalar. If `given` is 0, the first line sets
+ * the indentation.
+ */
 const takeBreaks = (scanner: Cursor, start: Mark, given: number): { readonly breaks: string; indent: number } => {
   let breaks = ""
   let deepest = 0

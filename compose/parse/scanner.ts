@@ -40,7 +40,7 @@ export class Scanner extends Cursor {
     this.#simpleKeys = [{ possible: false, required: false, tokenNumber: 0, mark: this.mark() }]
   }
 
-  /** The next token, which stays. */
+  /** Returns the next token without consuming it. */
   peek(): Token {
     // Docker's library reads two tokens ahead (for its comments): errors there come before the grammar's.
     if (this.#next !== undefined) return this.#next
@@ -109,7 +109,10 @@ export class Scanner extends Cursor {
     this.#tokens.push({ kind, start, end: this.mark() })
   }
 
-  /** `number`: which token of the stream it goes before; absent: at the end. */
+  /**
+   * Opens a block if the indentation has grown. Its token is inserted before token `number` of the stream, or else at
+   * the end.
+   */
   #rollIndent(column: number, kind: TokenKind, mark: Mark, number?: number): undefined {
     if (this.flowLevel > 0 || this.indent >= column) return
     this.#indents.push(this.indent)

@@ -52,7 +52,10 @@ export function decodeEnvFile(bytes: Uint8Array): string {
   return Result.getOrElse(decodeText(bytes), () => withReplacements(bytes)).replace(/^\ufeff/, "")
 }
 
-/** TextDecoder replaces some pairs of bytes with one character, which would make another password than compose's. */
+/**
+ * Decodes UTF-8 with one U+FFFD for each invalid byte. TextDecoder replaces some pairs of bytes with one character,
+ * which would give a different password than compose.
+ */
 function withReplacements(bytes: Uint8Array): string {
   const lenient = new TextDecoder("utf-8", { ignoreBOM: true })
   let text = ""

@@ -11,15 +11,18 @@ export interface TreeError {
   readonly at: Position
 }
 
-/** Aliases within aliases may nest deeper than the text: refused, so that no later step can run out of stack. */
+/**
+ * The deepest nesting of the tree. Aliases within aliases may nest deeper than the text, and later steps must not run
+ * out of stack.
+ */
 const depthMax = 500
-/** More nodes than this make no compose file, whether they are written out or come from aliases. */
+/** The most nodes in a document, whether they are written out or come from aliases. */
 const nodesMax = 2_000_000
 
 interface State {
   readonly dialect: Dialect
   readonly open: Set<YamlNode>
-  /** yaml.v3 collects what it cannot decode and goes on */
+  /** The errors that yaml.v3 collects while it continues decoding. */
   readonly unmarshal: Array<TreeError>
   fatal: TreeError | undefined
   decoded: number
@@ -83,7 +86,10 @@ const build = (state: State, node: YamlNode): Node => {
   return built
 }
 
-/** The tags that mean something to a merge of files; others go unheeded on mappings and lists. */
+/**
+ * A node's `!reset` or `!override` tag, which affect how files are merged. Other tags on mappings and lists are
+ * ignored.
+ */
 const tagOf = (node: YamlNode): { readonly tag?: Tag } =>
   node.tag === "!reset" || node.tag === "!override" ? { tag: node.tag } : {}
 
@@ -150,7 +156,7 @@ const buildMap = (state: State, node: YamlMapping): Node => {
     : { kind: "mapping", at: node.at, ...tagOf(node), fields }
 }
 
-/** Go's way to write a value out, as far as it is needed to name a key that cannot be one. */
+/** Prints a value in Go's syntax, as far as error messages about invalid keys need it. */
 const goSyntax = (node: Node): string => {
   if (node.kind === "scalar") return typeof node.value === "string" ? quote(node.value) : goText(node)
   if (node.kind === "sequence") return `[]interface {}{${node.items.map(goSyntax).join(", ")}}`
@@ -159,8 +165,9 @@ const goSyntax = (node: Node): string => {
 }
 
 /**
- * `<<`: an alias, a mapping, or a list of them. Explicit keys win wherever they stand, in a list the first wins. `key: !reset` is no value
- * that could win: it takes away what earlier files have, and what is merged here takes its place.
+ * Applies `<<`, whose value is an alias, a mapping, or a list of them. Explicit keys win wherever they stand, and in a
+ * list the first wins. `key: !reset` does not win: it removes what earlier files have, and the merged value takes its
+ * place.
  */
 const mergeInto = (state: State, fields: Map<string, Field>, source: YamlNode): void => {
   const built = build(state, source)

@@ -21,7 +21,7 @@ const escapes: ReadonlyMap<string, string> = new Map([
   ["\u2029", "\\u2029"],
 ])
 
-/** Texts as Go's encoder writes them. */
+/** Quotes a string as Go's encoder does. */
 const quoted = (text: string): string =>
   JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (char) => escapes.get(char) ?? char)
 
@@ -33,9 +33,9 @@ const scalar = (value: Printable): string => {
 }
 
 export interface JsonStyle {
-  /** what each level adds; undefined: all on one line, without a blank */
+  /** The indentation of each level. Without it, everything is on one line without spaces. */
   readonly indent?: string
-  /** with the `x-` keys */
+  /** Whether to include the `x-` keys. */
   readonly extended?: boolean
 }
 

@@ -13,9 +13,9 @@ export const isScalar = (value: Printable): value is Scalar =>
 
 export const isList = (value: Printable): value is ReadonlyArray<Printable> => Array.isArray(value)
 
-/** Words that YAML 1.1 took for booleans: quoted, so that older readers see text. */
+/** Words that YAML 1.1 reads as booleans. They are quoted, so that older parsers see strings. */
 const oldBooleans = /^(y|Y|yes|Yes|YES|n|N|no|No|NO|on|On|ON|off|Off|OFF)$/
-/** `12:30` was a number in base 60. */
+/** Matches what YAML 1.1 reads as a number in base 60, such as `12:30`. */
 const base60 = /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/
 
 const isKeyword = (text: string): boolean =>
@@ -65,7 +65,10 @@ const plainIsSafe = (text: string): boolean => {
   return !/: | #|:$/.test(text)
 }
 
-/** A literal block keeps line breaks readable; not possible with a blank before a break, or with control characters. */
+/**
+ * Prints a string as a literal block, which keeps line breaks readable. Returns undefined if it has a space before a
+ * break, or control characters.
+ */
 const literal = (text: string, indent: string): string | undefined => {
   if (!text.includes("\n") || special.test(text) || /[ \t]\n|\r|[\u0085\u2028\u2029]|[ \t]$/.test(text))
     return undefined
@@ -78,7 +81,7 @@ const literal = (text: string, indent: string): string | undefined => {
 
 /** Prints a string like Docker's YAML printer. `indent` is that of block lines. */
 export const printText = (text: string, indent: string, isKey = false): string => {
-  // Most texts by far: they can be nothing else, and need no quotes.
+  // The most common case: a plain word, which needs no quotes.
   if (/^[a-zA-Z_/][a-zA-Z0-9_./-]*$/.test(text) && !isKeyword(text)) return text
   if (readsAsOtherType(text)) return doubleQuoted(text)
   if (special.test(text)) return doubleQuoted(text)

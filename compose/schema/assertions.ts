@@ -23,7 +23,7 @@ const canonical = (value: unknown): string =>
           : inner,
       )
 
-/** The pairs of (previous equal item, this item). */
+/** A violation for each item that equals an earlier one. */
 const repeats = (items: ReadonlyArray<unknown>): ReadonlyArray<Violation> => {
   if (items.length < 2) return []
   const seen = new Map<string, number>()

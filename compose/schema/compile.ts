@@ -47,8 +47,8 @@ function withDefinitions(root: Schema): Schema {
 const require = createRequire(import.meta.url)
 
 /**
- * A validator. In the built product the schemas are code already, in a file of this name: that halves the time to the first answer. From the
- * sources ajv makes it now.
+ * Returns a schema's validator. The built product has it precompiled in a file of this name, which halves the time to
+ * the first answer. When run from the sources, ajv compiles it now.
  */
 export function compileSchema(name: string, schema: Schema): Validate {
   const compiled = fileURLToPath(new URL(name, import.meta.url))
@@ -56,7 +56,7 @@ export function compileSchema(name: string, schema: Schema): Validate {
   return compileWithAjv(schema).validate
 }
 
-/** The build uses this, too, and keeps the code. */
+/** Compiles a schema with ajv. The build uses this too, and saves the generated code. */
 export function compileWithAjv(
   schema: Schema,
   options: Options = {},

@@ -29,7 +29,7 @@ const partsOf = (schema: Schema): Parts => {
   return parts
 }
 
-/** Child values that a schema applies to. */
+/** The schemas that apply to the value of this key. */
 export const children = (schema: Schema, key: string): ReadonlyArray<Schema> => {
   const { properties, patterns } = partsOf(schema)
   const own = properties.get(key)
@@ -38,7 +38,7 @@ export const children = (schema: Schema, key: string): ReadonlyArray<Schema> => 
   return own === undefined ? found : [own, ...found]
 }
 
-/** A child value with its schema. */
+/** The value at a path, with its schema. */
 export const descend = (schema: Schema, data: unknown, path: ReadonlyArray<string>) => {
   let at: Schema = schema
   let value = data

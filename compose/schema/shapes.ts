@@ -19,7 +19,7 @@ export const unique = (list: Schema): Schema => ({ ...list, uniqueItems: true })
 /** Refuses unknown keys. */
 export const closed = (schema: Schema): Schema => ({ ...schema, additionalProperties: false })
 export const open = ({ additionalProperties: _, ...schema }: Schema): Schema => schema
-/** For a key of an open object that the schema does not know, and the decoder does. */
+/** Leaves a key of an open object out of the schema, so that only the decoder checks it. */
 export const unchecked = (): undefined => undefined
 
 export const object = (properties: Readonly<Record<string, Schema>>): Schema => closed({ type: "object", properties })
@@ -51,7 +51,7 @@ export const orNull = (schema: Schema): Schema => ({ ...schema, type: [schema.ty
 export const orText = (schema: Schema): Schema => ({ ...schema, ...firstOf("string", String(schema.type)) })
 export const textOrTexts = orText(listOf(text))
 
-/** A mapping for which a list of its names may stand. */
+/** A mapping that may also be written as a list of its names. */
 export const orNames = (mapping: Schema): Schema => ({
   ...mapping,
   ...unique(listOf(text)),

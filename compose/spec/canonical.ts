@@ -20,7 +20,7 @@ import {
   withField,
 } from "./nodes.ts"
 
-/* Every short syntax written out, by the Compose Specification. Defaults come later (defaults.ts). */
+/* Expands every short syntax of the Compose Specification. Defaults come later (defaults.ts). */
 
 export interface Note {
   readonly message: string
@@ -29,7 +29,7 @@ export interface Note {
 
 /** Collects errors and warnings of the pipeline. */
 export interface Notes {
-  /** variables were left alone: what cannot be read because of them stays as it is */
+  /** Set if variables were not interpolated. Whatever cannot be parsed then stays as it is. */
   readonly lenient?: boolean
   readonly errors: Array<Note>
   readonly warnings: Array<string>
@@ -40,7 +40,7 @@ export type Expand = (node: Node, notes: Notes, path: string) => Node
 
 export const toList: Expand = (node) => (textOf(node) === undefined ? node : sequenceNode(node.at, [node]))
 
-/** A text stands for the mapping with this one key. */
+/** Expands a string to a mapping with this one key. */
 export const shortFor =
   (key: string) =>
   (node: Node): Node => {
@@ -84,7 +84,7 @@ export const device: Expand = (node, notes) => {
   return mappingOf(node.at, { source, target: target === "" ? source : target, permissions })
 }
 
-/** `[k=v]` to a mapping; an entry without a value is an error. */
+/** Converts `[k=v]` to a mapping. An entry without a value is an error. */
 export const keyValues: Expand = (node, notes, path) => {
   if (node.kind !== "sequence") return node
   const fields = node.items.map((item): [string, Field] => {
@@ -120,7 +120,10 @@ const portError = (text: string, error: string | undefined): string | undefined 
     : `${error.charAt(0).toUpperCase()}${error.slice(1)}`.replace("IP address", "ip address")
 }
 
-/** Several host ports for one container port stay one entry: which of them it will be is decided when it starts. */
+/**
+ * Expands a port's short syntax. Several host ports for one container port stay one entry, because the engine picks one
+ * when the container starts.
+ */
 const shortPorts = (node: Node, notes: Notes, path: string): ReadonlyArray<Node> => {
   const text = goText(node)
   const parsed = parsePorts(text)
@@ -204,7 +207,7 @@ export const volume: Expand = (node, notes) => {
   return changeField(node, "target", (target) => scalarNode(target.at, clean(goText(target))))
 }
 
-/** `external: {name: x}`, the old way to say it. */
+/** Expands the deprecated `external: {name: x}`. */
 export const externalName: Expand = (node, notes, path) => {
   const external = child(node, "external")
   if (node.kind !== "mapping" || external?.kind !== "mapping") return node
@@ -219,7 +222,7 @@ export const externalName: Expand = (node, notes, path) => {
   return withField(outside, "name", name)
 }
 
-/** An empty name server is none. */
+/** Removes empty entries from each service's `dns`. */
 export function withoutEmptyDns(root: MappingNode): MappingNode {
   return changeField(root, "services", (services) =>
     services.kind !== "mapping"

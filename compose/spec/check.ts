@@ -204,7 +204,7 @@ const checkService = (name: string, service: Service, at: Checking): void => {
   checkMounts(name, service, at)
 }
 
-/** Services that wait for one another in a circle would never start. */
+/** Reports a cycle in `depends_on`, whose services would never start. */
 const checkCycles = (at: Checking): void => {
   const done = new Set<string>()
   const visit = (name: string, path: ReadonlyArray<string>): boolean => {

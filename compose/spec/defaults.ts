@@ -36,7 +36,7 @@ export const deviceRequest: Fill = (node) =>
 export const secretMount: Fill = (node) =>
   filling({ target: `/run/secrets/${goText(child(node, "source") ?? scalarNode(node.at, ""))}` })(node)
 
-/** Services that say nothing of networks are on `default`; it exists when one is. */
+/** Puts services without `networks` on the network `default`, and declares that network if any service uses it. */
 const withDefaultNetwork = (root: MappingNode): MappingNode => {
   let used = false
   const services = changeField(root, "services", (all) =>
@@ -67,7 +67,7 @@ interface Implied {
 
 const sharing = ["network_mode", "ipc", "pid", "uts", "cgroup"]
 
-/** Links, shared namespaces and foreign volumes need the other service to be there. */
+/** The dependencies that links, shared namespaces and `volumes_from` imply. */
 const impliedDependencies = (service: Node): ReadonlyArray<Implied> => [
   ...itemsOf(child(service, "links")).map((link) => {
     const parts = goText(link).split(":")
@@ -94,7 +94,10 @@ const withDependencies = (service: MappingNode): MappingNode => {
   return all.fields.size === 0 ? service : withField(service, "depends_on", all)
 }
 
-/** Variables without a value take the one of the environment; those of a build that have none there either go. */
+/**
+ * Fills in variables without a value from the environment. One that is unset there is dropped unless `keepEmpty` is
+ * set.
+ */
 const resolveVariables = (node: Node, lookup: Lookup, keepEmpty: boolean): Node => {
   if (node.kind === "mapping") {
     return mapFields(node, (value, key) => {
@@ -136,7 +139,7 @@ const normaliseService = (service: Node, lookup: Lookup): Node => {
   return withDependencies(changed)
 }
 
-/** Objects are named after the project, external ones after their key. */
+/** Gives an object its default name: its key with the project's prefix, or only its key if it is external. */
 const named = (node: Node, key: string, project: string): Node => {
   const object = node.kind === "mapping" ? node : mappingNode(node.at)
   const name = child(object, "name")

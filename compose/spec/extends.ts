@@ -6,21 +6,21 @@ import { child, fieldsOf, mapFields, mappingNode, textOf, withField, withoutFiel
 import { mergeNodes } from "./passes.ts"
 import { withoutReplaced } from "./reset.ts"
 
-/** Services of another file, canonical and with absolute paths, but without what they extend. */
+/** The services of another file, canonical and with absolute paths. Their own `extends` is not applied yet. */
 export interface Foreign {
-  /** as it was named */
+  /** The file's path as written. */
   readonly file: string
-  /** absolute */
+  /** The file's absolute path. */
   readonly path: string
   readonly services: MappingNode
-  /** what that file itself resets and overrides */
+  /** The paths that this file itself resets or overrides. */
   readonly replaced: ReadonlySet<string>
 }
 
 interface Extending {
-  /** the file that is read, for messages */
+  /** The file that is being read, for messages. */
   readonly file: string
-  /** where the services are: the path of a file that was reached */
+  /** The absolute path of the file that has `services`, if `extends` has led to another one. */
   readonly path?: string
   readonly services: MappingNode
   readonly replaced: ReadonlySet<string>
@@ -30,7 +30,7 @@ interface Extending {
 interface ExtendsLink {
   readonly file: string
   readonly service: string
-  /** the service that is extended, and where it is */
+  /** The path of the extended service's file, and that service's name. */
   readonly base: string
 }
 

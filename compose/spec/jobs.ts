@@ -76,7 +76,7 @@ function checkWaits(service: string, node: Node, jobs: MappingNode): void {
   }
 }
 
-/** The tree as the user wrote it. */
+/** Moves the jobs from the services back to `jobs`, as the user wrote them. */
 export function withJobsApart(root: MappingNode): MappingNode {
   const all = child(root, "services")
   if (all?.kind !== "mapping") return root
@@ -97,7 +97,10 @@ export function triggeredJobs(project: Project): ReadonlyArray<string> {
   return [...project.services.keys()].filter((key) => !needed.has(key))
 }
 
-/** A job has no `deploy.labels`, so it has Drydock's labels among those of its container. */
+/**
+ * Moves Drydock's labels of each job to `deploy.labels`. A job's file cannot have that key, so they are written among
+ * its container's labels.
+ */
 export function withOwnLabelsMoved(project: Project): Project {
   const jobs = [...jobsIn(project)].map(([key, job]): [string, Service] => {
     const part = (isOwn: boolean) =>

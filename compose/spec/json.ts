@@ -19,11 +19,11 @@ const withoutZeros = (limit: object | Whole | null): object | Whole | null =>
 const limitsOf = (limits: Ulimits | undefined) =>
   limits && new Map([...limits].map(([name, limit]) => [name, withoutZeros(limit)]))
 
-/** Some of Go's fields have no name of their own in JSON. */
+/** Capitalizes an object's keys, for Go's fields that have no JSON name of their own. */
 const withCapitals = (one: object): object =>
   Object.fromEntries(Object.entries(one).map(([key, value]) => [key.charAt(0).toUpperCase() + key.slice(1), value]))
 
-/** In JSON some parts are there even when they are empty, and some are written in another way. */
+/** A service as compose's JSON has it: some parts are present even when empty, and some are written differently. */
 const completeService = (service: Service): object => {
   const { deploy, develop, build, blkio_config: blkio, ulimits } = service
   const changed = {

@@ -24,33 +24,33 @@ import type { Project, Service, Step } from "./types.ts"
 import { takeVariableValues, type VariableValues } from "./variables.ts"
 
 export interface ProjectInput {
-  /** in the order of the command line; paths as they are to be shown */
+  /** The files in the order of the command line, with their paths as messages show them. */
   readonly files: ReadonlyArray<SourceFile>
-  /** the absolute paths of the same */
+  /** The absolute paths of those files. */
   readonly paths: ReadonlyArray<string>
-  /** absolute: where relative paths begin */
+  /** The absolute directory against which relative paths are resolved. */
   readonly directory: string
-  /** the command's environment, which overrides `.env` */
+  /** The command's environment, which overrides `.env`. */
   readonly env: Environment
   readonly readFile: ReadFile
-  /** from --project-name or COMPOSE_PROJECT_NAME; defaults to the file's `name`, then to the folder's */
+  /** The name from --project-name or COMPOSE_PROJECT_NAME. It defaults to the file's `name`, then to the folder's. */
   readonly name?: string
   readonly profiles: ReadonlyArray<string>
-  /** false: `$` stays as it is */
+  /** If false, `$` stays as it is. */
   readonly interpolate?: boolean
-  /** keep networks, volumes, secrets and configs that no service uses */
+  /** Whether to keep networks, volumes, secrets and configs that no service uses. */
   readonly allResources?: boolean
-  /** false: env_files stay files */
+  /** If false, `env_file` is not read into `environment`. */
   readonly resolveEnvironment?: boolean
-  /** false: names, default network and implied dependencies are not filled in */
+  /** If false, names, the default network and implied dependencies are not filled in. */
   readonly normalise?: boolean
-  /** false: paths stay as they are written */
+  /** If false, paths stay as they are written. */
   readonly resolvePaths?: boolean
-  /** false: skip the consistency checks */
+  /** If false, the consistency checks are skipped. */
   readonly consistency?: boolean
-  /** only these, with what they depend on; their profiles become active */
+  /** Selects only these services and their dependencies, and activates their profiles. */
   readonly services?: ReadonlyArray<string>
-  /** the project is for a swarm, which has drivers for secrets */
+  /** Whether the project is loaded for a swarm, where secrets may have drivers. */
   readonly forSwarm?: boolean
 }
 
@@ -58,24 +58,27 @@ export interface ProjectInput {
 export interface LoadedModel {
   readonly name: string
   readonly root: MappingNode
-  /** with the project's own variables */
+  /** The environment, with the project's own variables. */
   readonly env: Environment
-  /** what secrets and configs take from variables */
+  /** The values that secrets and configs take from variables. */
   readonly variables: VariableValues
   readonly warnings: ReadonlyArray<string>
-  /** files that were read besides those that were given */
+  /** The files that were read besides the given ones. */
   readonly read: Array<string>
 }
 
 export interface LoadedProject extends Omit<LoadedModel, "name"> {
   readonly project: Project
-  /** where its relative paths begin */
+  /** The directory against which the project's relative paths are resolved. */
   readonly directory: string
-  /** all that the files declare, whatever is selected or active; env_file and label_file are not read */
+  /**
+   * Everything that the files declare, whether or not it is selected or active. Its env_file and label_file are not
+   * read.
+   */
   readonly whole: Project
-  /** services whose profiles are not active */
+  /** The services whose profiles are not active. */
   readonly disabled: ReadonlyMap<string, Service>
-  /** all profiles that services have */
+  /** All profiles that the services name. */
   readonly profiles: ReadonlyArray<string>
 }
 
@@ -143,7 +146,7 @@ const isActive = (service: Service, profiles: ReadonlyArray<string>): boolean =>
 const only = <T>(all: ReadonlyMap<string, T>, used: ReadonlySet<string>): ReadonlyMap<string, T> =>
   new Map([...all].filter(([key]) => used.has(key)))
 
-/** What no service uses is left out. */
+/** Removes the networks, volumes, secrets, configs and models that no service uses. */
 const withoutUnused = (project: Project): Project => {
   const services = [...project.services.values()].flatMap((service) => [service, ...(service.pre_start ?? [])])
   const sources = (pick: (service: Service) => ReadonlyArray<{ readonly source?: string }> | undefined) =>
@@ -199,7 +202,7 @@ const decodeProject = (root: MappingNode, name: string, input: ProjectInput, loa
   }
 }
 
-/** env_file and label_file become environment and labels. */
+/** Reads each service's env_file and label_file into its environment and labels. */
 const withFilesRead = (
   project: Project,
   root: MappingNode,
@@ -265,7 +268,7 @@ const withSelected = (decoded: Decoded, input: ProjectInput): Decoded => {
   return { ...decoded, project: { ...project, services: new Map(services) } }
 }
 
-/** The same for files that are not decoded. */
+/** Like `withSelected`, for a tree that is not decoded. */
 const withSelectedNodes = (root: MappingNode, names: ReadonlyArray<string>): MappingNode =>
   changeField(root, "services", (services) => {
     const missing = names.find((name) => !has(services, name))
@@ -276,7 +279,7 @@ const withSelectedNodes = (root: MappingNode, names: ReadonlyArray<string>): Map
     return mappingNode(services.at, only(fieldsOf(services), selected))
   })
 
-/** `scale` counts where there are replicas, too. */
+/** Copies `scale` to `deploy.replicas`, in services that have a `deploy` section. */
 const withReplicas = (decoded: Decoded): Decoded => {
   const services = [...decoded.project.services].map(([name, service]): [string, Service] => [
     name,

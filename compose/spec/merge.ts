@@ -8,7 +8,7 @@ export type MergeRule = (base: Node, over: Node, byKey: (base: MappingNode, over
 
 export const override: MergeRule = (_base, over) => over
 
-/** `{k: v}` as `[k=v]`, sorted; a text as a list of it. */
+/** Converts `{k: v}` to a sorted `[k=v]`, and a single value to a list of it. */
 const asList = (node: Node): ReadonlyArray<Node> => {
   if (node.kind === "sequence") return node.items
   if (node.kind === "scalar") return isNull(node) ? [] : [node]
@@ -28,7 +28,7 @@ export const hosts: MergeRule = (base, over) => {
   return sequenceNode(base.at, [...first, ...asList(over).filter((entry) => !known.has(goText(entry)))])
 }
 
-/** `[a, b]` as a mapping in which each has the same value. */
+/** Converts `[a, b]` to a mapping in which each name has the same value. */
 export const asMapping = (node: Node, value: (at: Node) => Node): MappingNode => {
   if (node.kind === "mapping") return node
   const fields = itemsOf(node).map((item): [string, Field] => [goText(item), { keyAt: item.at, node: value(item) }])
@@ -46,7 +46,7 @@ const namedBy =
 export const names = namedBy(nullOf)
 export const dependencies = namedBy(startedOf)
 
-/** `build: dir` is short for its context. */
+/** Expands `build: dir` to a mapping with that context. */
 const asBuild = (node: Node): MappingNode =>
   node.kind === "mapping" ? node : mappingNode(node.at, new Map([["context", { keyAt: node.at, node }]]))
 
@@ -59,7 +59,7 @@ export const logging: MergeRule = (base, over, byKey) => {
   return joins ? byKey(base, over) : over
 }
 
-/** Pools are told apart by their subnet. */
+/** Merges IPAM pools, which are identified by their subnet. */
 export const pools: MergeRule = (base, over, byKey) => {
   const merged: Array<Node> = []
   const subnet = (node: Node) => goText(child(node, "subnet") ?? scalarNode(node.at, ""))

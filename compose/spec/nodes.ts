@@ -2,7 +2,9 @@ import type { Document, Field, MappingNode, Node, Scalar, SequenceNode } from ".
 import type { Position, Source } from "../errors.ts"
 import { goText } from "../scalar-text.ts"
 
-/* Trees are values: every change makes a new one, in which each part keeps its place in the file it came from. */
+/*
+ * Trees are immutable: every change makes a new one, in which each node keeps its position in the file it came from.
+ */
 
 export const scalarNode = (at: Position, value: Scalar): Node => ({ kind: "scalar", at, value })
 

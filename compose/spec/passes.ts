@@ -45,7 +45,7 @@ export function mergeMappings(base: MappingNode, over: MappingNode, path: string
   return { ...base, fields }
 }
 
-/** Removes duplicates from lists that are sets. What stands in a list by mistake is left to the schema. */
+/** Removes duplicates from lists that are sets. Misplaced lists are left for the schema to report. */
 export const unique = (root: MappingNode): MappingNode =>
   pass(root, identities(), (identify, node, path) => {
     if (node.kind !== "sequence" || path.includes(".[].")) return node

@@ -6,7 +6,7 @@ import type { Notes } from "./canonical.ts"
 import { changeField, child, has, scalarNode, textOf } from "./nodes.ts"
 
 export interface Base {
-  /** absolute: where relative paths begin */
+  /** The absolute directory against which relative paths are resolved. */
   readonly directory: ClientPath
   readonly home: ClientPath | undefined
 }
@@ -41,7 +41,10 @@ export const unixPath = onText((given, base) => {
   return isWindowsAbsolute(path) && !isOnDrive(base.directory) ? path : absolutePath(base.directory, path)
 })
 
-/** Keeps what the file says. The paths of included and extended files are resolved more than once. */
+/**
+ * Resolves a host path, and remembers it as written. The first form is kept, because paths of included and extended
+ * files are resolved more than once.
+ */
 const hostPath: Resolve = (node, base, notes) =>
   node.kind === "scalar" ? { ...unixPath(node, base, notes), written: node.written ?? node.value } : node
 

@@ -40,15 +40,15 @@ export interface ReadContext {
   readonly interpolate: boolean
   readonly resolvePaths: boolean
   readonly warnings: Array<string>
-  /** every further file that was read, in order: included and extended ones, environment files */
+  /** Every further file that was read, in order: included and extended files, and environment files. */
   readonly read: Array<string>
 }
 
 interface Scope {
-  /** absolute: where relative paths of these files begin */
+  /** The absolute directory against which these files' relative paths are resolved. */
   readonly directory: string
   readonly env: Environment
-  /** absolute paths of the files that are being read, the outermost first */
+  /** The absolute paths of the files that are being read, outermost first. */
   readonly open: ReadonlyArray<string>
 }
 
@@ -65,7 +65,10 @@ const readText = (path: string, context: ReadContext, at: Node): SourceFile => {
 
 const parsedFiles = new WeakMap<SourceFile, ReturnType<typeof parseDocuments>>()
 
-/** A file is looked at twice: for the project's name, which variables may use, and for the rest. */
+/**
+ * Parses a file, with a cache. Each is read twice: once for the project's name, which variables may use, and once for
+ * the rest.
+ */
 export function parsedFile(file: SourceFile): ReturnType<typeof parseDocuments> {
   const parsed = parsedFiles.get(file) ?? parseDocuments(file, "spec")
   parsedFiles.set(file, parsed)
@@ -103,7 +106,7 @@ const canonicalised = (root: MappingNode, context: ReadContext): MappingNode => 
   const notes: Notes = { errors: [], warnings: context.warnings, lenient: !context.interpolate }
   const changed = canonical(root, notes)
   stopOnNotes(notes)
-  // Written out, entries may turn out to be the same: a range of ports and one of them.
+  // Once expanded, two entries may turn out to be the same, such as a range of ports and one of its ports.
   return unique(changed)
 }
 
@@ -149,7 +152,7 @@ const includeOf = (node: Node): Include => {
   }
 }
 
-/** Adds the variables of files below the environment. Later files win. */
+/** Adds the variables of env files to the environment, which takes precedence. Among the files, later ones win. */
 export const withEnvFiles = (
   env: Environment,
   files: ReadonlyArray<SourceFile>,
@@ -189,7 +192,7 @@ const includedEnvironment = (
 
 const sections = ["services", "jobs", "volumes", "networks", "secrets", "configs", "models"]
 
-/** Adds what another project has. As in Compose 5, what is there already overrides it. */
+/** Adds the objects of an included project. As in Compose 5, the including file overrides them. */
 const importInto = (root: MappingNode, included: Node): MappingNode => {
   const errors: Array<Note> = []
   let joined = root

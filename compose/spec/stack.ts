@@ -9,9 +9,15 @@ import type { LoadedProject } from "./load.ts"
 import { changeField, mapFields } from "./nodes.ts"
 import type { FileObject, Service } from "./types.ts"
 
-/* A project as a stack. The tables convert key by key; here is what depends on several keys. */
+/*
+ * Converts a project to a stack. The tables of keys convert key by key, and this file handles what depends on several
+ * keys.
+ */
 
-/** A stack has replicas and resources only under `deploy`, where they also win in a project. */
+/**
+ * Moves a service's `scale` and resource limits under `deploy`, the only place where a stack has them. Values that are
+ * already there win.
+ */
 function withDeploy(given: Service): Service {
   const { deploy, scale, cpus, mem_limit, mem_reservation, pids_limit } = given
   const limits = { ...defined<object>({ cpus, memory: mem_limit, pids: pids_limit }), ...deploy?.resources?.limits }

@@ -24,7 +24,7 @@ import {
 } from "./nodes.ts"
 import { mergeMappings, unique } from "./passes.ts"
 
-/** The same as in core/model/labels/values/init-step.ts. */
+/** The keys that a step inherits from its service, as in core/model/labels/values/init-step.ts. */
 const inherited = `profiles depends_on environment env_file working_dir volumes secrets configs extra_hosts dns dns_opt
   dns_search network_mode networks logging`.split(/\s+/)
 const inheritedWithImage = ["user", "platform", "pull_policy"]
@@ -81,7 +81,7 @@ function stepService(service: MappingNode, step: MappingNode, image: string): Ma
       )
     return keys.includes(key) && !(hasOwnNetwork && key.startsWith("network")) ? node : undefined
   })
-  // It must not answer to the service's aliases.
+  // The step must not get the service's network aliases.
   base = changeField(base, "networks", (all) =>
     all.kind === "mapping" ? mapFields(all, ({ at }) => scalarNode(at, null)) : all,
   )

@@ -5,7 +5,7 @@ import { parseVolume } from "../stack/volumes.ts"
 import { failureAt } from "./load-failure.ts"
 import { child, textOf } from "./nodes.ts"
 
-/** The identity of an item in a list. Of two with the same one the later stays, in the place of the first. */
+/** The identity of an item in a list. If two have the same, the later one replaces the earlier, at its position. */
 export type Identity = (item: Node, path: string) => string
 
 const field = (node: Node, key: string): string | undefined => {

@@ -84,10 +84,10 @@ export const float: Decoder<Float> = (cursor) => {
   return number.success === 0 ? undefined : new Float(shortest(number.success))
 }
 
-/** Bytes in decimal. */
+/** Decoder for a size, as bytes in decimal. It distinguishes 0 from missing. */
 const givenBytes: Decoder<string> = (cursor) => {
   const { node } = cursor
-  // A number with a fraction is no size, and passed over.
+  // A number with a fraction is not a size, and is ignored.
   if (isNull(node) || (node.kind === "scalar" && node.value instanceof Float)) return undefined
   const given = goText(node).toLowerCase()
   if (/^[+-]?\d+$/.test(given)) return String(BigInt(given.replace("+", "")))
@@ -126,7 +126,7 @@ export const lines: Decoder<Lines> = ({ node }) => {
   return items.length === 0 ? undefined : items
 }
 
-/** `k=v`, or `k` alone. */
+/** The entries of a mapping, or of a list of `k=v`. A name alone has the value null. */
 const pairs = (node: Node): ReadonlyArray<readonly [string, string | null]> => {
   if (node.kind === "mapping") {
     return [...fieldsOf(node)].map(([key, field]) => [key, isNull(field.node) ? null : goText(field.node)])
@@ -178,8 +178,8 @@ export const hosts: Decoder<Lines> = (cursor) => {
 }
 
 /**
- * A command line as go-shellwords splits it: quotes, backslashes, `$(...)` and backquotes kept as they are, no comments, and an end at the
- * first `;`, `&`, `|`, `<` or `>` that is not quoted.
+ * Splits a command line as go-shellwords does. It handles quotes and backslashes, keeps `$(...)` and backquotes as they
+ * are, knows no comments, and stops at the first `;`, `&`, `|`, `<` or `>` that is not quoted.
  */
 const shellWords = (line: string): ReadonlyArray<string> | undefined => {
   const found: Array<string> = []
@@ -212,7 +212,7 @@ const shellWords = (line: string): ReadonlyArray<string> | undefined => {
       substitution = true
     }
     if (";&|<>".includes(char) && !isOpen) {
-      // `2>file`: the number is no word.
+      // In `2>file`, the number is not a word.
       if (char === ">" && /^\d/.test(word ?? "")) word = undefined
       break
     }

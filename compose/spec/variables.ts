@@ -4,8 +4,8 @@ import { goText } from "../scalar-text.ts"
 import { changeField, child, mapFields, scalarNode, sequenceNode, textOf, withField, withoutField } from "./nodes.ts"
 
 /*
- * What a project takes from its environment by name. It is taken while that project's own files are read: an included one has variables
- * that nobody else has.
+ * Values that a project takes from its environment by name. They are taken while that project's own files are read,
+ * because an included project has variables of its own.
  */
 
 /** The key under which a secret or config keeps its variable's value. No file can have it. */

@@ -11,7 +11,10 @@ import type { Minor } from "../version.ts"
 import { resolveEnvironment } from "./environment.ts"
 import { mapping, mergeEntries } from "./merge.ts"
 
-/* Stack files to a stack. The tables decode and merge key by key; here is what depends on several keys. */
+/*
+ * Decodes stack files to a stack. The tables of keys decode and merge key by key, and this file handles what depends on
+ * several keys.
+ */
 
 /** An entry of a top-level section. */
 interface Entry extends Cursor {
@@ -39,7 +42,7 @@ function externalName(at: Entry, own: string | undefined): string {
   return old
 }
 
-/** Networks and volumes keep their `x-` keys only if they are external. */
+/** Decodes a network. Networks and volumes keep their `x-` keys only if they are external. */
 function decodeNetwork(at: Entry): NetworkConfig {
   const decoded = stackDecoder(network)(at) ?? {}
   if (!decoded.external) return decoded
@@ -88,7 +91,10 @@ export function decodeStack({ root }: Document, minor: Minor, load: LoadContext)
   }
 }
 
-/** A later file that merely names a service has its keyed lists made unique and sorted. */
+/**
+ * Merges two files' versions of a service. Even a later file that only names the service makes its keyed lists unique
+ * and sorted.
+ */
 function mergeService(base: ServiceConfig, over: ServiceConfig): ServiceConfig {
   const keyed = ["configs", "ports", "secrets", "volumes"].flatMap((key) => (key in base ? [[key, []]] : []))
   return service.attributes.stack?.merge?.(base, { ...Object.fromEntries(keyed), ...over }) ?? over

@@ -6,7 +6,10 @@ import type { Lookup } from "../interpolate/lookup.ts"
 
 type Variable = readonly [name: string, value: string]
 
-/** One line of an env_file: raw to its end; quotes, blanks at the end, # and $ mean nothing. */
+/**
+ * Parses one line of an env_file. The value is taken as it is: quotes, trailing spaces, # and $ have no special
+ * meaning.
+ */
 const variableOf = (line: string, lookup: Lookup): Result.Result<ReadonlyArray<Variable>, string> => {
   const trimmed = line.replace(/^[\s\u0085]+/u, "")
   if (trimmed === "" || trimmed.startsWith("#")) return Result.succeed([])

@@ -1,8 +1,8 @@
 import type { Extensions, OptionalTexts, Plain, Texts } from "../decoder.ts"
 
 /*
- * Several files, left to right, as Docker merges them: after each was loaded on its own. What a file leaves out and what
- * it sets to empty are the same by then, so that an empty value never overrides.
+ * Merges stack files from left to right as Docker does, after each was loaded on its own. By then an empty value is the
+ * same as an absent one, so it never overrides.
  */
 
 /** Merges two values of a field. If only one file has the field, its value is used. */
@@ -60,8 +60,8 @@ interface Logging {
 }
 
 /**
- * Options are joined when the drivers agree or one is silent. Joined to a base without options they are lost: that is
- * what Docker does.
+ * Merges `logging`. Options are joined if the drivers agree, or if one file names none. As in Docker, the later file's
+ * options are lost if the base has none.
  */
 export const mergeLogging = (base: Logging, over: Logging): Logging => {
   const joins = base.driver === over.driver || base.driver === undefined || over.driver === undefined

@@ -9,7 +9,10 @@ const hostIp = Symbol("host_ip")
 
 export const addressOfPort = (port: object): string | undefined => (hostIp in port ? String(port[hostIp]) : undefined)
 
-/** A port with an address is printed in the short form, so that a deploy of the output does not open it to all. */
+/**
+ * The short form of a port that has an address, or undefined for other ports. It is printed this way so that deploying
+ * the output does not open the port to all.
+ */
 export function printedPort(port: object & Partial<ShortPort>): string | undefined {
   const address = addressOfPort(port)
   if (address === undefined) return undefined
@@ -23,7 +26,7 @@ interface ShortPort {
   readonly protocol: string
 }
 
-/** Swarm publishes on every address of a node, whatever the file says. */
+/** Warns that Swarm publishes a port on every address of a node, whatever the file says. */
 const warnOfAddress = (cursor: Cursor, port: PortMapping): void => {
   const address = port.ip.includes(":") ? `[${port.ip}]` : port.ip
   const { published = 0, target, protocol } = port

@@ -151,7 +151,10 @@ export const hosts: Decoder<Lines> = ({ node }) => {
   return orNone(given.sort().flatMap(mappedHost))
 }
 
-/** Docker formats the values as texts, whatever they are: Go then says that a number is none. */
+/**
+ * Formats a value with Go's %s, as Docker does whatever its type. A number then becomes Go's error text, such as
+ * `%!s(int=1)`.
+ */
 const formattedAsText = (node: Node): string => {
   const text = textOf(node)
   if (node.kind !== "scalar") return text
@@ -159,14 +162,19 @@ const formattedAsText = (node: Node): string => {
   return typeof node.value === "number" || typeof node.value === "bigint" ? `%!s(int=${text})` : text
 }
 
-/** In a mapping the separator is the first colon, even if the name holds an equals sign. */
+/**
+ * Normalizes a host from the mapping form. The separator there is the first colon, even if the name has an equals sign.
+ */
 const mappedHost = (entry: string): ReadonlyArray<string> => {
   const cut = entry.indexOf(":")
   const ip = entry.slice(cut + 1)
   return [`${entry.slice(0, cut)}:${ip.length > 2 && ip.startsWith("[") && ip.endsWith("]") ? ip.slice(1, -1) : ip}`]
 }
 
-/** A single 0 is printed as `{}`, as Docker does. Names with capitals escape the schema and are checked here. */
+/**
+ * Decoder for a ulimit. As in Docker, a single 0 is printed as `{}`. The schema skips names with capitals, so their
+ * values are checked here.
+ */
 export const ulimit =
   <T>(bothLimits: Decoder<T>): Decoder<Whole | T | Record<string, never>> =>
   (cursor) => {

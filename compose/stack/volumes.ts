@@ -16,7 +16,10 @@ export interface ShortVolume {
 
 const isDrive = (buffer: string, next: string): boolean => next === ":" && /^\p{L}$/u.test(buffer)
 
-/** Splits at colons, but for the one after a single letter: that is a drive of Windows; and, if asked, those within `${...}`. */
+/**
+ * Splits a mount at its colons, except after a single letter, which is a Windows drive. With `variables`, colons within
+ * `${...}` are kept too.
+ */
 const sectionsOf = (spec: string, variables: boolean): ReadonlyArray<string> => {
   const sections: Array<string> = []
   let buffer = ""
@@ -37,7 +40,7 @@ const isFilePath = (source: string): boolean =>
 
 const propagations = ["shared", "slave", "private", "rshared", "rslave", "rprivate"]
 
-/** Unknown options (z, cached, RO) mean nothing; of contradicting ones the last counts. */
+/** Parses a mount's options. Unknown ones (z, cached, RO) are ignored, and the last of contradicting ones wins. */
 const withOptions = (options: string): Pick<ShortVolume, "read_only" | "bind" | "volume"> => {
   let readOnly = false
   let rest: Pick<ShortVolume, "bind" | "volume"> = {}
@@ -73,7 +76,9 @@ const expandHome = (cursor: Cursor, source: string): string => {
   return source
 }
 
-/** A bind's source becomes absolute: `~` is the home directory, what is relative starts at the working directory. */
+/**
+ * Makes a bind mount's source absolute. `~` is the home directory, and a relative path starts at the working directory.
+ */
 const withAbsoluteSource = (cursor: Cursor, volume: ShortVolume): ShortVolume => {
   if (volume.type !== "bind") return volume
   if (volume.source === undefined) {

@@ -15,7 +15,7 @@ const typeNames: ReadonlyMap<string, string> = new Map([
   ["array", "list"],
 ])
 
-/** The types that are named as wanted: of alternatives only those of the first. */
+/** The types that an error names as expected. If there are alternatives, those are only the first one's. */
 const expectedTypes = (schema: Schema): ReadonlyArray<string> =>
   [schema.type]
     .flat()

@@ -49,7 +49,10 @@ const sharingAdvice: Readonly<Record<string, string>> = {
   pid: `${separateTasks}. Run both programs in one container`,
 }
 
-/** `readFile` takes paths relative to the project. */
+/**
+ * Adds the container keys that the cluster can honour to a service's spec. `readFile` takes paths relative to the
+ * project.
+ */
 export function withContainerKeys(
   plain: ServiceSpec,
   keys: ServiceKeys,
@@ -88,7 +91,10 @@ export function withContainerKeys(
   return withContainerLabels(bound.spec, (labels) => containerLabel.written(labels, all), Object.keys(all).length > 0)
 }
 
-/** Without `isChanged` the spec stays as it is, with any such label that the user has written by hand. */
+/**
+ * Changes the labels of a service's containers. Without `isChanged` the spec stays as it is, including any such label
+ * that the user wrote by hand.
+ */
 export function withContainerLabels(
   spec: ServiceSpec,
   change: (labels: Labels | undefined) => Labels,
@@ -106,7 +112,7 @@ type Part = readonly [key: string, members: object, securityOption?: string]
 function* partsOf(keys: ServiceKeys, project: Project, readFile: ReadFile): Generator<Part> {
   const { service } = keys
   const membersFor = (part: Service): object => {
-    // These three are there for every container.
+    // `hostConfig` sets these three for every container, so they belong to no key.
     const always = { NetworkMode: undefined, RestartPolicy: undefined, PortBindings: undefined }
     return { ...hostConfig(project, part, []), ...always }
   }
@@ -120,7 +126,7 @@ function* partsOf(keys: ServiceKeys, project: Project, readFile: ReadFile): Gene
   if (service.domainname) yield ["domainname", { Domainname: service.domainname }]
   if (service.network_mode === "bridge") keys.drop("network_mode", "services use overlay networks. Remove the key")
   else if (service.network_mode) yield ["network_mode", { NetworkMode: service.network_mode }]
-  // One by one, so that no-new-privileges stays if another option is not allowed.
+  // Yield each option separately, so that no-new-privileges stays if another one is not allowed.
   for (const option of service.security_opt ?? []) {
     const complete = withProfile(option, readFile)
     if (Result.isFailure(complete)) keys.refuse("security_opt", complete.failure)
@@ -128,7 +134,10 @@ function* partsOf(keys: ServiceKeys, project: Project, readFile: ReadFile): Gene
   }
 }
 
-/** The engine takes a seccomp profile's text, and the nodes do not have the file. */
+/**
+ * Replaces a seccomp profile's path with its text, because the engine takes the text and the nodes do not have the
+ * file.
+ */
 function withProfile(option: string, readFile: ReadFile): Result.Result<string, string> {
   const path = seccompProfilePath(option)
   if (path === undefined) return Result.succeed(option)
@@ -138,7 +147,7 @@ function withProfile(option: string, readFile: ReadFile): Result.Result<string, 
 /** JSON without white space between its tokens. Parsing it would round the 64-bit numbers of a profile. */
 const compactJson = (text: string): string => text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, "$1")
 
-/** Two members can come from several keys. */
+/** Merges two sets of container keys. The two list members that can come from several keys are concatenated. */
 const merged = (a: ContainerKeys, b: ContainerKeys): ContainerKeys => ({
   ...a,
   ...b,
@@ -146,7 +155,10 @@ const merged = (a: ContainerKeys, b: ContainerKeys): ContainerKeys => ({
   ...(a.SecurityOpt && b.SecurityOpt && { SecurityOpt: [...a.SecurityOpt, ...b.SecurityOpt] }),
 })
 
-/** The engine also discards the ports of a container on the host's network or on none. */
+/**
+ * Removes a service's networks and ports. The engine also discards the ports of a container on the host's network or on
+ * none.
+ */
 const withoutNetworks = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
   TaskTemplate: defined<ServiceSpec["TaskTemplate"]>({ ...spec.TaskTemplate, Networks: undefined }),

@@ -53,7 +53,10 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
       others.push([spec, dependency])
     }
   }
-  /** Those that wait for a job, also through other jobs. A Set iterates over what is added meanwhile. */
+  /**
+   * A digest of the services that wait for a job, directly or through other jobs. A Set iterates over what is added
+   * meanwhile.
+   */
   const releaseOf = (job: ServiceSpec): string => {
     const members = new Set([job])
     for (const { Name } of members)
@@ -74,7 +77,7 @@ export function withRoles(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<Serv
   })
 }
 
-/** A service that others wait to complete. */
+/** Turns a service into a job, because others wait for it to complete. */
 function asJob(spec: ServiceSpec, release: string, needsHealthCheck: boolean): ServiceSpec {
   const { UpdateConfig: _, RollbackConfig: __, ...rest } = spec
   const { RestartPolicy, ContainerSpec } = spec.TaskTemplate

@@ -18,7 +18,10 @@ import { withContainerLabels } from "./container-keys.ts"
 import type { ServiceKeys } from "./service-keys.ts"
 import { managersLack, type StackTarget } from "./target.ts"
 
-/** `post_start`, `pre_stop`, and the steps of `pre_start` with `per_replica`: what the agent runs for each task. */
+/**
+ * Adds the hooks that the agent runs for each task: `post_start`, `pre_stop`, and the steps of `pre_start` with
+ * `per_replica`.
+ */
 export function withHooks(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   const { pre_start = [], post_start, pre_stop } = keys.service
   const present = hooksOf(keys.deployed?.TaskTemplate)
@@ -31,7 +34,7 @@ export function withHooks(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   return withContainerLabels(spec, (labels) => hooksLabel.written(labels, hooks), Object.keys(hooks).length > 0)
 }
 
-/** Undefined if there are none, or no node can run them. */
+/** Converts one key's hooks to steps. Returns undefined if there are none, or if no node can run them. */
 function keptSteps(
   keys: ServiceKeys,
   key: string,
@@ -62,8 +65,8 @@ function stepOf({ image, command, user, privileged, working_dir, environment }: 
 }
 
 /**
- * The other steps of `pre_start` run once for the whole service. Each becomes a job that waits for the one before it,
- * and the service waits for the last. Returns the jobs, and then the service.
+ * Makes jobs of the `pre_start` steps that run once for the whole service. Each waits for the one before it, and the
+ * service waits for the last. Returns the jobs, and then the service.
  */
 export function withInitJobs(
   spec: ServiceSpec,
@@ -118,7 +121,7 @@ function noteOwnVolumes(spec: ServiceSpec, keys: ServiceKeys): void {
 
 function initJob(spec: ServiceSpec, step: InitStep, Name: string): ServiceSpec {
   const { Labels = {}, TaskTemplate } = spec
-  // A step has no labels of its own.
+  // A step has no labels of its own, so it inherits the service's rollback label.
   const choice = rollbackChoiceOf(spec)
   const template = initStepSpec(TaskTemplate, step)
   const stack = { [namespaceLabel]: Labels[namespaceLabel] ?? "" }

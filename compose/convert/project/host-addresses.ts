@@ -12,7 +12,10 @@ export interface Bound {
   readonly HostAddresses?: ReadonlyArray<HostAddress>
 }
 
-/** `host_ip`. The routing mesh listens on all addresses, so such a port is published in host mode, on its task's node. */
+/**
+ * Applies `host_ip`. The routing mesh listens on all addresses, so such a port is published in host mode, on its task's
+ * node.
+ */
 export function bindPorts(spec: ServiceSpec, keys: ServiceKeys): Bound {
   const present = containerKeysOf(keys.deployed?.TaskTemplate).HostAddresses
   const HostAddresses = (keys.service.ports ?? []).flatMap((port) => {
@@ -51,7 +54,10 @@ function inHostMode(
   })
 }
 
-/** A replacement cannot start on its node while the old task holds the port. */
+/**
+ * Changes `start-first` to `stop-first`, because a replacement cannot start on its node while the old task holds the
+ * port.
+ */
 function stoppingFirst(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   let result = spec
   for (const config of ["UpdateConfig", "RollbackConfig"] as const)
@@ -61,7 +67,7 @@ function stoppingFirst(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   return result
 }
 
-/** One for each port of a range, as in the service's spec. */
+/** The host addresses of a port with `host_ip`: one for each port of a range, as in the service's spec. */
 function addressesOf({ host_ip = "", target = 0, published = "", protocol = "tcp" }: Port): ReadonlyArray<HostAddress> {
   if (host_ip === "" || parseAddress(host_ip)?.range() === "unspecified") return []
   const address = { HostIp: host_ip, TargetPort: Number(target), Protocol: protocol.toLowerCase() }
@@ -70,7 +76,7 @@ function addressesOf({ host_ip = "", target = 0, published = "", protocol = "tcp
   return Array.from({ length: to - from + 1 }, (_, i) => ({ ...address, PublishedPort: from + i }))
 }
 
-/** Only one task on a node can have a port of the host. */
+/** How many of a service's tasks run at once. Each needs its own node, because only one task can have a host's port. */
 function tasksAtOnce(spec: ServiceSpec): number {
   const mode = modeOf(spec)
   if (mode === "replicated-job") return jobSizeOf(spec).maxConcurrent

@@ -2,7 +2,7 @@ import type { Mount } from "../../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ServiceKeys } from "./service-keys.ts"
 
-/** The options of mounts that only projects have: `tmpfs.mode` and `bind.recursive`. */
+/** Adds the options of mounts that only projects have: `tmpfs.mode` and `bind.recursive`. */
 export function withMountOptions(spec: ServiceSpec, keys: ServiceKeys): ServiceSpec {
   const { ContainerSpec } = spec.TaskTemplate
   const Mounts = ContainerSpec?.Mounts?.map((mount): Mount => {

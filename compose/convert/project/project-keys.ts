@@ -66,7 +66,7 @@ export function withProjectKeys(
   return { services, ...remarks }
 }
 
-/** Keys that cannot mean on a cluster what they mean on one host. */
+/** Drops, refuses or adds a note about the keys that cannot mean on a cluster what they mean on one host. */
 function adviseOn(keys: ServiceKeys, spec: ServiceSpec): void {
   const { service, candidates } = keys
   const { timezone = "" } = service.triggers?.schedule?.[0] ?? {}

@@ -7,7 +7,10 @@ import type { ServiceKeys } from "./service-keys.ts"
  * do less, so it is dropped with a warning. Without the second it could do more, so the deploy is refused.
  */
 
-/** These lift a restriction, or name the engine's default. Any other option counts as a restriction. */
+/**
+ * Matches the security options that lift a restriction, or name the engine's default. Any other option counts as a
+ * restriction.
+ */
 const permittingOption =
   /^((seccomp|apparmor|systempaths)[=:]unconfined|(label[=:])?disable|no-new-privileges[=:]false|writable-cgroups([=:].*)?|seccomp[=:]builtin|apparmor[=:]docker-default)$/
 
@@ -37,7 +40,7 @@ const bridgeRestrictions: ReadonlyArray<readonly [option: string, value: RegExp,
   ["com.docker.network.bridge.enable_ip_masquerade", /^(false|f|0)$/i, "Set internal: true"],
 ]
 
-/** An overlay network stores those options, and ignores them. */
+/** Refuses the bridge options that restrict, because an overlay network would store them and ignore them. */
 export function checkNetworks(keys: ServiceKeys, { config }: ConvertContext): void {
   for (const name of config.services.get(keys.name)?.networks?.keys() ?? ["default"]) {
     const { driver = "overlay", driver_opts } = config.networks.get(name) ?? {}

@@ -14,7 +14,7 @@ export interface KeyRequest {
   readonly needs: ReadonlyArray<Need>
   /** Whether the deployed service has the key. */
   readonly isInEffect: boolean
-  /** How many nodes it takes; 1 by default. */
+  /** How many nodes must meet the needs, 1 by default. */
   readonly nodes?: number
   readonly isRestriction?: boolean
 }
@@ -50,7 +50,7 @@ export class ServiceKeys {
     return waits
   }
 
-  /** For a restriction that cannot be honoured. */
+  /** Refuses a key that restricts the service, and that cannot be honoured. */
   refuse(key: string, reason: string): void {
     this.#remarks.dropped.push({ service: this.name, key, reason, isRestriction: true })
   }
@@ -59,7 +59,7 @@ export class ServiceKeys {
     this.#remarks.dropped.push({ service: this.name, key, reason })
   }
 
-  /** `text` follows the service's name. */
+  /** Adds a note for the user. `text` is worded to follow the service's name. */
   note(text: string): void {
     this.#remarks.notes.push(`${this.name} ${text}`)
   }

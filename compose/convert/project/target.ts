@@ -20,12 +20,12 @@ export interface StackTarget {
 
 /** A key of a compose file that has no effect in this deploy. */
 export interface DroppedKey {
-  /** As in the file, without the stack's name. */
+  /** The service's name as in the file, without the stack's prefix. */
   readonly service: string
-  /** Such as `privileged` or `ports.host_ip`. */
+  /** The key's path, such as `privileged` or `ports.host_ip`. */
   readonly key: string
   readonly reason: string
-  /** The key restricts the service. With a target, that is an error instead. */
+  /** Set if the key restricts the service. With a target cluster, that is an error instead. */
   readonly isRestriction?: true
   /** What a node must have for the key to take effect, if a node can have that. */
   readonly needs?: ReadonlyArray<Need>
@@ -46,7 +46,7 @@ export function droppedText(dropped: ReadonlyArray<DroppedKey>): string {
     .join("")
 }
 
-/** Without a target: a node of this release, started without flags. */
+/** The node that is assumed without a target: one of this release, started without flags. */
 const ordinaryNode: TargetNode = {
   name: "node",
   offer: { features: offeredFeatures, allowed: [], runtimes: ["runc"], devices: [], gpus: [], addresses: [], cpus: 4 },
@@ -60,7 +60,7 @@ export function managersLack(target: StackTarget | undefined, feature: OfferedFe
   return `it needs a newer Drydock on ${older.map(({ name }) => name).join(", ")}`
 }
 
-/** The nodes that can run one service. They become fewer with each key that is kept, but never none. */
+/** The nodes that can run one service. Each key that is kept may narrow them down, but never to none. */
 export class Candidates {
   readonly #target: StackTarget | undefined
   readonly all: ReadonlyArray<TargetNode>
