@@ -168,7 +168,7 @@ describe("a project's keys in labels", () => {
     ])
   })
 
-  it("a service that is only built is refused with what to write", () => {
+  it("a service with a build but no image is refused, with advice on what to write", () => {
     const { said } = convert("build: .", {}, "")
     expect(said).toContain(`nodes do not build images. Use 'drydock deploy', or add "image: REGISTRY/web"`)
     expect(said).not.toContain("Ignoring")

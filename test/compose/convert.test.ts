@@ -150,7 +150,7 @@ describe("the image", () => {
     ["reg:5000/a/b:t", "reg:5000/a/b:t"],
     [`a@sha256:${"0".repeat(64)}`, `a@sha256:${"0".repeat(64)}`],
     ["a1".repeat(32), "a1".repeat(32)],
-  ])("%s is asked for as %s", (written, asked) => {
+  ])("%s is sent to the API as %s", (written, asked) => {
     expect(containerOf(web(`image: ${written}`)).Image).toBe(asked)
   })
 
@@ -170,7 +170,7 @@ describe("the image", () => {
 })
 
 describe("networks", () => {
-  it("are created when a service uses them; external ones must exist; the engine's own are taken as they are", () => {
+  it("are created when a service uses them; external ones must exist; the engine's own are left alone", () => {
     const text = `networks: {unused: , n: {driver_opts: {x: 1}, ipam: {config: [{subnet: 10.1.0.0/16}]}}, e: {external: {name: out}}, h: {external: true, name: host}}\n${web("image: a", "networks: {n: {aliases: [al]}, e: , h: }")}`
     const specs = convert(text)
     expect(specs.networks).toEqual([
@@ -220,7 +220,7 @@ describe("what cannot be deployed", () => {
     expect(refusal(web("image: a", line))).toBe(`service web: ${message}`)
   })
 
-  it("includes a secret whose file is not there", () => {
+  it("includes a secret whose file is missing", () => {
     expect(refusal(`secrets: {s: {file: s.txt}}\n${web("image: a")}`)).toBe(
       "open /work/s.txt: no such file or directory",
     )

@@ -63,11 +63,11 @@ describe.each(Object.entries(loaders))("%s", (_, load) => {
     for (const { message } of loaded.failure) expect(message).not.toMatch(/call stack|\[object |TypeError/)
   }
 
-  it("loads while it is whole", () => {
+  it("the file loads when it is undamaged", () => {
     expect(Result.isSuccess(load(whole))).toBe(true)
   })
 
-  it("loads or is refused with a message, however it is damaged", () => {
+  it("a damaged file loads or is refused with a message, whatever the damage", () => {
     fc.assert(fc.property(damaged(whole, fragments), loadsOrIsRefused), { numRuns: randomRuns(2_000) })
   })
 

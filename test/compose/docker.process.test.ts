@@ -68,7 +68,7 @@ const ours = (text: string) => {
 }
 
 describe.skipIf(!hasDocker)("docker stack config", () => {
-  it("prints the same of a broken file, or its complaint is among ours", () => {
+  it("for a broken file, docker prints the same config as we do, or one of our errors", () => {
     const options = { cwd: "/tmp", env: { PATH: process.env.PATH ?? "" }, encoding: "utf8" } as const
     fc.assert(
       fc.property(broken, (text) => {

@@ -60,7 +60,7 @@ function order(plan: ReadonlyArray<PlannedOperation>): ReadonlyArray<string> {
 }
 
 describe("the plan of compose up", () => {
-  it("makes everything, and starts each service once what it needs is ready", () => {
+  it("creates everything, and starts each service once its dependencies are ready", () => {
     const done = order(planUp(shop, empty, options))
     const at = (key: string) => done.indexOf(key)
     expect(done).toContain("network default")
@@ -87,11 +87,11 @@ describe("the plan of compose up", () => {
     expect(changesOf(planUp(project, state, options))).toEqual(isKept ? [] : ["create shop-web-1", "start shop-web-1"])
   })
 
-  it("touches nothing that is as the file says", () => {
+  it("leaves alone what already matches the file", () => {
     expect(changesOf(planUp(shop, everything, options))).toEqual([])
   })
 
-  it("stops who restarts with a service before that is made anew, and starts them after it", () => {
+  it("stops dependants with restart: true before their dependency is recreated, and starts them after it", () => {
     const both = projectOf(`
 services:
   web: { image: nginx, depends_on: { db: { condition: service_started, restart: true } } }
@@ -103,7 +103,7 @@ services:
     expect(done.filter((key) => !key.startsWith("network"))).toEqual(acts)
   })
 
-  it("makes a changed network anew while its containers are stopped", () => {
+  it("recreates a changed network while its containers are stopped", () => {
     const state = { ...everything, networks: network("old") }
     const done = order(planUp(shop, state, options))
     const at = (key: string) => done.indexOf(key)
@@ -200,7 +200,7 @@ services:
   })
 })
 
-it("compose down stops what needs others before them, and keeps volumes unless they are to go", () => {
+it("compose down stops dependants before their dependencies, and keeps volumes unless asked to remove them", () => {
   const done = order(planDown(shop, everything, { services: [], volumes: false }))
   expect(done.indexOf("stop shop-db-1")).toBeGreaterThan(done.indexOf("remove shop-web-1"))
   expect(done.at(-1)).toBe("network shop_default")

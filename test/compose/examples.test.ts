@@ -11,7 +11,7 @@ describe("the examples", () => {
     ["rolling-web", ["shop_cache", "shop_web"]],
     ["agents", ["shop_agent", "shop_tidy"]],
     ["batch", ["shop_dashboard", "shop_worker"]],
-  ])("%s deploys without a word", (name, services) => {
+  ])("%s deploys without a warning", (name, services) => {
     const loaded = load(example(name))
     expect(loaded.warnings).toEqual([])
     expect(ignoredText(loaded.ignored)).toBe("")

@@ -80,7 +80,7 @@ describe("text with a variable replaced in it", () => {
       "deploy.update_config.max_failure_ratio",
       'strconv.ParseFloat: parsing "val": invalid syntax',
     ],
-  ])("that is none is refused: %s", (line, path, why) => {
+  ])("is refused if it is not a valid number or boolean: %s", (line, path, why) => {
     expect(complaint(web("image: a", line), { env })).toBe(
       `error while interpolating services.web.${path}: failed to cast to expected type: ${why}`,
     )

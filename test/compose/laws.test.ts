@@ -171,7 +171,7 @@ const mutated = fc
   .map((edits) => edits.reduce((found, [at, cut, put]) => found.slice(0, at) + put + found.slice(at + cut), base))
 
 describe("a broken file", () => {
-  it("never makes the loader throw, and each error names a place in the file and has words", () => {
+  it("never makes the loader throw, and each error has a location in the file and a message", () => {
     fc.assert(
       fc.property(mutated, (broken) => {
         const lines = broken.split("\n").length
@@ -187,7 +187,7 @@ describe("a broken file", () => {
     )
   })
 
-  it("of any text at all is an answer, not a crash", () => {
+  it("of arbitrary text gives a result or an error, and never a crash", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 60 }), (anything) => {
         const result = tryLoad(anything)

@@ -27,7 +27,7 @@ describe("a line with very many variables", () => {
     expect(names(text)).toEqual(["A"])
   })
 
-  it("is refused if they are nested deeper than people do it", () => {
+  it("is refused if they are nested too deeply", () => {
     const nested = (depth: number) => `${"${A:-".repeat(depth)}b${"}".repeat(depth)}`
     expect(expanded(nested(50))).toEqual(Result.succeed("b"))
     expect(Result.isFailure(expanded(nested(20_000)))).toBe(true)

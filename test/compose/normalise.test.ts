@@ -22,7 +22,7 @@ describe("short ports", () => {
     expect(webOf(web("image: a", `ports: [${entry}]`)).ports).toEqual(ports)
   })
 
-  it("on one address warn that Swarm listens on all", () => {
+  it("with an IP address warn that Swarm listens on all addresses", () => {
     const text = web("image: a", "ports: ['127.0.0.1:8001:8001', '[::1]:8003:8003', '127.0.0.1::5000', '0.0.0.0:1:1']")
     expect(load(text).warnings).toEqual([
       "ignoring IP-address (127.0.0.1:8001:8001/tcp) service will listen on '0.0.0.0'",
@@ -151,7 +151,7 @@ describe("the environment of a service", () => {
 })
 
 describe("top-level objects", () => {
-  it("that are external get their name, with a word on the old way to give it", () => {
+  it("that are external get their name, with a warning about the deprecated external.name", () => {
     const { config, warnings } = load(
       "networks: {n: {external: {name: x}}, m: {external: true}}\nvolumes: {v: {external: {}}}\n",
     )

@@ -27,7 +27,7 @@ describe("a scalar of a compose file", () => {
     expect(environment(written)).toBe(read)
   })
 
-  it("that is a plain boolean is no value for a variable", () => {
+  it("that is a plain boolean is refused as a variable's value", () => {
     expect(complaint(web("image: a", "environment: {A: true}"))).toBe(
       "services.web.environment.A must be a string, number or null",
     )
@@ -64,7 +64,7 @@ describe("the parser", () => {
     expect(complaint(`${web("image: a")}---\na\n b\n: {`)).toBeUndefined()
   })
 
-  it("takes a byte order mark", () => {
+  it("accepts a byte order mark", () => {
     expect(webOf(`\ufeff${web("image: a")}`).image).toBe("a")
   })
 
@@ -90,7 +90,7 @@ describe("the parser", () => {
 })
 
 describe("an error", () => {
-  it("names file, line and column and holds Docker's sentence and the line", () => {
+  it("names the file, line and column, and shows Docker's message and the source line", () => {
     const [error] = errorsOf(web("image: a", "deploy:", "  replicas: two"))
     if (error === undefined) throw new Error("no error")
     expect(renderError(error)).toBe(

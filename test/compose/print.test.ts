@@ -45,7 +45,7 @@ describe("stack config", () => {
     )
   })
 
-  it("prints a stack of nothing", () => {
+  it("prints an empty stack", () => {
     expect(printed("version: '3'\n")).toBe('version: "3.13"\nservices: {}\n')
   })
 

@@ -60,7 +60,7 @@ const sampleOf = (key: string): string => {
   return /^(cpu_|pids|oom)/.test(key) ? "5" : "some"
 }
 
-describe("the table of keys tells the truth of compose up", () => {
+describe("the table of keys matches what compose up does", () => {
   const keys = supportTable().flatMap(({ key, compose }) => {
     const name = /^services\.\*\.([a-z_]+)$/.exec(key)?.[1]
     return name === undefined || compose === "refused" || others.test(name) ? [] : [[name, compose] as const]

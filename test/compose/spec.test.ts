@@ -67,7 +67,7 @@ describe("a variable", () => {
     expect(webOf(web(`hostname: "x${text}"`), { env })?.hostname).toBe(`x${value}`)
   })
 
-  it("that is not set is mentioned once, and one that must be is an error", () => {
+  it("that is unset gets one warning, or an error if it is required", () => {
     expect(load(web("hostname: $A", "user: $A")).warnings).toEqual([
       'The "A" variable is not set. Defaulting to a blank string.',
     ])
@@ -79,7 +79,7 @@ describe("a variable", () => {
 })
 
 describe("several files", () => {
-  it("are joined: mappings by key, lists made of both, once each, the rest replaced", () => {
+  it("are merged: mappings by key, lists joined without duplicates, and other values replaced", () => {
     const service = webOf([
       web(
         "ports: ['80:80', '81:81']",
@@ -123,7 +123,7 @@ describe("several files", () => {
 describe("extends", () => {
   const disk = { "/shop/base/b.yaml": "services:\n  base:\n    image: x\n    volumes: [./d:/d]\n    labels: {a: 1}\n" }
 
-  it("starts from a service of another file, whose paths are its own", () => {
+  it("starts from a service of another file, whose paths are relative to that file", () => {
     const text = "services:\n  web:\n    extends: {file: base/b.yaml, service: base}\n    labels: {b: 2}\n"
     expect(webOf(text, { disk })).toMatchObject({ image: "x", volumes: [{ source: "/shop/base/d" }] })
     expect([...(webOf(text, { disk })?.labels ?? [])]).toEqual([
@@ -132,7 +132,7 @@ describe("extends", () => {
     ])
   })
 
-  it("refuses circles and services that are not there", () => {
+  it("refuses cycles and missing services", () => {
     expect(complaint("services:\n  a: {extends: b}\n  b: {extends: a}\n")).toMatch(/^Circular reference:/)
     expect(complaint("services:\n  a: {extends: nope}\n")).toBe(
       'cannot extend service "a" in compose.yaml: service "nope" not found',
@@ -167,12 +167,12 @@ describe("include", () => {
     expect(project.services.get("db")?.image).toBe("pg:16")
   })
 
-  it("refuses circles", () => {
+  it("refuses cycles", () => {
     const circle = { "/shop/a.yaml": "include: [/shop/compose.yaml]\n" }
     expect(complaint("include: [a.yaml]\n", { disk: circle })).toMatch(/^include cycle detected:/)
   })
 
-  it("gives secrets and configs the value that a variable has there", () => {
+  it("gives secrets and configs the value that their variable has in the included project", () => {
     const text = "services: {db: {image: a, secrets: [s], configs: [c]}}\nsecrets: {s: {environment: V}}\n"
     const inner = { ...disk, "/shop/db/compose.yaml": `${text}configs: {c: {environment: V}}\n` }
     expect([...load("include: [db/compose.yaml]\n", { disk: inner }).variables]).toEqual([
@@ -205,7 +205,7 @@ describe("the name of a project", () => {
     expect(load(line + web(), given).project.name).toBe(expected)
   })
 
-  it("may not be anything", () => {
+  it("is refused if it is invalid", () => {
     expect(complaint(web(), { name: "My Shop" })).toMatch(/^invalid project name "My Shop": must consist only of/)
   })
 })
@@ -231,12 +231,12 @@ describe("a project", () => {
     expect(complaint(web(line))).toContain(message)
   })
 
-  it("tells in which of several files a mistake is", () => {
+  it("names the file that has a mistake, among several", () => {
     const loaded = tryLoad([web(), web("user: a", "bogus: 1")])
     expect(Result.isFailure(loaded) && loaded.failure[0]?.location).toMatchObject({ file: "more1.yaml", line: 5 })
   })
 
-  it("takes variables from env_files, under its own", () => {
+  it("takes variables from env_files, and its own take precedence", () => {
     const disk = { "/shop/a.env": "A=1\nexport B='x y' # no\nC=\"${A}-$HOME\"\nD\n" }
     const env = { HOME: "/h", D: "own" }
     expect([

@@ -71,7 +71,7 @@ describe("the table of keys", () => {
     })
 
   it.each(["pull_policy: always", "cpu_count: 5", "cpu_rt_period: 5", "ports: [{target: 80, app_protocol: http}]"])(
-    "tells the truth of the Compose Specification's %s: a stack says that it ignores it",
+    "matches what a stack does with the Compose Specification's %s: it reports the key as ignored",
     (line) => {
       const loaded = Result.getOrThrow(tryProject(line))
       const key = /app_protocol/.exec(line)?.[0] ?? line.split(":")[0] ?? ""

@@ -69,7 +69,7 @@ describe("the schema", () => {
 describe("a forbidden property", () => {
   const text = web("extends: other", "cpuset: '0'", "unknown: 1")
 
-  it("comes before every other error and is worded by the command", () => {
+  it("comes before every other error, with a message that depends on the command", () => {
     const errors = errorsOf(text)
     expect(errors.map((error) => error.kind)).toEqual(["forbidden", "forbidden", "schema"])
     expect(renderErrors(errors, "config")).toContain("Configuration contains forbidden properties")

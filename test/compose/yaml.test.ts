@@ -43,7 +43,7 @@ describe("YAML that cannot be read", () => {
     expect(complaint(text)).toBe("yaml: exceeded max depth of 500")
   })
 
-  it("that names aliases of aliases without end is refused before it has grown", () => {
+  it("with endlessly nested aliases is refused before it has grown", () => {
     const levels = Array.from(
       { length: 30 },
       (_, i) => `x-${i}: &l${i} [${Array(10).fill(i === 0 ? "x" : `*l${i - 1}`)}]`,
@@ -69,7 +69,7 @@ describe("a mistake is explained:", () => {
     expect(renderErrors(errorsOf(text))).toContain(hint)
   })
 
-  it("all of a file at once, in the order of their places, with Docker's choice among them", () => {
+  it("all of a file's errors are shown at once, sorted by position, including the one that Docker shows", () => {
     const text =
       "services:\n  web:\n    cpuset: '0'\n    hostname: ${A:?no}\n    imagee: x\n    deploy:\n      replicas: two\n"
     expect(renderErrors(errorsOf(text)).match(/stack\.yml:\d+/g)).toEqual([

@@ -16,7 +16,7 @@ describe("seeded randomness", () => {
     expect(draw("a")).not.toEqual(draw("b"))
   })
 
-  it("keeps every value within what was asked for", () => {
+  it("keeps every value within the requested range", () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 1000 }), (seed, n) => {
         const random = new Random(seed)
@@ -72,7 +72,7 @@ describe("instants", () => {
     fc.assert(fc.property(fc.integer({ min: 0, max: 4e12 }), (at) => fromRfc3339(toRfc3339(at)) === at))
   })
 
-  it("tell the earlier of two wishes to be woken", () => {
+  it("give the earlier of two wake times", () => {
     expect(earliest(undefined, 5)).toBe(5)
     expect(earliest(3, undefined)).toBe(3)
     expect(earliest(3, 5)).toBe(3)
@@ -80,7 +80,7 @@ describe("instants", () => {
 })
 
 describe("task states", () => {
-  it("stand in Swarm's order", () => {
+  it("are in Swarm's order", () => {
     expect(taskStates.map(stateRank)).toEqual(taskStates.map((_, i) => i))
     expect(isAtMost("ready", "running")).toBe(true)
     expect(isTerminal("running")).toBe(false)
@@ -89,7 +89,7 @@ describe("task states", () => {
 })
 
 describe("errors of the control API", () => {
-  it("keep their gRPC dressing and get the status that Docker gives them", () => {
+  it("keep their gRPC prefix and get the status that Docker gives them", () => {
     expect(rpcError("Unknown", "update out of sequence")).toMatchObject({
       status: 500,
       message: "rpc error: code = Unknown desc = update out of sequence",

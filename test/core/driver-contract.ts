@@ -70,7 +70,7 @@ export function driverContract(name: string, make: MakeDriver): void {
       expect(parrot.seen).toEqual(["a", "b", "saved 1", "saved 2"])
     })
 
-    it("wakes the machine at the instant it wished last, once, and not before", async () => {
+    it("wakes the machine once, at the time that it last asked for, and not before", async () => {
       const parrot = new Parrot()
       const driver = make(parrot)
       driver.input({ type: "say", word: "a" })

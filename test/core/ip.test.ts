@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { addressOfMac, macOf, withoutPrefix } from "../../core/ip.ts"
 
-test("a container's MAC address tells its IPv4 address, and no other MAC address does", () => {
+test("a container's MAC address maps back to its IPv4 address, and other MAC addresses map to none", () => {
   fc.assert(
     fc.property(fc.ipV4(), fc.integer({ min: 0, max: 32 }), (address, prefix) => {
       expect(withoutPrefix(`${address}/${prefix}`)).toBe(address)

@@ -6,7 +6,7 @@ import { drydockVersion } from "../../core/version.ts"
 const stored = (value: object) => new TextEncoder().encode(JSON.stringify(value))
 const meta = { Version: { Index: 3 }, CreatedAt: "", UpdatedAt: "" }
 
-it("reads what 0.1.0 called otherwise: answers to requests, and who wants to join", () => {
+it("reads the names that 0.1.0 used for answers to requests and for join IDs", () => {
   const changes = [
     { op: "put", table: "answers", object: { ID: "r1", Body: { Wish: "kept" }, ...meta } },
     { op: "delete", table: "answers", id: "r0" },
@@ -30,6 +30,6 @@ it.each([
   { format: 1, changes: [{ op: "put", table: "nodes" }] },
   { changes: [] },
   5,
-])("takes nothing for a change that is none: %j", (value) => {
+])("refuses data that is not a change: %j", (value) => {
   expect(() => decodeChangeSet(stored(Object(value)))).toThrow("not a change")
 })

@@ -3,7 +3,7 @@ import { expect, test } from "vitest"
 import { encodeAuth, paddedAuth } from "../../core/registry-auth.ts"
 import { decodeAuth } from "../cli/helper.ts"
 
-test("engines read the passwords of every length, whatever is in them", () => {
+test("engines can read passwords of any length and content", () => {
   fc.assert(
     fc.property(fc.string({ unit: "binary", maxLength: 40 }), (password) => {
       expect(decodeAuth(encodeAuth({ username: "ann", password }))).toEqual({ username: "ann", password })
@@ -12,7 +12,7 @@ test("engines read the passwords of every length, whatever is in them", () => {
   )
 })
 
-test("a header in another of base64's ways becomes one that engines read", () => {
+test("a header in another variant of base64 is converted to the one that engines read", () => {
   fc.assert(
     fc.property(fc.string({ unit: "binary", maxLength: 40 }), (password) => {
       const text = Buffer.from(JSON.stringify({ password }))

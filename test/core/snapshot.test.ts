@@ -44,7 +44,7 @@ describe("a snapshot of the store", () => {
     )
   })
 
-  it("made in portions is of the moment when it was begun, whatever is written meanwhile", () => {
+  it("made in portions has the state from when it was begun, whatever is written meanwhile", () => {
     fc.assert(
       fc.property(changes, changes, fc.integer({ min: 1, max: 300_000 }), (before, meanwhile, portion) => {
         const store = storeOf(...before)

@@ -45,7 +45,7 @@ describe("a transaction", () => {
     expect(tx.changeSet().map((c) => c.table)).toEqual(["tasks"])
   })
 
-  it("changes nothing when what it made it also deleted", () => {
+  it("changes nothing if it deletes what it has created", () => {
     const tx = withService().begin(at)
     tx.create("tasks", taskDraft("t1"))
     tx.delete("tasks", "t1")
@@ -62,7 +62,7 @@ describe("a transaction", () => {
     ])
   })
 
-  it("refuses to create what is there and to update what is not, as broken invariants", () => {
+  it("treats creating an existing object, or updating a missing one, as a broken invariant", () => {
     const store = withService()
     const tx = store.begin(at)
     expect(() => tx.create("services", serviceDraft("s1"))).toThrow(InvariantViolation)

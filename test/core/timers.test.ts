@@ -21,7 +21,7 @@ test("items come out by their instant, and those of one instant in the order in 
   )
 })
 
-test("timers come when they were last set to, once, and never when they were deleted", () => {
+test("timers fire once, at the time that they were last set to, and never after they were deleted", () => {
   const deed = fc.record({ name: fc.constantFrom("a", "b", "c"), in: fc.option(fc.integer({ min: 1, max: 15 })) })
   fc.assert(
     fc.property(fc.array(fc.record({ deed, pass: fc.nat(4) })), (history) => {

@@ -42,7 +42,7 @@ const mistakes: Readonly<Record<string, (raft: Raft) => unknown>> = {
   "a limit of nothing": (raft) => raft.setCompaction({ snapshotInterval_entries: 0, tail_entries: 0 }),
 }
 
-describe("a member that found itself in a state that must never be", () => {
+describe("a member with a broken invariant", () => {
   for (const [what, violate] of Object.entries(breaks)) {
     it.each(Object.keys(calls))(`after ${what} takes no more calls: %s`, (name) => {
       const g = new Group({ size: 3 })
@@ -64,14 +64,14 @@ describe("a member that found itself in a state that must never be", () => {
     expect(g.propose(1, "x")).toMatchObject({ accepted: true })
   })
 
-  it("is not one that refused a call", () => {
+  it("is not one that only refused a call", () => {
     const g = new Group({ size: 3 })
     const { raft } = g.seat(1)
     for (const call of Object.values(calls)) for (let i = 0; i < 2; i++) expect(() => call(raft)).not.toThrow()
   })
 })
 
-it("A member does not start with options that it could not live with", () => {
+it("a member refuses to start with invalid options", () => {
   const start = (options: Partial<RaftOptions>) =>
     new Raft({ id: 1, voters: [1], random: Math.random, now: 0, restored: new MemoryLogStorage().load(), ...options })
   const bad: ReadonlyArray<Partial<RaftOptions>> = [

@@ -46,7 +46,7 @@ it("long and short ranges, wherever they begin, have the checksum that the speci
   )
 })
 
-it("a range in the middle of a larger buffer is read in its place", () => {
+it("a range in the middle of a larger buffer is hashed at its offset", () => {
   const outer = Uint8Array.from({ length: 900 }, (_, i) => i * 7)
   const inner = new Uint8Array(outer.buffer, 123, 600)
   expect(xxh32(inner, 1, 500)).toBe(slowly(outer.slice(124, 623)))

@@ -46,7 +46,7 @@ describe("§5.3 the consistency check", () => {
     expect(group.status(2)).toMatchObject({ commit: 11, delivered: 11 })
   })
 
-  it("a leader finds where two logs part in one rejection per term, not one per entry", () => {
+  it("a leader finds where two logs diverge with one rejection per term, not one per entry", () => {
     const ours = [...Array(50).fill(1), ...Array(50).fill(4)]
     const theirs = [...Array(50).fill(1), ...Array(80).fill(2), ...Array(80).fill(3)]
     const group = new Group({ size: 3, restored: { 1: withLog(...ours), 2: withLog(...theirs), 3: withLog(...ours) } })
@@ -59,7 +59,7 @@ describe("§5.3 the consistency check", () => {
     expect(rejections).toBeLessThanOrEqual(3)
   })
 
-  it("an append that comes late or again takes nothing away", () => {
+  it("a late or repeated append removes no entries", () => {
     const group = new Group({ size: 3 })
     const append = { type: "append" as const, term: 1, prevIndex: 0, prevTerm: 0, commit: 0 }
     group.receive(2, 1, { ...append, entries: logOf(1, 1, 1) })

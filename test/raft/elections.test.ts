@@ -18,7 +18,7 @@ describe("§5.1 terms", () => {
     }
   })
 
-  it("who asks in an old term is answered with the new one, and steps back", () => {
+  it("a member that sends a request of an old term is told the new one, and steps down", () => {
     const group = new Group({ size: 3 })
     group.elect(1)
     group.elect(2, among(2, 3))
@@ -43,7 +43,7 @@ describe("§5.2 leader election", () => {
     expect(new Group({ size: 3 }).status(1)).toMatchObject({ role: "follower", term: 0, leader: 0 })
   })
 
-  it("a follower that hears of no leader stands for election after a random time in the range, not before", () => {
+  it("a follower without a leader starts an election after a random time in the range, not before", () => {
     for (const [random, at] of [
       [0, 1600],
       [0.5, 1900],
@@ -57,7 +57,7 @@ describe("§5.2 leader election", () => {
     }
   })
 
-  it("a follower that hears its leader waits again", () => {
+  it("a follower that hears from its leader resets its election timer", () => {
     const group = new Group({ size: 3 })
     group.elect(1)
     group.now += 400
@@ -65,7 +65,7 @@ describe("§5.2 leader election", () => {
     expect(group.seat(2).raft.nextWake()).toBe(group.now + 900)
   })
 
-  it("a leader tells its followers every heartbeat interval that it lives", () => {
+  it("a leader sends its followers a heartbeat in every interval", () => {
     const group = new Group({ size: 3 })
     group.elect(1)
     const start = group.seat(1).raft.nextWake() ?? 0
@@ -81,7 +81,7 @@ describe("§5.2 leader election", () => {
     expect(raft.step(group.now + 149, { type: "wake" })).toEqual([])
   })
 
-  it("a leader that steps down waits a whole timeout before it stands again", () => {
+  it("a leader that steps down waits a whole timeout before it campaigns again", () => {
     const group = new Group({ size: 3 })
     group.elect(1)
     for (let i = 0; i < 20; i++) group.wake(1)
@@ -90,7 +90,7 @@ describe("§5.2 leader election", () => {
     expect(group.seat(1).raft.nextWake()).toBe(group.now + 900)
   })
 
-  it("says so when its role, its term or the leader it knows has changed, and only then", () => {
+  it("a member reports each change of its role, term or leader, and nothing else", () => {
     const group = new Group({ size: 3 })
     const { raft } = group.seat(3)
     const roles = (message: Message) => {
@@ -134,7 +134,7 @@ describe("§5.2 leader election", () => {
     expect(group.status(1).role).toBe("candidate")
   })
 
-  it("the first answer of a member stands", () => {
+  it("only a member's first answer counts", () => {
     const group = new Group({ size: 5 })
     group.wake(1)
     for (const [from, granted] of [
@@ -147,7 +147,7 @@ describe("§5.2 leader election", () => {
     expect(group.status(1).role).toBe("leader")
   })
 
-  it("a vote of somebody who is no voter does not count", () => {
+  it("a vote from a member that is not a voter does not count", () => {
     const group = new Group({ size: 3 })
     group.wake(1)
     group.receive(9, 1, { type: "vote-reply", term: 1, granted: true })
@@ -165,7 +165,7 @@ describe("§5.2 leader election", () => {
     expect(ask(1)).toMatchObject({ granted: true })
   })
 
-  it("a member that gives its vote waits for what becomes of it; one that refuses does not", () => {
+  it("granting a vote resets the election timer, and refusing one does not", () => {
     const group = new Group({ size: 3 })
     group.now = 500
     group.receive(1, 3, { type: "vote", term: 1, lastIndex: 0, lastTerm: 0, transfer: false })
@@ -221,7 +221,7 @@ describe("§5.2 leader election", () => {
     )
   })
 
-  it("a candidate that cannot win does not put off the elections of those who can", () => {
+  it("a candidate that cannot win does not delay the elections of those that can", () => {
     const group = new Group({ size: 3, restored: { 2: withLog(1) } })
     const before = group.seat(2).raft.nextWake()
     group.now = 300
@@ -258,7 +258,7 @@ describe("§5.2 leader election", () => {
   })
 })
 
-describe("figure 2: durable before told", () => {
+describe("figure 2: state is durable before it is sent", () => {
   it("a vote is answered only when it is on disk", () => {
     const group = new Group({ size: 3 })
     group.fastDisks = false
@@ -298,7 +298,7 @@ describe("figure 2: durable before told", () => {
     expect(group.take({ type: "vote" })).toEqual([])
   })
 
-  it("saved for a ticket that was never given is a broken invariant", () => {
+  it("confirming a ticket that was never issued is a broken invariant", () => {
     const raft = new Raft({ id: 1, voters: [1], random: () => 0.5, now: 0, restored, behaviour })
     expect(() => raft.step(0, { type: "saved", ticket: 1 })).toThrow("never asked for")
   })

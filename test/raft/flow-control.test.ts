@@ -34,7 +34,7 @@ describe("flow control", () => {
     expect(group.status(1).progress[0]).toMatchObject({ match: 11, next: 12, inflight: 0 })
   })
 
-  it("an append carries at most so many bytes, but at least one entry", () => {
+  it("an append stays within the limit on bytes, but has at least one entry", () => {
     const group = new Group({ size: 3, limits: { append_bytes_max: 100 } })
     group.elect(1, among(1, 2))
     for (const size of [20, 20, 20, 300, 10]) group.propose(1, "x".repeat(size))

@@ -47,7 +47,7 @@ describe("forwarded proposals", () => {
     expect(texts(g, 1)).toEqual(["", "x"])
   })
 
-  it("that are unanswered when the leader changes are unknown, and a late one is not heard", () => {
+  it("that are unanswered when the leader changes are unknown, and a late reply is ignored", () => {
     const g = group()
     g.elect(1)
     forward(g, 2, "a")

@@ -23,8 +23,8 @@ function hang(g: Group, id: number): void {
   saves.push = () => 0
 }
 
-describe("a leader whose disk answers nothing", () => {
-  it("hands over to one that has everything, though clients go on writing, and takes no more of them", () => {
+describe("a leader whose disk hangs", () => {
+  it("hands over to an up-to-date member while clients keep writing, and accepts no more proposals", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     hang(g, 1)
@@ -39,7 +39,7 @@ describe("a leader whose disk answers nothing", () => {
     expect(g.propose(leader, "y")).toMatchObject({ accepted: true })
   })
 
-  it("is not one that said of an earlier save after a later one that it is durable", () => {
+  it("is not suspected just because an earlier save was confirmed after a later one", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     g.step(1, { type: "saved", ticket: 1 })
@@ -81,7 +81,7 @@ describe("a leader whose disk answers nothing", () => {
     expect(g.status(1)).toMatchObject({ role: "leader", term: 1, commit: 3, diskRefuses: false })
   })
 
-  it("goes on while the disk is slow, and answers", () => {
+  it("keeps leading while its disk is slow but still responds", () => {
     const g = new Group({ size: 1, behaviour })
     g.elect(1)
     g.fastDisks = false
@@ -94,7 +94,7 @@ describe("a leader whose disk answers nothing", () => {
   })
 })
 
-describe("a follower whose disk answers nothing", () => {
+describe("a follower whose disk hangs", () => {
   it("does not stand for election: nobody could get its vote, and its terms would depose others later", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)

@@ -23,7 +23,7 @@ function ask(raft: Raft, context: string): number {
   return requestIn(read.outputs)
 }
 
-it("a late answer to a read of a former life answers no read of this one, whichever drew the larger numbers", () => {
+it("a late reply to a read from before a restart answers no new read, whichever process drew the larger numbers", () => {
   for (const [former, present] of [
     [0.9, 0.1],
     [0.1, 0.9],

@@ -24,7 +24,7 @@ const deed: fc.Arbitrary<Deed> = fc.oneof(
 )
 
 describe("the log", () => {
-  it("calls durable only what a disk that carries out its saves in order really holds", () => {
+  it("counts as durable only what a disk that completes its saves in order really holds", () => {
     fc.assert(
       fc.property(fc.array(deed, { maxLength: 60, size: "max" }), (deeds) => {
         const log = logWith([])
@@ -100,7 +100,7 @@ describe("the log", () => {
     expect(() => logWith(logOf(1), 2)).toThrow("ends before what was committed")
   })
 
-  it("hands out nothing that the state machine kept from before", () => {
+  it("does not deliver entries that the state machine has already applied and kept", () => {
     const log = logWith(logOf(1, 1, 2), 1, 2)
     expect([log.commit, log.deliverable]).toEqual([2, false])
     log.commitTo(3)

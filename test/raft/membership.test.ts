@@ -83,7 +83,7 @@ describe("changes of a configuration", () => {
     )
   })
 
-  it("travel as bytes", () => {
+  it("survive encoding and decoding", () => {
     const configuration = new Configuration({
       voters: [3, 1],
       outgoing: [1, 2],
@@ -124,7 +124,7 @@ describe("§6 cluster membership changes", () => {
     expect(g.seat(3).raft.nextWake()).toBeUndefined()
   })
 
-  it("who joins is a learner until it has caught up, and then becomes a voter by itself", () => {
+  it("a joining member is a learner until it has caught up, and then becomes a voter by itself", () => {
     const g = new Group({ size: 1, spares: 1, limits: { promotionLag_entries: 0 } })
     g.elect(1)
     for (let i = 0; i < 5; i++) g.propose(1, "x")
@@ -177,7 +177,7 @@ describe("§6 cluster membership changes", () => {
     expect(g.change(2, { type: "remove", id: 5 })).toMatchObject({ error: "not leader", leader: 1 })
   })
 
-  it("a change that the next leader does not have is taken back", () => {
+  it("a change that the next leader does not have is reverted", () => {
     const g = new Group({ size: 3, spares: 1 })
     g.elect(1)
     g.change(1, { type: "add-voter", id: 4 })
@@ -201,7 +201,7 @@ describe("§6 cluster membership changes", () => {
     expect(g.propose(3, "a")).toMatchObject({ error: "stopped" })
   })
 
-  it("a removed member that missed it is told when it asks for votes, by anybody who knows", () => {
+  it("a member that missed its removal is told when it asks for votes, by any member that knows", () => {
     const g = new Group({ size: 3 })
     g.elect(1)
     g.change(1, { type: "remove", id: 3 })
@@ -227,7 +227,7 @@ describe("§6 cluster membership changes", () => {
     expect(g.status(next ?? 0)).toMatchObject({ voters: [2, 3], commit: 4 })
   })
 
-  it("a leader that counted itself out commits without itself: its own disk does not count", () => {
+  it("a leader that removed itself does not count its own disk towards a commit", () => {
     const g = new Group({ size: 3 })
     g.elect(1)
     g.change(1, { type: "remove", id: 1 })
@@ -244,7 +244,7 @@ describe("§6 cluster membership changes", () => {
     expect([2, 3]).toContain(g.status(1).leader)
   })
 
-  it("a member whose own removal is not committed may stand: nobody else has the entry", () => {
+  it("a member whose own removal is not committed may campaign, because nobody else has the entry", () => {
     const g = new Group({ size: 2 })
     g.elect(1)
     g.change(1, { type: "remove", id: 1 })
@@ -273,7 +273,7 @@ describe("§6 cluster membership changes", () => {
     expect(g.change(1, { type: "join", id: 3 })).toMatchObject({ error: "the id was removed and is not used again" })
   })
 
-  it("says so when another configuration holds", () => {
+  it("a member reports each change of its configuration", () => {
     const g = new Group({ size: 2, spares: 1 })
     g.elect(1)
     g.change(1, { type: "add-learner", id: 3 })

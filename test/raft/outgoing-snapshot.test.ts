@@ -66,7 +66,7 @@ describe("a snapshot on its way to a follower", () => {
     expect(now).toBeLessThan((1000 / 4 + 3) * 100)
   })
 
-  it("does not repeat itself over a link that is slower than heartbeats, but for the first chunks", () => {
+  it("is not resent over a link that is slower than heartbeats, except for the first chunks", () => {
     const { chunks, done } = transfer(3000, { latency_ms: 10, chunk_ms: 400 })
     expect(done).toBe(true)
     expect(chunks).toBeLessThan(300 * 1.1)

@@ -82,7 +82,7 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new ReadsAreLinearizable(), scenario)).toBeDefined()
   })
 
-  it("a read that a round under way confirms is answered with old state", () => {
+  it("confirming a read with a round that was already under way answers with old state", () => {
     const addRead = ReadIndexQueue.prototype.addRead
     vi.spyOn(ReadIndexQueue.prototype, "addRead").mockImplementation(function (this: ReadIndexQueue, state, asker) {
       return addRead.call(this, Object.create(state, { round: { value: state.round - 1 } }), asker)
@@ -90,7 +90,7 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new ReadsAreLinearizable(), lateAnswers)).toBeDefined()
   })
 
-  it("a snapshot with the members of a later entry is another configuration", () => {
+  it("a snapshot that records the members of a later entry has the wrong configuration", () => {
     vi.spyOn(ConfigurationLog.prototype, "at").mockImplementation(function (this: ConfigurationLog) {
       return this.latest
     })
@@ -118,12 +118,12 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new ElectionSafety(), exchange)).toBeDefined()
   })
 
-  it("a configuration that is not taken back with its entry goes on to decide", () => {
+  it("a configuration that is not reverted with its entry keeps deciding", () => {
     vi.spyOn(ConfigurationLog.prototype, "truncate").mockImplementation(() => {})
     expect(scenariosUntilFound(() => new ConfigurationOfTheLog(), exchange)).toBeDefined()
   })
 
-  it("a configuration that holds only from the next one on leaves the last one without effect", () => {
+  it("a configuration that takes effect only with the next one leaves the last one without effect", () => {
     vi.spyOn(ConfigurationLog.prototype, "latest", "get").mockImplementation(function (this: ConfigurationLog) {
       return this.at(Math.max(0, this.latestIndex - 1))
     })
@@ -135,17 +135,17 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new RemovedStaysRemoved(), reconfiguration)).toBeDefined()
   })
 
-  it("a group in which nobody stands who is not to be a voter any more may never elect anybody", () => {
+  it("a group whose outgoing voters never campaign may never elect a leader", () => {
     bugs.standsOnlyAsVoter = true
     expect(scenariosUntilStuck(reconfiguration)).toBeDefined()
   })
 
-  it("a snapshot that says it stands for one entry less brings that one about twice", () => {
+  it("a snapshot whose index is one too low makes that entry apply twice", () => {
     bugs.snapshotOneTooEarly = true
     expect(scenariosUntilFound(() => new StateHash(), scenario)).toBeDefined()
   })
 
-  it("a member that does not get its snapshot back when it starts has another state", () => {
+  it("a member that does not restore its snapshot at start has the wrong state", () => {
     const restored = Log.prototype.takeSnapshotToRestore
     vi.spyOn(Log.prototype, "takeSnapshotToRestore").mockImplementation(function (this: Log) {
       const durable = this.delivered >= this.snapshotIndex
@@ -155,7 +155,7 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new StateHash(), scenario)).toBeDefined()
   })
 
-  it("a snapshot whose pieces are put together in the order of their arrival is another state", () => {
+  it("a snapshot whose chunks are joined in the order of their arrival has the wrong state", () => {
     vi.spyOn(IncomingSnapshot.prototype, "addChunk").mockImplementation(function (
       this: IncomingSnapshot,
       { data, offset },
@@ -173,12 +173,12 @@ describe("the checkers find bugs that are planted in what goes beyond the paper"
     expect(scenariosUntilFound(() => new Monotonic(), scenario)).toBeDefined()
   })
 
-  it("a follower whose snapshot is acknowledged and who is sent it for ever does not catch up", () => {
+  it("a follower that is sent an acknowledged snapshot for ever does not catch up", () => {
     vi.spyOn(Progress.prototype, "becomeReplicate").mockImplementation(() => {})
     expect(scenariosUntilStuck(scenario)).toBeDefined()
   })
 
-  it("a refused save that counts as made acknowledges what is not on the disk", () => {
+  it("a failed save that counts as durable acknowledges what is not on the disk", () => {
     vi.spyOn(Log.prototype, "saveFailed").mockImplementation(function (this: Log, ticket) {
       this.saved(ticket)
     })

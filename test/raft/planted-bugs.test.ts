@@ -111,7 +111,7 @@ describe("the checkers find bugs that are planted in the machine", () => {
     expect(scenariosUntilFound(() => new Monotonic(), scenario)).toBeDefined()
   })
 
-  it("a leader that never asks again for what was lost does not bring a healed group back to work", () => {
+  it("a leader that never resends lost entries does not bring a healed group back to work", () => {
     bugs.deafToHeartbeatReplies = true
     expect(scenariosUntilStuck(scenario)).toBeDefined()
   })

@@ -19,7 +19,7 @@ describe("what a leader knows of a follower", () => {
     expect(progress).toMatchObject({ next: 6, paused: true })
   })
 
-  it("an acknowledgement is news once, opens the window, and sends on without waiting", () => {
+  it("an acknowledgement advances the match once, opens the window, and lets sending continue without waiting", () => {
     const progress = replicating()
     expect(progress).toMatchObject({ state: "replicate", match: 5, next: 8 })
     expect([progress.maybeUpdate(6), progress.maybeUpdate(6), progress.maybeUpdate(5)]).toEqual([true, false, false])

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { Proposals } from "../../raft/index.ts"
 import { among, Group, logOf } from "./group.ts"
 
-describe("the fate of proposals", () => {
+describe("the outcome of proposals", () => {
   it("a proposal is committed when its index is, with its term", () => {
     const proposals = new Proposals<string>()
     proposals.add({ index: 2, term: 1 }, "a")
@@ -27,7 +27,7 @@ describe("the fate of proposals", () => {
     expect(proposals.size).toBe(1)
   })
 
-  it("a proposal whose place came as a snapshot is of unknown fate, unless its term says that it is lost", () => {
+  it("a proposal whose index is covered by a snapshot has an unknown outcome, unless its term shows that it is lost", () => {
     const proposals = new Proposals<string>()
     proposals.add({ index: 2, term: 1 }, "may be in it")
     proposals.add({ index: 3, term: 3 }, "of a later term than the snapshot")
@@ -42,7 +42,7 @@ describe("the fate of proposals", () => {
     expect(proposals.size).toBe(0)
   })
 
-  it("tells the same of a proposal whether it is added before its entries are committed or after", () => {
+  it("a proposal has the same outcome whether it is added before or after its entries are committed", () => {
     const log = fc
       .array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 12 })
       .map((terms) => logOf(...terms.sort()))
@@ -70,7 +70,7 @@ describe("the fate of proposals", () => {
     )
   })
 
-  it("are told once each and in their order, in whichever portions entries are committed", () => {
+  it("is reported once for each, in their order, however the commits are batched", () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 5 }), { maxLength: 20 }), (portions) => {
         const log = logOf(...portions.flatMap((size) => Array<number>(size).fill(1)))
@@ -87,7 +87,7 @@ describe("the fate of proposals", () => {
     )
   })
 
-  it("a leader that was cut off learns the fate of its proposals from the next one's first entry", () => {
+  it("a leader that was cut off learns the outcome of its proposals from the next one's first entry", () => {
     const group = new Group({ size: 3 })
     group.elect(1)
     const proposals = new Proposals<string>()

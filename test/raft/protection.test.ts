@@ -6,7 +6,7 @@ const both = { preVote: true, checkQuorum: true }
 describe("pre-vote (dissertation, §9.6)", () => {
   const group = (size = 3) => new Group({ size, behaviour: { preVote: true, checkQuorum: false } })
 
-  it("a member that wants to lead asks first, in no new term, and binds nobody", () => {
+  it("a member asks for pre-votes before an election, which starts no new term and binds nobody", () => {
     const g = group()
     g.wake(1)
     expect(g.status(1)).toMatchObject({ role: "pre-candidate", term: 0, vote: 0 })
@@ -15,13 +15,13 @@ describe("pre-vote (dissertation, §9.6)", () => {
     expect(g.status(2)).toMatchObject({ role: "follower", term: 0, vote: 0 })
   })
 
-  it("with a quorum of yes it stands, wins and leads", () => {
+  it("with a quorum of granted pre-votes it campaigns, wins and leads", () => {
     const g = group()
     g.elect(1)
     expect(g.status(1)).toMatchObject({ role: "leader", term: 1 })
   })
 
-  it("with a quorum of no it is a follower again, in the same term", () => {
+  it("with a quorum of refused pre-votes it is a follower again, in the same term", () => {
     const g = new Group({
       size: 3,
       behaviour: { preVote: true, checkQuorum: false },
@@ -39,21 +39,21 @@ describe("pre-vote (dissertation, §9.6)", () => {
     expect(g.status(1)).toMatchObject({ role: "pre-candidate", term: 0 })
   })
 
-  it("a yes for another term than the next does not count", () => {
+  it("a granted pre-vote for another term than the next does not count", () => {
     const g = group()
     g.wake(1)
     g.receive(2, 1, { type: "pre-vote-reply", term: 5, granted: true })
     expect(g.status(1)).toMatchObject({ role: "pre-candidate", term: 0 })
   })
 
-  it("a no from a later term tells of that term", () => {
+  it("a refusal from a later term makes the member adopt that term", () => {
     const g = group()
     g.wake(1)
     g.receive(2, 1, { type: "pre-vote-reply", term: 5, granted: false })
     expect(g.status(1)).toMatchObject({ role: "follower", term: 5 })
   })
 
-  it("a pre-candidate helps another that is as good, and may vote for it", () => {
+  it("a pre-candidate grants a pre-vote to another whose log is as good, and may vote for it", () => {
     const g = group()
     g.wake(1)
     g.take()
@@ -99,7 +99,7 @@ describe("check quorum (dissertation, §6.2)", () => {
 describe("leader stickiness (dissertation, §4.2.3)", () => {
   const vote = { type: "vote" as const, term: 7, lastIndex: 99, lastTerm: 6, transfer: false }
 
-  it("a member that has just heard its leader does not hear who wants to replace it, not even the term", () => {
+  it("a member that has just heard from its leader ignores vote requests, and their term", () => {
     const g = new Group({ size: 3, behaviour: both })
     g.elect(1)
     g.receive(3, 2, vote)
@@ -111,7 +111,7 @@ describe("leader stickiness (dissertation, §4.2.3)", () => {
     expect(g.status(2)).toMatchObject({ term: 7, vote: 3 })
   })
 
-  it("nor does the leader itself", () => {
+  it("the leader ignores vote requests too", () => {
     const g = new Group({ size: 3, behaviour: both })
     g.elect(1)
     g.now += 5000
@@ -119,7 +119,7 @@ describe("leader stickiness (dissertation, §4.2.3)", () => {
     expect(g.status(1)).toMatchObject({ role: "leader", term: 1 })
   })
 
-  it("a vote that the leader itself brought about is heard", () => {
+  it("a vote request of a leadership transfer is not ignored", () => {
     const g = new Group({ size: 3, behaviour: both })
     g.elect(1)
     g.receive(3, 2, { ...vote, transfer: true })

@@ -5,7 +5,7 @@ const read = (g: Group, id: number, context: string) => g.call(id, (raft, now) =
 const answered = (g: Group, id: number) => g.heard(id, "read").flatMap(({ contexts }) => contexts)
 
 describe("linearizable reads (dissertation, §6.4)", () => {
-  it("a leader answers when a quorum has answered a round of heartbeats that began after the question", () => {
+  it("a leader answers when a quorum has answered a round of heartbeats that began after the read", () => {
     const g = new Group({ size: 3 })
     g.elect(1)
     expect(read(g, 1, "a")).toMatchObject({ accepted: true })
@@ -15,7 +15,7 @@ describe("linearizable reads (dissertation, §6.4)", () => {
     expect(g.heard(1, "read")).toEqual([{ type: "read", index: 1, contexts: ["a"] }])
   })
 
-  it("an answer to a heartbeat from before the question does not count", () => {
+  it("an answer to a heartbeat from before the read does not count", () => {
     const g = new Group({ size: 3 })
     g.elect(1)
     g.wake(1)
@@ -96,7 +96,7 @@ describe("linearizable reads (dissertation, §6.4)", () => {
     expect(g.heard(2, "read")).toEqual([{ type: "read", index: 2, contexts: ["a"] }])
   })
 
-  it("a follower's question that is lost is asked again at the next heartbeat, those behind it together", () => {
+  it("a follower's lost request is repeated at the next heartbeat, and later reads share one request", () => {
     const g = new Group({ size: 3 })
     g.elect(1)
     for (const context of ["a", "b", "c"]) read(g, 2, context)
@@ -128,7 +128,7 @@ describe("linearizable reads (dissertation, §6.4)", () => {
     expect(answered(g, 1)).toEqual(["a"])
   })
 
-  it("takes no more reads than may wait", () => {
+  it("a member refuses reads beyond the limit on waiting ones", () => {
     const g = new Group({ size: 3, limits: { waiting_max: 2 } })
     g.elect(1)
     expect(["a", "b", "c"].map((context) => read(g, 1, context).accepted)).toEqual([true, true, false])

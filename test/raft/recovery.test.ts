@@ -50,7 +50,7 @@ describe("recovery from the loss of a quorum", () => {
     expect(recoverAlone(1, { ...storage.load(), entries: [] }, [1]).mayBeLost).toEqual([])
   })
 
-  it("goes on from a snapshot, and keeps in mind who was removed before", () => {
+  it("continues from a snapshot, and remembers which members were removed before", () => {
     const g = new Group({ size: 4, limits: { tail_entries: 0 } })
     g.elect(1)
     g.change(1, { type: "remove", id: 4 })

@@ -29,7 +29,7 @@ describe("§5.3 log replication", () => {
     }
   })
 
-  it("followers that are equally far get one message, encoded once; one that is not gets its own", () => {
+  it("followers at the same index share one message, encoded once, and any other gets its own", () => {
     const group = new Group({ size: 4 })
     group.elect(1)
     group.propose(1, "a")
@@ -61,7 +61,7 @@ describe("§5.3 log replication", () => {
     expect(group.propose(2, "a")).toEqual({ accepted: false, error: "not leader", leader: 1 })
   })
 
-  it("a leader refuses what is too large, and more than it may pile up without a quorum", () => {
+  it("a leader refuses entries that are too large, or beyond its limit on uncommitted entries", () => {
     const group = new Group({ size: 3, limits: { entry_bytes_max: 3, uncommitted_entries_max: 2 } })
     group.elect(1)
     expect(group.propose(1, "four")).toMatchObject({ accepted: false, error: "entry too large" })
@@ -72,7 +72,7 @@ describe("§5.3 log replication", () => {
     expect(group.propose(1, "3")).toMatchObject({ accepted: true })
   })
 
-  it("a leader refuses more bytes than it may pile up, but never the only proposal", () => {
+  it("a leader refuses proposals beyond its limit on uncommitted bytes, but never the only one", () => {
     const group = new Group({ size: 3, limits: { uncommitted_bytes_max: 10 } })
     group.elect(1)
     expect(group.propose(1, "x".repeat(20))).toMatchObject({ accepted: true })
@@ -164,7 +164,7 @@ describe("several proposals in one call", () => {
     expect(appends.map((message) => message.entries.length)).toEqual([3, 3])
   })
 
-  it("are refused all, or none: by whoever does not lead, when one is too large, and when they are too many", () => {
+  it("are refused all or none: by a member that does not lead, when one is too large, and when they are too many", () => {
     const g = new Group({ size: 3, limits: { entry_bytes_max: 4, uncommitted_entries_max: 5 } })
     g.elect(1)
     const last = g.status(1).lastIndex

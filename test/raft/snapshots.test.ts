@@ -32,7 +32,7 @@ describe("taking a snapshot", () => {
     expect(due).toEqual([5, 10, 15])
   })
 
-  it("is due as long after one that was taken", () => {
+  it("is next due a whole interval after one that was taken", () => {
     const g = committed(8, { limits: { snapshotInterval_entries: 5, tail_entries: 0 } })
     take(g, 1, 8, "state")
     g.heard(1, "snapshot-due")
@@ -54,7 +54,7 @@ describe("taking a snapshot", () => {
     expect(storage.snapshot?.configuration.voters).toEqual([1, 2, 3])
   })
 
-  it("taken while members change has those of its own index, which the change may be taken back to", () => {
+  it("during a membership change records the members at its own index, to which the change may be reverted", () => {
     const g = committed(10)
     g.change(1, { type: "remove", id: 3 })
     take(g, 1, 9, "state")
@@ -102,7 +102,7 @@ describe("taking a snapshot", () => {
     expect(() => start(11)).toThrow("ends before")
   })
 
-  it("is asked for after so many bytes, too, but not before the log is as large as the last one; the tail is no larger", () => {
+  it("is also due after enough bytes, but not before the log is as large as the last snapshot, which also limits the tail", () => {
     const limits = { snapshotInterval_bytes: 1000, tail_entries: 100 }
     const g = new Group({ size: 1, limits })
     g.elect(1)
@@ -175,7 +175,7 @@ describe("§7 InstallSnapshot", () => {
     expect(g.status(3).delivered).toBe(10)
   })
 
-  it("one that is larger than the follower takes is refused, told of, and offered again only now and then", () => {
+  it("one that exceeds the follower's limit is refused, reported, and offered again only now and then", () => {
     const g = leftBehind({ snapshot_bytes_max: 10 })
     let pieces = 0
     const run = (wakes: number) => {
@@ -234,7 +234,7 @@ describe("§7 InstallSnapshot", () => {
     expect(restoredBy(g, 3)).toEqual([[9, "the whole state"]])
   })
 
-  it("pieces that are each sound and together are not are all asked for again", () => {
+  it("if each chunk is valid but the whole is not, all chunks are requested again", () => {
     const g = leftBehind()
     let first = true
     const wrong = bytes("THE ")
@@ -271,7 +271,7 @@ describe("§7 InstallSnapshot", () => {
     expect(restoredBy(g, 3)).toEqual([[9, "the whole state"]])
   })
 
-  it("that had come in part when the follower crashed begins anew: pieces are kept in memory until all are there", () => {
+  it("that was partly received when the follower crashed starts again: chunks are kept in memory until all are there", () => {
     const g = leftBehind()
     const offsets: number[] = []
     g.wake(1)
@@ -306,7 +306,7 @@ describe("§7 InstallSnapshot", () => {
     expect(g.status(1).progress[1]).toMatchObject({ state: "replicate" })
   })
 
-  it("replaces a longer log that parts from it", () => {
+  it("replaces a longer log that diverges from it", () => {
     const g = new Group({
       size: 3,
       limits: { tail_entries: 0 },
@@ -338,7 +338,7 @@ describe("§7 InstallSnapshot", () => {
     expect(termsOf(g.seat(3).storage.load().entries)).toEqual([1, 1, 1, 1])
   })
 
-  it("larger than a member takes is not taken", () => {
+  it("larger than a member's limit is refused", () => {
     const g = leftBehind({ snapshot_bytes_max: 10 })
     g.wake(1)
     g.stabilize()

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { among, Group } from "./group.ts"
 
-describe("what a member tells of itself", () => {
+describe("a member's status", () => {
   it("is plain data: role, term, leader, configuration, how far the log is where, and what a leader knows of each follower", () => {
     const g = new Group({ size: 3, limits: { tail_entries: 1 } })
     g.elect(1)
@@ -72,7 +72,7 @@ describe("what a member tells of itself", () => {
     expect(g.seat(2).raft.metrics()).toMatchObject({ elections: 0, proposalsRefused: 1 })
   })
 
-  it("counts for itself: what a caller was given does not change any more", () => {
+  it("returns a copy of its counters, which does not change later", () => {
     const g = new Group({ size: 1 })
     g.elect(1)
     const before = g.seat(1).raft.metrics()

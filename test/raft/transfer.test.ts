@@ -5,7 +5,7 @@ const behaviour = { preVote: true, checkQuorum: true }
 const transfer = (g: Group, id: number, to?: number) => g.call(id, (raft, now) => raft.transfer(now, to))
 
 describe("leadership transfer (dissertation, §3.10)", () => {
-  it("makes another the leader at once, though everybody hears the old one", () => {
+  it("makes another member the leader at once, although all still hear from the old one", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     expect(transfer(g, 1, 3)).toMatchObject({ accepted: true, to: 3 })
@@ -14,7 +14,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(g.status(1)).toMatchObject({ role: "follower", leader: 3 })
   })
 
-  it("left to itself, picks the voter with most of the log", () => {
+  it("without a target, picks the voter with the longest log", () => {
     const g = new Group({ size: 5, behaviour })
     g.elect(1)
     g.propose(1, "a")
@@ -35,7 +35,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(g.seat(3).storage.lastIndex).toBe(5)
   })
 
-  it("takes no proposals meanwhile, and goes on when it comes to nothing in time", () => {
+  it("refuses proposals meanwhile, and the leader continues if the transfer times out", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     transfer(g, 1, 3)
@@ -52,7 +52,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(g.propose(1, "a")).toMatchObject({ accepted: true })
   })
 
-  it("that waits for a dead member is sent elsewhere, by name or to the best that lives", () => {
+  it("that waits for a dead member can be redirected, to a named member or to the best live one", () => {
     for (const to of [2, undefined]) {
       const g = new Group({ size: 3, behaviour })
       g.elect(1)
@@ -68,7 +68,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     }
   })
 
-  it("is taken back by a transfer to the leader itself, and proposals are taken at once", () => {
+  it("is cancelled by a transfer to the leader itself, and proposals are accepted at once", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     transfer(g, 1, 3)
@@ -78,7 +78,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(transfer(g, 1, 1)).toMatchObject({ error: "no other voter" })
   })
 
-  it("left to itself, does not pick who is silent, however long its log", () => {
+  it("without a target, does not pick a silent member, however long its log", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     g.propose(1, "a")
@@ -91,7 +91,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(transfer(g, 1)).toMatchObject({ to: 2 })
   })
 
-  it("a request to stand that is lost is made again", () => {
+  it("a lost timeout-now message is sent again", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     transfer(g, 1, 3)
@@ -101,7 +101,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(g.status(3).role).toBe("leader")
   })
 
-  it("is refused by who does not lead, and to who cannot", () => {
+  it("is refused by a member that does not lead, and for a target that cannot lead", () => {
     const g = new Group({ size: 3, spares: 1, behaviour })
     g.elect(1)
     expect(transfer(g, 2)).toMatchObject({ accepted: false, error: "not leader", leader: 1 })
@@ -114,7 +114,7 @@ describe("leadership transfer (dissertation, §3.10)", () => {
     expect(transfer(alone, 1)).toMatchObject({ error: "no other voter" })
   })
 
-  it("a late request to stand, of a term that is over, is not heard", () => {
+  it("a late timeout-now message of an earlier term is ignored", () => {
     const g = new Group({ size: 3, behaviour })
     g.elect(1)
     transfer(g, 1, 3)

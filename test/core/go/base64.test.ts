@@ -14,6 +14,6 @@ it.each([
   ["YWJjYW!", 6],
   ["YWJj====", 4],
   ["YWJjY===", 5],
-])("%s goes wrong at byte %s", (text, at) => {
+])("%s is invalid from byte %s", (text, at) => {
   expect(base64Error(text)).toBe(at)
 })

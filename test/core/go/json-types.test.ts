@@ -40,12 +40,12 @@ test("members come in the order of the table, whatever the order and the case th
   expect(JSON.stringify(value)).toBe('{"Name":"p","Lid":false,"Size":2,"Contents":[{"Name":"soup"}],"Handle":"h"}')
 })
 
-test("a client cannot say what came after its API level, nor what is the cluster's own", () => {
+test("a client cannot set members that are newer than its API level, or that only the cluster writes", () => {
   expect(read({ Name: "p", Handle: "h" }, "1.39").value).toEqual({ Name: "p", Lid: false })
   expect(read({ Name: "p", Owner: "me" })).toEqual({ value: { Name: "p", Lid: false }, unknown: ["Pot.Owner"] })
 })
 
-test("the schema of what is kept knows own members, needs only what every object has, and drops what it does not know", () => {
+test("the stored schema has the cluster's own members, requires only those of every object, and drops unknown ones", () => {
   const decode = Schema.decodeUnknownSync(schemaOf(Pot))
   expect(decode({ Name: "p", Owner: "me", Contents: [], More: 1 })).toEqual({ Name: "p", Owner: "me", Contents: [] })
   expect(() => decode({ Lid: true })).toThrow(/Name/)

@@ -18,7 +18,7 @@ describe("numbers as Go writes them", () => {
     expect(value(parseInteger("ParseUint", text, 0))).toBe(number)
   })
 
-  it("tells a number out of range from what is none", () => {
+  it("tells a number that is out of range from invalid syntax", () => {
     expect(error(parseInteger("ParseUint", "18446744073709551616", 0))).toBe(
       'strconv.ParseUint: parsing "18446744073709551616": value out of range',
     )

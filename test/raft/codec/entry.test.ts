@@ -20,7 +20,7 @@ function* damaged(frame: Uint8Array): Generator<Uint8Array> {
 }
 
 describe("an entry", () => {
-  it("is after decoding what it was before encoding", () => {
+  it("survives encoding and decoding unchanged", () => {
     fc.assert(
       fc.property(entry, (before) => {
         expect(decodeEntry(encodeEntry(before))).toStrictEqual({ ok: true, value: before })
@@ -48,7 +48,7 @@ describe("entries in one frame", () => {
     .tuple(fc.integer({ min: 1, max: 2 ** 40 }), fc.array(entry, { minLength: 1, maxLength: 20 }))
     .map(([first, entries]) => entries.map((each, i) => ({ ...each, index: first + i })))
 
-  it("are after decoding what they were before encoding", () => {
+  it("survive encoding and decoding unchanged", () => {
     fc.assert(
       fc.property(run, (before) => {
         expect(decodeEntries(encodeEntries(before))).toStrictEqual({ ok: true, value: before })
@@ -67,7 +67,7 @@ describe("entries in one frame", () => {
 })
 
 describe("a snapshot's metadata", () => {
-  it("is after decoding what it was before encoding", () => {
+  it("survives encoding and decoding unchanged", () => {
     fc.assert(
       fc.property(snapshotMetadata, (before) => {
         expect(decodeSnapshotMetadata(encodeSnapshotMetadata(before))).toStrictEqual({ ok: true, value: before })

@@ -22,7 +22,7 @@ function framed(...content: ReadonlyArray<number>): Uint8Array {
 }
 
 describe("a message", () => {
-  it.each(messagesByType)("of type $type is after decoding what it was before encoding", ({ type, messages }) => {
+  it.each(messagesByType)("of type $type survives encoding and decoding unchanged", ({ type, messages }) => {
     fc.assert(
       fc.property(messages, (before) => {
         expect(before.type).toBe(type)
@@ -50,7 +50,7 @@ describe("a message", () => {
     )
   })
 
-  it("may be larger than the encoder's memory so far", () => {
+  it("may be larger than the encoder's current buffer", () => {
     const data = Uint8Array.from({ length: 3_000_000 }, (_, i) => i)
     const large: Message = { ...append, entries: [{ index: 70_001, term: 1, kind: "command", data }] }
     const decoded = decodeMessage(encodeMessage(large))
@@ -71,7 +71,7 @@ describe("a message", () => {
     expect(encodeMessage({ ...append, term: 3, prevTerm: 3, entries: [] }).length).toBe(15)
   })
 
-  it("with a number that is none is a broken invariant, and leaves the encoder in order", () => {
+  it("with an invalid number is a broken invariant, and leaves the encoder usable", () => {
     for (const term of [-1, 1.5, 2 ** 53, Number.NaN]) {
       expect(() => encodeMessage({ ...append, term })).toThrow("not an unsigned integer")
     }
@@ -83,7 +83,7 @@ describe("a message", () => {
   })
 })
 
-describe("bytes that are no message", () => {
+describe("bytes that are not a valid message", () => {
   it("are refused wherever one bit or byte of a message is changed", () => {
     for (const { messages } of messagesByType) {
       for (const before of fc.sample(messages, { numRuns: 4 })) {
@@ -121,7 +121,7 @@ describe("bytes that are no message", () => {
     )
   })
 
-  it("are told apart", () => {
+  it("get a different error for each kind of damage", () => {
     const error = (bytes: Uint8Array) => {
       const decoded = decodeMessage(bytes)
       return decoded.ok ? "none" : decoded.error

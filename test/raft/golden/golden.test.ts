@@ -22,7 +22,7 @@ function play(script: Script): string {
 }
 
 describe("conversations between members", () => {
-  it.each(files)("%s goes as written, twice", (file) => {
+  it.each(files)("%s matches its transcript, twice", (file) => {
     const { text, script } = load(file)
     const first = play(script)
     if (rewrites) writeFileSync(`${folder}${file}`, first)

@@ -131,7 +131,7 @@ const command = fc.oneof(
   fc.tuple(id, id).map(([from, to]) => `cut ${from}->${to}`),
 )
 
-describe("playing", () => {
+describe("running a script", () => {
   it("the same script twice gives the same transcripts", () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 25 }), fc.boolean(), (lines, on) => {
@@ -146,7 +146,7 @@ describe("playing", () => {
     )
   })
 
-  it("quietly does the same, and does not tell it", () => {
+  it("quietly runs the same command without printing its effects", () => {
     const loud = "add-members 1 2 3\ncampaign 1\nstabilize\npropose 1 x\nstabilize\n\nstatus\nlog\n"
     const quiet = loud.replace(/^(campaign|stabilize|propose)/gm, "quietly $1")
     expect(transcriptsOf(quiet)).toEqual([["ok"], transcriptsOf(loud)[1]])

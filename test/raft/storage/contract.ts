@@ -103,7 +103,7 @@ export function logStorageContract(name: string, open: () => StorageUnderTest): 
       expect([snapshot?.index, hardState.commit, entries.map(({ index }) => index)]).toEqual([9, 9, [10]])
     })
 
-    it("replaces a log that parts from a snapshot", () => {
+    it("replaces a log that diverges from a snapshot", () => {
       const { storage, reopen } = open()
       storage.save({ entries: logOf(1, 1, 1, 1, 1) })
       storage.save({ snapshot: snapshotAt(3, 2), compactTo: 3, truncateFrom: 4, entries: [] })

@@ -120,7 +120,7 @@ describe.each(dialects)("$name template gives a result or a refusal, and never t
   })
 })
 
-it("any bytes survive the way through a string", () => {
+it("any bytes survive a round trip through a string", () => {
   fc.assert(
     fc.property(fc.uint8Array(), fc.string({ unit: "grapheme" }), (noise, text) => {
       const bytes = Buffer.concat([noise, Buffer.from(text), noise])

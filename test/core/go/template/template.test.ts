@@ -52,7 +52,7 @@ describe("a Go template", () => {
     expect(run(source)).toBe(text)
   })
 
-  it("refuses a field that the data does not have, where it must, and says where", () => {
+  it("refuses a missing field in strict mode, and gives its position", () => {
     expect(run("{{.Bogus}}", true)).toBe(
       `RUN template: :1:2: executing "" at <.Bogus>: can't evaluate field Bogus in type *test.context`,
     )
@@ -69,7 +69,7 @@ describe("a Go template", () => {
     expect(run(source)).toBe(`PARSE ${error}`)
   })
 
-  it("says what cannot be done with the data", () => {
+  it("reports an operation that the data does not support", () => {
     expect(run("{{index .Env 9}}")).toBe(
       'RUN template: :1:2: executing "" at <index .Env 9>: error calling index: index out of range: 9',
     )

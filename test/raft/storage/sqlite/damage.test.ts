@@ -98,7 +98,7 @@ describe("damage to what was acknowledged", () => {
         rmSync(`${p}-wal`)
       },
     },
-  ])("is told when $what", ({ damage }) => {
+  ])("is reported when $what", ({ damage }) => {
     const { path } = example()
     damage(path)
     const found = faultOf(() => opened(path))
@@ -143,7 +143,7 @@ describe("damage to what was acknowledged", () => {
     { what: "the snapshot is another", sql: "UPDATE raft_snapshot SET data = x'0102'", word: "data are corrupt" },
     { what: "its metadata are", sql: "UPDATE raft_snapshot SET metadata = x'0102'", word: "metadata are truncated" },
     { what: "a table is missing", sql: "DROP TABLE raft_log", word: "no such table" },
-  ])("is told when $what", ({ sql, word }) => {
+  ])("is reported when $what", ({ sql, word }) => {
     const { path } = example()
     const storage = opened(path)
     storage.database.exec(sql)
@@ -153,7 +153,7 @@ describe("damage to what was acknowledged", () => {
     expect(found?.fault).toBe("damaged")
   })
 
-  it("of one byte anywhere is either told or harmless: never is something else read than what was saved", () => {
+  it("of one byte anywhere is reported or harmless: nothing other than what was saved is ever read", () => {
     const { path, acknowledged } = example()
     const sizes = suffixes.map((suffix) => statSync(path + suffix).size)
     const place = fc

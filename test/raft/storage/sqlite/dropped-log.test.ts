@@ -43,7 +43,7 @@ describe("a log that a snapshot replaces", () => {
     expect(rowsIn(after)).toEqual([19, 20])
   })
 
-  it("is gone for whoever reads, whatever of it is still there, and damaged", () => {
+  it("is invisible to readers, even where its rows remain and are damaged", () => {
     const path = temporaryPath()
     const storage = withLog(path, 20)
     storage.save(snapshotTo(18))
@@ -60,7 +60,7 @@ describe("a log that a snapshot replaces", () => {
     expect(rowsIn(storage)).toEqual(Array.from({ length: 16 }, (_, i) => 21 + i))
   })
 
-  it("does not get into the way of the entries after another member's snapshot, nor of a cut", () => {
+  it("does not interfere with the entries after another member's snapshot, or with a truncation", () => {
     const path = temporaryPath()
     const storage = withLog(path, 20)
     storage.save(snapshotTo(30))

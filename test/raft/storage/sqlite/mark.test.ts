@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from "node:module"
 import { expect, it, vi } from "vitest"
 import { entryOf, opened, temporaryPath } from "./temporary.ts"
 
-it("a mark that cannot be written once fails no save, neither this one nor the next, and the next one makes it whole", () => {
+it("a failed write of the mark fails neither this save nor the next, and the next one repairs the mark", () => {
   const path = temporaryPath()
   const storage = opened(path)
   storage.save({ entries: [entryOf(1, 1)] })
@@ -20,7 +20,7 @@ it("a mark that cannot be written once fails no save, neither this one nor the n
   expect(opened(path).load().entries).toHaveLength(3)
 })
 
-it("what the lock file holds keeps nobody out, and every file is its owner's alone, however it was made", () => {
+it("the lock file's content locks nobody out, and only the owner can read the files, however they were created", () => {
   const path = temporaryPath()
   for (const suffix of ["", "-lock"]) writeFileSync(path + suffix, "", { mode: 0o666 })
   writeFileSync(`${path}-lock`, "no database at all")

@@ -5,7 +5,7 @@ import { initialHardState } from "../../../../raft/types.ts"
 import { entriesOf, entryOf, faultOf, opened, temporaryPath } from "./temporary.ts"
 
 describe("a save", () => {
-  it("takes the application's writes along: both are there after reopening", () => {
+  it("includes the application's writes: both are there after reopening", () => {
     const path = temporaryPath()
     const storage = opened(path)
     storage.database.exec("CREATE TABLE applied (log_index INTEGER)")
@@ -72,7 +72,7 @@ describe("a save", () => {
     expect(storage.load().entries).toEqual([...entriesOf(1, 3), ...entriesOf(4, 9, 2)])
   })
 
-  it("of much is several rows: a cut writes only one of them anew", () => {
+  it("of many bytes takes several rows, so that a truncation rewrites only one of them", () => {
     const storage = opened(temporaryPath())
     const entries = Array.from({ length: 10 }, (_, i) => entryOf(i + 1, 1, 100_000))
     storage.save({ entries })
@@ -81,7 +81,7 @@ describe("a save", () => {
     expect(storage.load().entries).toEqual(entries.slice(0, 5))
   })
 
-  it("that has to cut a row which cannot be read is refused, and the storage is known to be damaged", () => {
+  it("that has to truncate an unreadable row is refused, and the storage counts as damaged", () => {
     const storage = opened(temporaryPath())
     storage.save({ entries: entriesOf(1, 4) })
     storage.database.exec("UPDATE raft_log SET entries = x'01'")
@@ -105,7 +105,7 @@ describe("a save", () => {
   })
 })
 
-describe("up to where the application has applied", () => {
+describe("the application's applied index", () => {
   it("is kept with what it wrote, and is committed after a restart", () => {
     const path = temporaryPath()
     const storage = opened(path)

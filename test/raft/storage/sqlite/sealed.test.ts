@@ -66,7 +66,7 @@ describe("sealed storage", () => {
     expect(opened(path, { sealing: aes(1) }).load().entries).toEqual(entriesOf(1, 2))
   })
 
-  it("tells a damaged box from a wrong key", () => {
+  it("tells damaged ciphertext from a wrong key", () => {
     const path = temporaryPath()
     const storage = opened(path, { sealing: aes(1) })
     storage.save({ entries: entriesOf(1, 2) })
