@@ -137,14 +137,14 @@ describe("when the leader crashes", () => {
 })
 
 describe("when a worker crashes", () => {
-  it("it is down after 13.5 to 16.5 seconds, and its tasks are replaced elsewhere", () => {
+  it("it is down after 8 to 17 seconds, and its tasks are replaced elsewhere", () => {
     cluster.deploy(votingApp, "shop")
     cluster.converge()
     const victim = busyWorker()
     cluster.run(seconds(7))
     cluster.crash(victim)
     const took = cluster.runUntil(() => cluster.node(victim).Status.State === "down", { within: seconds(20) })
-    // The last heartbeat came up to 5.5 s before the crash.
+    // The timeout is 13.5 to 16.5 s from the last heartbeat, which came up to 5.5 s before the crash.
     expect(took).toBeGreaterThan(seconds(8))
     expect(took).toBeLessThan(seconds(17))
     cluster.converge({ within: seconds(30) })

@@ -22,7 +22,7 @@ export interface FenceOptions {
 
 /**
  * Removes the containers with which Docker's own swarm would write to the data of a migrated service. Drydock's tasks
- * wait for another writer (nodes/agent/volumes/writers.ts), but Docker's do not.
+ * wait for another writer (nodes/agent/gate/gate.ts), but Docker's do not.
  *
  * It goes by the engine's containers alone. So it works without managers, and ends as soon as this node's writer has
  * stopped, which every way back to the old swarm begins with.

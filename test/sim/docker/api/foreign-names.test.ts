@@ -93,11 +93,12 @@ it("an image is built of files with such names", async () => {
   expect(await run("three", { Image: "named", Cmd: ["sh", "-c", `cat '${name}' list`] })).toBe(`built${name}\n`)
 })
 
-it("what 0.2.0 kept of a mounted folder is still there", () => {
+it("what 0.2.0 kept of a mounted folder is still there", async () => {
+  await ask("POST", "/containers/create?name=four", { Image: "busybox", HostConfig: { Binds: [`${folder}:/it`] } })
   const container = served.cluster.world
     .host("manager1")
     ?.engine.containers()
-    .find(({ Name }) => Name === "one")
+    .find(({ Name }) => Name === "four")
   const disks = new Disks(() => folderOf())
   makePlace(disks.host, folder, true)
   disks.host.set(`${folder}/old`, file("kept"))
