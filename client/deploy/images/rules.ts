@@ -10,7 +10,7 @@
  * An image is the user's own if it needs their login and declares no VOLUME. While its registry does not answer, being
  * logged in stands for needing that, and a copy that may have been built on the builder counts too.
  *
- * The manual's table is generated from these rows.
+ * The manual's lists are generated from these rows.
  */
 
 import { InvariantViolation } from "../../../core/errors.ts"
@@ -19,8 +19,8 @@ export interface Rule<Facts, Answer> {
   /** A fact is looked up only if those before it fit, so costly ones come last. */
   readonly if: Partial<Facts>
   readonly answer: Answer
-  /** The same two for the manual. */
-  readonly words: readonly [when: string, gets: string]
+  /** The rule as the manual states it. */
+  readonly sentence: string
 }
 
 /** `lacks` also if it has no image for the nodes' platform, where that is checked. */
@@ -51,24 +51,36 @@ export const buildRules: ReadonlyArray<Rule<BuildFacts, BuildChoice | "built">> 
   {
     if: { policyPulls: true, wasBuilt: false, wasPulled: true },
     answer: "pulled",
-    words: ["`pull_policy` is `always` or `missing`, and the deployed service was pulled", "pulled"],
+    sentence: "With `pull_policy: always` or `missing`, a service that was pulled at its last deploy is pulled again.",
   },
   {
     if: { policyPulls: true, wasBuilt: false, isSelected: true, registry: "offers" },
     answer: "pulled",
-    words: ["it has that policy and is new, and a registry offers the image for your nodes", "pulled"],
+    sentence: "With such a policy, a new service is pulled if a registry offers its image for your nodes.",
   },
   {
     if: { noBuild: true, isSelected: true },
     answer: "not-built",
-    words: ["you pass `--no-build`", "as if it had no `build`, for this deploy"],
+    sentence: "With `--no-build`, the service is treated as if it had no `build`, for this deploy only.",
   },
-  { if: { policyPulls: false }, answer: "built", words: ["it has no such policy", "built"] },
+  { if: { policyPulls: false }, answer: "built", sentence: "Without such a policy, the service is built." },
   // The registry's image may be older than the sources that such a service has run.
-  { if: { wasBuilt: true }, answer: "still-built", words: ["the deployed service was built", "built"] },
-  { if: { isSelected: false }, answer: "built", words: ["the deploy names only other services", "unchanged"] },
-  { if: { registry: "lacks" }, answer: "unpublished", words: ["no registry offers the image", "built"] },
-  { if: {}, answer: "unanswered", words: ["its registry does not answer", "built"] },
+  {
+    if: { wasBuilt: true },
+    answer: "still-built",
+    sentence: "A service that was built at its last deploy is built again, in spite of its policy.",
+  },
+  {
+    if: { isSelected: false },
+    answer: "built",
+    sentence: "A service that the deploy does not include stays as it is.",
+  },
+  {
+    if: { registry: "lacks" },
+    answer: "unpublished",
+    sentence: "If no registry offers the image, the service is built.",
+  },
+  { if: {}, answer: "unanswered", sentence: "If its registry does not answer, the service is built." },
 ]
 
 export interface SourceFacts {
@@ -85,13 +97,21 @@ export const sourceRules: ReadonlyArray<Rule<SourceFacts, "pulled" | "shipped" |
   {
     if: { neverPulls: false, wasPulled: true },
     answer: "pulled",
-    words: ["a deployed service has pulled it, and `pull_policy` is not `never`", "pulled"],
+    sentence: "An image that a deployed service has pulled is pulled again, unless `pull_policy` is `never`.",
   },
-  { if: { builderHasIt: false }, answer: "pulled", words: ["the builder does not have it", "pulled"] },
-  { if: { neverPulls: true }, answer: "shipped", words: ["`pull_policy` is `never`", "shipped"] },
-  { if: { registry: "offers" }, answer: "pulled", words: ["a registry offers it", "pulled"] },
-  { if: { registry: "lacks" }, answer: "shipped", words: ["no registry has it", "shipped"] },
-  { if: {}, answer: "copied", words: ["its registry does not answer", "the builder's copy is shipped"] },
+  { if: { builderHasIt: false }, answer: "pulled", sentence: "An image that the builder does not have is pulled." },
+  {
+    if: { neverPulls: true },
+    answer: "shipped",
+    sentence: "With `pull_policy: never`, the builder's image is shipped.",
+  },
+  { if: { registry: "offers" }, answer: "pulled", sentence: "If a registry offers the image, it is pulled." },
+  { if: { registry: "lacks" }, answer: "shipped", sentence: "If no registry has the image, it is shipped." },
+  {
+    if: {},
+    answer: "copied",
+    sentence: "If its registry does not answer, the builder's copy is shipped in its place.",
+  },
 ]
 
 export interface VersionFacts {
@@ -110,41 +130,43 @@ export const versionRules: ReadonlyArray<Rule<VersionFacts, "deployed" | "new">>
   {
     if: { copy: "none", wantsNew: false },
     answer: "deployed",
-    words: ["it is pulled, without `--pull` or `pull_policy: always`", "the deployed version"],
+    sentence: "A pulled image keeps its deployed version, unless you ask for a new one.",
   },
   {
     if: { copy: "none", isDatabase: true, isRegistrySilent: true },
     answer: "deployed",
-    words: ["it is pulled and is a database, and its registry does not answer", "the deployed version"],
+    sentence: "Even if you ask, a pulled database keeps its deployed version while its registry does not answer.",
   },
-  { if: { copy: "none" }, answer: "new", words: ["it is pulled", "the registry's version"] },
+  { if: { copy: "none" }, answer: "new", sentence: "If you ask, any other pulled image gets the registry's version." },
   {
     if: { copy: "deployed version", wasShipped: true },
     answer: "deployed",
-    words: ["the builder's copy is the deployed version, and was shipped before", "the deployed version"],
+    sentence: "If the builder's copy is the deployed version, and was shipped before, nothing changes.",
   },
   // Nodes without a network get this version only from the builder.
   {
     if: { copy: "deployed version" },
     answer: "new",
-    words: ["the copy is the deployed version", "the copy, for nodes that cannot pull"],
+    sentence: "If that copy was not shipped before, it is shipped now, for nodes that cannot pull.",
   },
   {
     if: { copy: "pulled", wantsNew: false, isOwn: false },
     answer: "deployed",
-    words: ["the copy was pulled and is not your own image, and you ask for no new version", "the deployed version"],
+    sentence:
+      "A copy that the builder has pulled does not replace the deployed version, unless it is your own image or you ask for a new version.",
   },
   {
     if: { copy: "built or pulled", wantsNew: false, isDatabase: true },
     answer: "deployed",
-    words: ["the copy is a database in containerd's store, and you ask for no new version", "the deployed version"],
+    sentence:
+      "Neither does a database's copy in containerd's image store, which cannot tell a built image from a pulled one, unless you ask for a new version.",
   },
   {
     if: { isDatabase: true, isCopyNewer: false },
     answer: "deployed",
-    words: ["it is a database, and the copy is not known to be newer", "the deployed version"],
+    sentence: "A database never takes a copy that is not known to be newer than its deployed version.",
   },
-  { if: {}, answer: "new", words: ["otherwise", "the copy"] },
+  { if: {}, answer: "new", sentence: "In any other case, the service gets the builder's copy." },
 ]
 
 export interface MovedTagFacts {
@@ -159,16 +181,29 @@ export const movedTagRules: ReadonlyArray<Rule<MovedTagFacts, TagAnswer>> = [
   {
     if: { tag: "unanswered" },
     answer: "unanswered",
-    words: ["the registry does not respond within 20 s", "the deployed version, with a notice"],
+    sentence: "If the registry does not respond within 20 s, the service keeps its version, with a notice.",
   },
-  { if: { tag: "unchanged" }, answer: "unchanged", words: ["the tag has not moved", "the deployed version"] },
-  { if: { isOwn: true }, answer: "own", words: ["it is your own image", "the registry's version"] },
+  {
+    if: { tag: "unchanged" },
+    answer: "unchanged",
+    sentence: "If the tag has not moved, the service keeps its version.",
+  },
+  {
+    if: { isOwn: true },
+    answer: "own",
+    sentence: "If the image is your own, the service gets the registry's version.",
+  },
   {
     if: { isOwn: "unknown" },
     answer: "unknown",
-    words: ["it needs your login, and the nodes that have it are down", "the deployed version, with a notice"],
+    sentence:
+      "If the image needs your login, but the nodes that have it are down, nobody can check it for a `VOLUME`. The service keeps its version, with a notice.",
   },
-  { if: {}, answer: "may have data", words: ["otherwise", "the deployed version, with a notice"] },
+  {
+    if: {},
+    answer: "may have data",
+    sentence: "Any other image keeps its version, with a notice that the tag has moved.",
+  },
 ]
 
 /** The answer of the first row that fits. */

@@ -99,15 +99,13 @@ it.each([
 })
 
 it("images.md shows the rules (vitest --update writes them)", async () => {
-  const tables = [
-    ["A service with `build`, if", "Its image is", buildRules],
-    ["Any other image, if", "It is", sourceRules],
-    ["A service that may have data, under an unchanged tag, if", "It gets", versionRules],
-    ["One that would keep the deployed version, if", "It gets", movedTagRules],
-  ] as const
-  const text = tables.map(([when, gets, rules]) =>
-    [`| ${when} | ${gets} |`, "|---|---|", ...rules.map(({ words }) => `| ${words.join(" | ")} |`)].join("\n"),
-  )
-  const page = readPage("images").replace(/(?<=<!-- rules -->\n).*(?=<!-- end)/s, () => `\n${text.join("\n\n")}\n\n`)
+  const lists = { build: buildRules, source: sourceRules, version: versionRules, "moved tag": movedTagRules }
+  let page = readPage("images")
+  for (const [name, rules] of Object.entries(lists)) {
+    const place = new RegExp(`(?<=<!-- rules: ${name} -->\n).*?(?=<!-- end)`, "s")
+    const lines = rules.map(({ sentence }, index) => `${index + 1}. ${sentence}`)
+    expect(page).toMatch(place)
+    page = page.replace(place, () => `\n${lines.join("\n")}\n\n`)
+  }
   await expect(page).toMatchFileSnapshot(pathOfPage("images"))
 })
